@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../model/snapshot.ts';
+import type { Observation } from '../observe/observation.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { chaptersOf, explanationsOf, type Chapter, type Lab } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
@@ -24,8 +24,17 @@ export interface ChapterResult {
   readonly right: number | null;
   /** Sections to read afterwards, with values from this run. */
   readonly after: readonly { readonly heading: string; readonly text: string }[];
-  /** The state of the cluster at the end; null if it was not up. */
-  readonly snapshot: Snapshot | null;
+  /** The texts between the commands, with values from this run, by their lines. */
+  readonly texts: ReadonlyMap<number, string>;
+}
+
+/** What a screen wants from the run of a chapter. */
+export interface ChapterWish {
+  /** The run stops after the command in this line, and the next `play` of the chapter goes on there. */
+  readonly untilLine?: number | undefined;
+  /** The cluster is observed after the commands in these lines. */
+  readonly pictureLines?: ReadonlySet<number | null>;
+  onObserved?(line: number, observation: Observation | null): void;
 }
 
 /** Runs a lab chapter by chapter on one cluster. The reader can go back and repeat chapters. */
@@ -38,6 +47,8 @@ export class Course {
   #run: LabRun | null = null;
   /** The chapter that the cluster is ready for. */
   #next = 0;
+  /** The line up to which that chapter has run. */
+  #ranTo = 0;
   /** The steps that did not pass, from the last run of each chapter. */
   #failures: (readonly LabStep[])[] = [];
   #isPlaying = false;
@@ -50,11 +61,11 @@ export class Course {
   }
 
   /** Runs a chapter. If the cluster is not ready for it, runs all chapters before it first, on a new cluster. */
-  play(index: number, onStep: (step: LabStep) => void): Promise<ChapterResult> {
-    return this.#plays.run(() => this.#play(index, onStep));
+  play(index: number, onStep: (step: LabStep) => void, wish: ChapterWish = {}): Promise<ChapterResult> {
+    return this.#plays.run(() => this.#play(index, onStep, wish));
   }
 
-  async #play(index: number, onStep: (step: LabStep) => void): Promise<ChapterResult> {
+  async #play(index: number, onStep: (step: LabStep) => void, wish: ChapterWish): Promise<ChapterResult> {
     this.#isPlaying = true;
     const steps: LabStep[] = [];
     const add = (step: LabStep): void => {
@@ -63,7 +74,7 @@ export class Course {
     };
     let seen: Omit<ChapterResult, 'verdict'> = noResult;
     try {
-      seen = await this.#playTo(index, add);
+      seen = await this.#playTo(index, add, wish);
     } catch (error) {
       add(errorStep(error));
     }
@@ -92,15 +103,36 @@ export class Course {
     this.#run = null;
     const isWorthKeeping = !isPlaying && !['passed', 'interrupted'].includes(this.verdict);
     if (run === null) return { dir: null, left: null };
-    const isUnfinished = this.verdict === 'passed' && this.#next !== this.chapters.length;
-    const verdict = isUnfinished ? 'interrupted' : this.verdict;
-    return await run.close(isWorthKeeping, { verdict, failures: this.failures, measures: [], predictions });
+    return await run.close(isWorthKeeping, this.#describeEnding(predictions));
   }
 
-  async #playTo(index: number, add: (step: LabStep) => void): Promise<Omit<ChapterResult, 'verdict'>> {
-    if (this.#run === null || this.#next !== index) await this.#restart();
-    while (this.#next < index) if (!(await this.#runCommands(this.#next, add))) return noResult;
-    if (!(await this.#runCommands(index, add))) return noResult;
+  /** The name by which another terminal finds the cluster; null before the first command. */
+  get cluster(): string | null {
+    return this.#run?.runDir.cluster ?? null;
+  }
+
+  /** Gives `use` a folder with the run so far, once no chapter is running. */
+  lendRecording(predictions: LabEnding['predictions'], use: (dir: string) => Promise<void>): Promise<void> {
+    return this.#plays.run(
+      async () => await this.#run?.lendRecording(this.#describeEnding(predictions), use),
+    );
+  }
+
+  #describeEnding(predictions: LabEnding['predictions']): LabEnding {
+    const isUnfinished = this.verdict === 'passed' && this.#next !== this.chapters.length;
+    const verdict = isUnfinished ? 'interrupted' : this.verdict;
+    return { verdict, failures: this.failures, measures: [], predictions };
+  }
+
+  async #playTo(
+    index: number,
+    add: (step: LabStep) => void,
+    wish: ChapterWish,
+  ): Promise<Omit<ChapterResult, 'verdict'>> {
+    const isPart = wish.untilLine !== undefined;
+    if (this.#run === null || this.#next !== index || isPart) await this.#restart();
+    while (this.#next < index) if (!(await this.#runCommands(this.#next, add, {}))) return noResult;
+    if (!(await this.#runCommands(index, add, wish)) || isPart) return noResult;
     return await this.#finishChapter(index, add);
   }
 
@@ -108,15 +140,27 @@ export class Course {
     await this.#run?.close(false);
     this.#run = new LabRun(this.lab, this.#settings);
     this.#next = 0;
+    this.#ranTo = 0;
   }
 
-  async #runCommands(index: number, add: (step: LabStep) => void): Promise<boolean> {
-    const { signal } = this.#settings;
+  async #runCommands(index: number, add: (step: LabStep) => void, wish: ChapterWish): Promise<boolean> {
+    const { untilLine, pictureLines, onObserved } = wish;
+    const run = this.#run!;
     // If the chapter stops midway, the cluster is not ready for any chapter.
     this.#next = Number.NaN;
-    const played = await playChapter(this.#run!, this.chapters[index]!, { withoutFix: false, signal, add });
-    this.#next = index + 1;
-    return played === 'passed';
+    const played = await playChapter(run, this.chapters[index]!, {
+      withoutFix: false,
+      signal: this.#settings.signal,
+      add,
+      includes: ({ line }) => line > this.#ranTo && line <= (untilLine ?? line),
+      async after(command) {
+        if (pictureLines?.has(command.line)) onObserved?.(command.line, await run.observe(command));
+      },
+    });
+    if (played !== 'passed') return false;
+    this.#next = untilLine === undefined ? index + 1 : index;
+    this.#ranTo = untilLine ?? 0;
+    return true;
   }
 
   async #finishChapter(index: number, add: (step: LabStep) => void): Promise<Omit<ChapterResult, 'verdict'>> {
@@ -129,12 +173,16 @@ export class Course {
       if (judged.step.verdict !== 'passed') add(judged.step);
       right = judged.step.verdict === 'passed' ? judged.right[0]! : null;
     }
+    const explanations = explanationsOf(chapter);
     const after: { heading: string; text: string }[] = [];
-    for (const section of explanationsOf(chapter))
+    for (const section of explanations.filter(({ line }) => line > (question?.answers[0]!.line ?? 0)))
       after.push({ heading: section.heading!, text: await filledText(run, section) });
+    const texts = new Map<number, string>();
+    for (const part of chapter.sections.flatMap((one) => (explanations.includes(one) ? [] : one.parts)))
+      if (part.kind === 'text') texts.set(part.line, await filledText(run, { parts: [part] }));
     if (index === this.chapters.length - 1) for (const step of await run.missedFaults()) add(step);
-    return { right, after, snapshot: await run.snapshot() };
+    return { right, after, texts };
   }
 }
 
-const noResult = { right: null, after: [], snapshot: null } as const;
+const noResult = { right: null, after: [], texts: new Map<number, string>() } as const;

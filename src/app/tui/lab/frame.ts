@@ -1,121 +1,93 @@
-import { blocksOf } from '../../lab/lab.ts';
-import {
-  clip,
-  clipLine,
-  paintLine,
-  widthOf,
-  wrapLine,
-  type Line,
-  type Paint,
-  type Painter,
-  type Span,
-} from '../line.ts';
-import { keyFor, labKeys, type LabKey } from './keys.ts';
-import { phases, type LabModel, type Phase } from './model.ts';
-import { explainPage, observePage, predictPage } from './pages.ts';
-import { runPage } from './run-page.ts';
+import { labelCoursePlace } from '../../lab/place.ts';
+import { justify, paintLine, safe, widthOfLine, type Line, type Painter, type Span } from '../line.ts';
+import { keyFor, labKeys } from './keys.ts';
+import { indented, widthOfPage } from './layout.ts';
+import type { LabModel } from './model.ts';
+import { endPage, explainPage, failurePage, introPage, questionPage, waitingPage } from './pages.ts';
+import { slidePage } from './slide-page.ts';
+import { wrapWhole } from './wrap-whole.ts';
 
-const drawPage: Readonly<Record<Phase, (model: LabModel) => readonly Line[]>> = {
-  predict: predictPage,
-  run: runPage,
-  observe: observePage,
-  explain: explainPage,
-};
-
-/** The lines of the screen, formatted for the terminal. */
-export function labLines(model: LabModel, painter: Painter): readonly string[] {
-  return labFrame(model).map((line) => paintLine(line, model.size.columns, model.glyphs.more, painter));
-}
+const namedPages = {
+  intro: { heading: null, draw: introPage },
+  question: { heading: 'Predict', draw: questionPage },
+  explain: { heading: 'Explain', draw: explainPage },
+  failure: { heading: 'The lab has stopped', draw: failurePage },
+  end: { heading: 'Done', draw: endPage },
+} as const;
 
 /**
- * Makes the whole screen, which never has more lines or columns than the terminal. Also tells the model how far the
- * page can scroll.
+ * The lines of the screen, formatted for the terminal. There are never more lines or columns than it has. Also tells
+ * the model how far the page can scroll.
  */
-function labFrame(model: LabModel): readonly Line[] {
+export function labLines(model: LabModel, painter: Painter): readonly string[] {
   const { columns, rows } = model.size;
-  const body = drawPage[model.phase](model);
-  const top = [headLine(model), titleLine(model), ruleLine(model)];
-  const room = Math.max(0, rows - top.length - 2);
+  const top = [headLine(model), headingLine(model)];
+  const notice = model.notice === null ? [] : wrapWhole(safe(model.notice, model.ascii), widthOfPage(model));
+  const whole = Math.max(1, rows - top.length - 1);
+  const body = drawBody(model, whole);
+  const isLong = body.length > whole;
+  const room = isLong ? whole - 1 : whole;
   model.scrollMax = Math.max(0, body.length - room);
   model.scroll = Math.min(model.scroll, model.scrollMax);
-  const shown = body.slice(model.scroll, model.scroll + room);
-  const filler = Array.from({ length: room - shown.length }, (): Line => []);
-  const lines = [...top, ...shown, ...filler, moreLine(model), footer(model)];
-  return lines.slice(0, rows).map((line) => clipLine(line, columns, model.glyphs.more));
+  const shown = Array.from({ length: room }, (_, i) => body[model.scroll + i] ?? []);
+  if (isLong) shown.push(labelRule(model, [], model.isMoreBelow ? [['dim', ' more below ']] : []));
+  shown.splice(
+    shown.length - notice.length,
+    notice.length,
+    ...notice.map((text) => indented([['caution', text]])),
+  );
+  return [...top, ...shown, footer(model)]
+    .slice(0, rows)
+    .map((line) => paintLine(line, columns, model.glyphs.more, painter));
 }
 
-function headLine(model: LabModel): Line {
-  const { course, at, phase, glyphs, state } = model;
-  const steps = model.pages.flatMap((one, i): Span[] => {
-    const isReached = phases.indexOf(state.reached) >= i;
-    const arrow: Span[] = i === 0 ? [] : [['dim', ` ${glyphs.arrow} `]];
-    if (one === phase) return [...arrow, ['bold', `${glyphs.selected} ${one}`]];
-    return [...arrow, isReached ? ['good', `${glyphs.ok} ${one}`] : ['dim', one]];
-  });
-  const counter = `${at + 1}/${course.chapters.length}`;
-  return [['bold', ` ${course.lab.name}`], ['dim', `  ${counter}   `], ...steps];
+function drawBody(model: LabModel, room: number): readonly Line[] {
+  const { page } = model;
+  if (!model.isReady(page)) return waitingPage(model);
+  return typeof page === 'string' ? namedPages[page].draw(model) : slidePage(model, page, room);
 }
 
-function titleLine({ course }: LabModel): Line {
-  return [` ${course.lab.front.title}`];
-}
-
-function ruleLine({ glyphs, size }: LabModel): Line {
-  return [['dim', glyphs.rule.repeat(size.columns)]];
-}
-
-/** A horizontal line with the score or the progress of the run. It also says whether there is more text below. */
-function moreLine(model: LabModel): Line {
-  const { glyphs, size, scrollMax, isMoreBelow } = model;
-  const more = scrollMax === 0 ? '' : isMoreBelow ? ' more below: Enter, arrows ' : ' the end ';
-  const room = size.columns - 4 - widthOf(more);
-  const [paint, text] = statusOf(model);
-  const status = text === '' ? '' : clip(` ${text} `, room, glyphs.more);
-  const rule = glyphs.rule.repeat(Math.max(0, room - widthOf(status)));
-  const edge = glyphs.rule.repeat(2);
-  return [
-    ['dim', edge],
-    [paint, status],
-    ['dim', `${rule}${more}${edge}`],
+function headLine({ course, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
+  const question = `question ${at + 1} of ${course.chapters.length}`;
+  const where = [
+    ...(chapter.question === null ? [] : [question]),
+    ...(place === null ? [] : [labelCoursePlace(place)]),
   ];
+  // The rest of a title often gives the answer away.
+  const name = safe(course.lab.front.title.split(' - ')[0]!, ascii);
+  return justify(
+    [' ', ['bold', name]],
+    [['dim', `${where.join(` ${glyphs.dot} `)} `]],
+    size.columns,
+    glyphs.more,
+  );
 }
 
-function statusOf({ phase, state, chapter, score }: LabModel): readonly [Paint, string] {
-  if (phase !== 'run')
-    return ['dim', score.asked === 0 ? '' : `Right predictions: ${score.right} of ${score.asked}`];
-  if (state.seen?.verdict === 'passed') return ['good', 'Everything ran as expected.'];
-  if (state.seen?.verdict === 'mistake') return ['bad', 'Correct the file, then start the lab again.'];
-  if (!state.playing) return ['bad', 'Something did not go as expected. r runs it again.'];
-  const own = blocksOf(chapter).flatMap(({ commands }) => commands);
-  const ran = own.filter(({ line }) => state.steps.some((step) => step.line === line)).length;
-  return ['bold', `running command ${Math.min(ran + 1, own.length)} of ${own.length}`];
+function headingLine(model: LabModel): Line {
+  const { page, slides, chapter, glyphs, ascii } = model;
+  if (typeof page === 'string') {
+    const heading = page === 'question' && chapter.question === null ? null : namedPages[page].heading;
+    return labelRule(model, heading === null ? [] : [` ${heading} `], []);
+  }
+  const labels = [page.heading, page.isFix ? 'the fix' : null].filter((one) => one !== null);
+  const left = labels.length === 0 ? [] : [` ${safe(labels.join(` ${glyphs.dot} `), ascii)} `];
+  return labelRule(model, left, [['dim', ` step ${slides.indexOf(page) + 1} of ${slides.length} `]]);
+}
+
+function labelRule({ glyphs, size }: LabModel, left: Line, right: Line): Line {
+  const rule = (cells: number): Span => ['dim', glyphs.rule.repeat(Math.max(0, cells))];
+  return [rule(2), ...left, rule(size.columns - 4 - widthOfLine([...left, ...right])), ...right, rule(2)];
 }
 
 function footer(model: LabModel): Line {
-  const { size } = model;
-  // If a row has several keys, the footer shows the one that works now.
-  const nameOf = (key: LabKey): string | undefined => key.keys.find((name) => keyFor(model, name) === key);
-  const items = labKeys.flatMap((key) => {
-    const name = nameOf(key);
+  const items = labKeys.flatMap((key): Line[] => {
+    // If a row has several keys, the footer shows the one that works now.
+    const name = key.keys.find((one) => keyFor(model, one) === key);
     if (key.footer === '' || name === undefined) return [];
-    return [[key.label?.(model) ?? name, wordFor(model, key.footer)] as const];
+    const word = typeof key.footer === 'string' ? key.footer : key.footer(model);
+    return [[' ', ['bold', key.label?.(model) ?? (name === 'left' ? 'Left' : name)], ['dim', ` ${word} `]]];
   });
-  const texts: Line[] = items.map(([key, word], i): Line => [
-    i === 0 ? '' : '   ',
-    ['bold', key === 'left' ? 'Left' : key],
-    ['dim', ` ${word}`],
-  ]);
-  const line: Line = [' ', ...texts.flat()];
-  return wrapLine(line, size.columns, 1, model.glyphs.more)[0] ?? [];
-}
-
-function wordFor(model: LabModel, word: string): string {
-  const { phase, isLast, state, chapter, pages } = model;
-  if (word !== 'next') return word;
-  const isOpen = phase === 'predict' && state.reached === 'predict';
-  if (isOpen && state.choice !== null) return 'lock and run';
-  if (model.isMoreBelow) return 'read on';
-  if (isOpen) return chapter.question === null ? 'run' : 'run, once answered';
-  if (phase !== pages.at(-1)) return 'next';
-  return isLast ? 'leave' : 'next question';
+  // The last key leaves, so it stays.
+  while (items.length > 2 && widthOfLine(items.flat()) > model.size.columns) items.splice(-2, 1);
+  return items.flat();
 }

@@ -4,7 +4,7 @@ import type { LabKeyEffect, LabModel } from './model.ts';
 export interface LabKey {
   readonly keys: readonly string[];
   /** The word in the footer while the key works; empty if the footer never shows the key. */
-  readonly footer: string;
+  readonly footer: string | ((model: LabModel) => string);
   /** The name of the key in the footer, if it is not one of `keys`. */
   label?(model: LabModel): string;
   applies(model: LabModel): boolean;
@@ -13,14 +13,24 @@ export interface LabKey {
 
 const letters = ['a', 'b', 'c', 'd'];
 
-const isOpen = ({ phase, state, chapter }: LabModel): boolean =>
-  phase === 'predict' && chapter.question !== null && state.reached === 'predict';
+const isOpen = ({ page, state, chapter }: LabModel): boolean =>
+  page === 'question' && chapter.question !== null && !state.isLocked;
+
+const isOnStep = (model: LabModel): boolean => typeof model.page !== 'string' && model.isReady(model.page);
+
+const toggled =
+  (view: LabModel['view']) =>
+  (model: LabModel): null => {
+    model.view = model.view === view ? 'step' : view;
+    model.scroll = 0;
+    return null;
+  };
 
 const scrolled =
   (by: (room: number) => number) =>
   (model: LabModel): null => {
     const from = Math.min(model.scroll, model.scrollMax);
-    model.scroll = Math.min(model.scrollMax, Math.max(0, from + by(Math.max(1, model.size.rows - 6))));
+    model.scroll = Math.min(model.scrollMax, Math.max(0, from + by(Math.max(1, model.size.rows - 5))));
     return null;
   };
 
@@ -28,12 +38,11 @@ const always = (): boolean => true;
 
 /** The keys in the order of the footer. */
 export const labKeys: readonly LabKey[] = [
+  { keys: ['enter'], footer: describeNext, label: () => 'Enter', applies: canGoOn, press: next },
   {
-    keys: ['enter'],
-    footer: 'next',
-    label: () => 'Enter',
-    applies: ({ state, phase, isMoreBelow }) =>
-      isMoreBelow || phase !== 'run' || state.seen?.verdict === 'passed',
+    keys: ['right', 'space'],
+    footer: '',
+    applies: (model) => canGoOn(model) && model.page !== 'end',
     press: next,
   },
   ...letters.map((letter, i): LabKey => ({
@@ -42,23 +51,23 @@ export const labKeys: readonly LabKey[] = [
     label: ({ chapter }) => `a-${letters[(chapter.question?.answers.length ?? 1) - 1]!}`,
     applies: (model) => isOpen(model) && i < model.chapter.question!.answers.length,
     press(model) {
-      model.change({ choice: i, skipped: false });
+      model.change({ choice: i });
       return null;
     },
   })),
   {
     keys: ['s'],
     footer: 'skip',
-    applies: isOpen,
+    applies: (model) => isOpen(model) && !model.state.playing,
     press(model) {
-      model.change({ choice: null, skipped: true });
-      return next(model);
+      model.change({ choice: null, isLocked: true });
+      return 'play';
     },
   },
   {
     keys: ['h'],
     footer: 'hint',
-    applies: ({ phase, state, hints }) => phase === 'predict' && state.hints < hints.length,
+    applies: ({ page, state, hints }) => page === 'question' && state.hints < hints.length,
     press(model) {
       model.change({ hints: model.state.hints + 1 });
       model.scroll = Number.MAX_SAFE_INTEGER;
@@ -67,14 +76,27 @@ export const labKeys: readonly LabKey[] = [
   },
   { keys: ['b', 'left', 'backspace'], footer: 'back', applies: canGoBack, press: back },
   {
+    keys: ['d'],
+    footer: ({ view }) => (view === 'details' ? 'fold' : 'details'),
+    applies: isOnStep,
+    press: toggled('details'),
+  },
+  {
+    keys: ['p'],
+    footer: ({ view }) => (view === 'picture' ? 'text' : 'picture'),
+    applies: isOnStep,
+    press: toggled('picture'),
+  },
+  { keys: ['o'], footer: 'open page', applies: ({ state }) => state.seen !== null, press: () => 'open-page' },
+  {
     keys: ['r'],
     footer: 'redo',
-    applies: ({ state }) => !state.playing && state.reached !== 'predict',
+    applies: ({ state }) => state.seen !== null,
     press: () => 'play',
   },
   { keys: ['down', 'j'], footer: '', applies: always, press: scrolled(() => 1) },
   { keys: ['up', 'k'], footer: '', applies: always, press: scrolled(() => -1) },
-  { keys: ['pagedown', 'space'], footer: '', applies: always, press: scrolled((room) => room) },
+  { keys: ['pagedown'], footer: '', applies: always, press: scrolled((room) => room) },
   { keys: ['pageup'], footer: '', applies: always, press: scrolled((room) => -room) },
   { keys: ['q'], footer: 'leave', applies: always, press: () => 'leave' },
   { keys: ['ctrl-c'], footer: '', applies: always, press: () => 'interrupt' },
@@ -89,31 +111,51 @@ export function keyFor(model: LabModel, name: string): LabKey | null {
   return labKeys.find((key) => key.keys.includes(name) && key.applies(model)) ?? null;
 }
 
+function canGoOn(model: LabModel): boolean {
+  const { page, pages, state, isMoreBelow } = model;
+  if (isMoreBelow) return true;
+  if (state.playing && (isOpen(model) || page === pages.at(-1))) return false;
+  return page !== 'failure' && model.isReady(page);
+}
+
+function describeNext(model: LabModel): string {
+  const { page, pages, state } = model;
+  if (isOpen(model) && state.choice !== null) return 'lock and run';
+  if (model.isMoreBelow) return 'read on';
+  if (isOpen(model)) return 'run, once answered';
+  if (page === 'end') return model.following ?? 'leave';
+  return page === pages.at(-1) ? 'next question' : 'next';
+}
+
 /**
  * Scrolls to the end of the page, then goes to the next page. Before the run, the reader has to predict the answer or
  * skip the question.
  */
 function next(model: LabModel): LabKeyEffect | null {
-  const { phase, state, chapter, isLast, at, pages } = model;
-  const isPredicted = state.choice !== null || state.skipped;
-  if (isOpen(model) && isPredicted) return 'play';
-  if (model.isMoreBelow) return scrolled((room) => room)(model);
-  if (phase === 'predict' && state.reached === 'predict') return chapter.question === null ? 'play' : null;
-  const following = pages[pages.indexOf(phase) + 1];
-  if (following !== undefined) model.show(following);
-  else if (isLast) return 'leave';
-  else model.goTo(at + 1, 'predict');
+  const { page, pages, state, chapter, isMoreBelow } = model;
+  const isDecided = chapter.question === null ? !isMoreBelow : state.choice !== null;
+  if (page === 'question' && !state.isLocked && !state.playing && isDecided) {
+    model.change({ isLocked: true });
+    return 'play';
+  }
+  if (isMoreBelow) return scrolled((room) => room)(model);
+  if (isOpen(model)) return null;
+  if (page === 'intro' && !state.playing && state.steps.length === 0) return 'play';
+  if (page === 'end') return model.following === null ? 'leave' : 'go-on';
+  const following = pages[pages.indexOf(page) + 1];
+  if (following === undefined) model.at += 1;
+  model.show(following ?? model.pages[0]!);
   return null;
 }
 
-function canGoBack({ phase, at, state }: LabModel): boolean {
-  return !state.playing && (phase !== 'predict' || at > 0);
+function canGoBack({ page, pages, at, state }: LabModel): boolean {
+  return page !== pages[0] || (at > 0 && !state.playing);
 }
 
 function back(model: LabModel): null {
-  const { phase, at, pages } = model;
-  const earlier = pages[pages.indexOf(phase) - 1];
-  if (earlier !== undefined) model.show(earlier);
-  else model.goTo(at - 1, 'predict');
+  const earlier = model.pages[model.pages.indexOf(model.page) - 1];
+  if (earlier === undefined) model.at -= 1;
+  // A reader who has come back to the lab has no run of the earlier chapters.
+  model.show(earlier ?? model.pages.at(model.state.seen === null ? 0 : -1)!);
   return null;
 }

@@ -1,3 +1,5 @@
+import { blankOut } from '../../lab/placeholders.ts';
+import type { ProseItem } from '../../lab/slide.ts';
 import type { Line, Paint } from '../line.ts';
 import type { LabModel } from './model.ts';
 import { proseLines } from './prose.ts';
@@ -18,4 +20,15 @@ export function indented(line: Line): Line {
 
 export function title(text: string, paint: Paint = 'bold'): Line {
   return indented([[paint, text]]);
+}
+
+/** A text of the lab. Its placeholders have their values once the chapter has run. */
+export function textOfItem({ state }: LabModel, { line, markdown, condition }: ProseItem): string {
+  if (condition === undefined && !markdown.includes('{{')) return markdown;
+  return state.seen?.texts.get(line) ?? (condition === undefined ? blankOut(markdown) : '');
+}
+
+/** Puts an empty line between the blocks that have lines. */
+export function spaced(...blocks: readonly (readonly Line[])[]): readonly Line[] {
+  return blocks.filter((block) => block.length > 0).flatMap((block, i) => (i === 0 ? block : [[], ...block]));
 }

@@ -1,26 +1,31 @@
 import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import type { Course, ChapterResult } from '../../lab/course.ts';
+import type { CoursePlace } from '../../lab/place.ts';
+import { planLab, type ChapterPlan } from '../../lab/plan-slides.ts';
+import { commandsOfSlide, type Slide } from '../../lab/slide.ts';
+import type { Observation } from '../../observe/observation.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { noProgress, type LabProgress } from '../../lab/progress.ts';
 import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 
-export const phases = ['predict', 'run', 'observe', 'explain'] as const;
-export type Phase = (typeof phases)[number];
+/** `question` is the page at which the reader starts the run, also in a lab without a question. */
+export type LabScreenPage = Slide | 'intro' | 'question' | 'explain' | 'failure' | 'end';
 
 /** An action of a key that changes more than the model. */
-export type LabKeyEffect = 'play' | 'leave' | 'interrupt' | 'suspend' | 'redraw';
+export type LabKeyEffect = 'play' | 'open-page' | 'go-on' | 'leave' | 'interrupt' | 'suspend' | 'redraw';
 
 /** The reader's progress in a chapter. */
 export interface ChapterState {
   /** The index of the chosen answer; null if the reader has chosen none or skipped the question. */
   readonly choice: number | null;
-  readonly skipped: boolean;
-  /** The last page that the reader has reached. Later pages are hidden. */
-  readonly reached: Phase;
+  /** The commands after the question have begun, so the choice is final. */
+  readonly isLocked: boolean;
   readonly playing: boolean;
   readonly steps: readonly LabStep[];
-  /** The result of the chapter; null until it has run. */
+  /** By the line of the command before; null if the cluster was not up. */
+  readonly observations: ReadonlyMap<number | null, Observation | null>;
+  /** The result of the chapter; null until it has run or failed. */
   readonly seen: ChapterResult | null;
   /** True once the reader has reached the last page. */
   readonly read: boolean;
@@ -30,17 +35,19 @@ export interface ChapterState {
 
 const unread: ChapterState = {
   choice: null,
-  skipped: false,
-  reached: 'predict',
+  isLocked: false,
   playing: false,
   steps: [],
+  observations: new Map(),
   seen: null,
   read: false,
   hints: 0,
 };
 
 export interface LabModelOptions {
-  readonly course: Pick<Course, 'lab' | 'chapters'>;
+  readonly course: Pick<Course, 'lab' | 'chapters' | 'cluster' | 'play'>;
+  /** The place of the lab, with this lab counted as done; null for a user's own file. */
+  readonly place: CoursePlace | null;
   readonly progress: LabProgress;
   readonly ascii: boolean;
   /** The beginning of a command line that the user types in another terminal. */
@@ -54,20 +61,28 @@ export class LabModel {
   readonly glyphs: Glyphs;
   readonly ascii: boolean;
   readonly called: string;
+  readonly place: CoursePlace | null;
+  readonly #plans: readonly ChapterPlan[];
   #size: Size;
   #chapters: readonly ChapterState[];
   #answers: readonly (boolean | null)[];
   /** The first answer that the reader has chosen on this screen, by chapter. */
   readonly predictions: (number | null)[] = [];
   at: number;
-  phase: Phase = 'predict';
+  page: LabScreenPage;
+  /** `details` has all commands of a step with their whole output. */
+  view: 'step' | 'details' | 'picture' = 'step';
+  /** A message that stays until the next key. */
+  notice: string | null = null;
   /** The number of lines that are scrolled past. */
   scroll = 0;
   /** The largest value of `scroll` for the page as it was last drawn. */
   scrollMax = 0;
 
-  constructor({ course, progress, ascii, called, size }: LabModelOptions) {
+  constructor({ course, place, progress, ascii, called, size }: LabModelOptions) {
     this.course = course;
+    this.place = place;
+    this.#plans = planLab(course.lab);
     this.ascii = ascii;
     this.called = called;
     this.glyphs = ascii ? asciiGlyphs : unicodeGlyphs;
@@ -79,6 +94,7 @@ export class LabModel {
     } = progress.chapter < course.chapters.length ? progress : noProgress;
     this.#chapters = course.chapters.map((_, i) => (i === chapter ? { ...unread, choice } : unread));
     this.at = chapter;
+    this.page = this.pages[0]!;
     this.#answers = answers;
   }
 
@@ -98,9 +114,56 @@ export class LabModel {
     return hintsOf(this.chapter);
   }
 
-  /** The pages of this chapter. Not every chapter has an explanation. */
-  get pages(): readonly Phase[] {
-    return explanationsOf(this.chapter).length > 0 ? phases : phases.slice(0, -1);
+  get plan(): ChapterPlan {
+    return this.#plans[this.at]!;
+  }
+
+  get slides(): readonly Slide[] {
+    return [...this.plan.opening, ...this.plan.slides];
+  }
+
+  /** The pages of this chapter. After a failure, they end before the first step that did not run to its end. */
+  get pages(): readonly LabScreenPage[] {
+    const { plan, state, chapter } = this;
+    const pages: LabScreenPage[] = plan.opening.length > 0 ? ['intro', ...plan.opening] : [];
+    pages.push('question', ...plan.slides);
+    if (state.seen !== null && state.seen.verdict !== 'passed') {
+      const end = pages.findIndex((page) => !this.isReady(page));
+      return [...(end < 0 ? pages : pages.slice(0, end)), 'failure'];
+    }
+    if ((state.seen?.after ?? explanationsOf(chapter)).length > 0) pages.push('explain');
+    return this.isLast ? [...pages, 'end'] : pages;
+  }
+
+  /** False while the run has not got as far as the page. */
+  isReady(page: LabScreenPage): boolean {
+    const { seen, observations } = this.state;
+    if (typeof page === 'string') return seen !== null || page === 'intro' || page === 'question';
+    const hasValues = page.items.some(
+      (item) => item.kind === 'text' && (item.condition !== undefined || item.markdown.includes('{{')),
+    );
+    if (seen === null && (page.isAnswer || (hasValues && this.plan.slides.includes(page)))) return false;
+    return (
+      (page.pictureLine === null || observations.has(page.pictureLine)) &&
+      commandsOfSlide(page).every(({ line }) => this.stepAt(line)?.verdict === 'passed')
+    );
+  }
+
+  /** The observations up to a slide, from the beginning of the lab. */
+  observationsTo(slide: Slide): readonly (Observation | null)[] {
+    const own = this.slides.slice(0, this.slides.indexOf(slide) + 1);
+    return [
+      ...this.#chapters.slice(0, this.at).flatMap(({ observations }) => [...observations.values()]),
+      ...own.flatMap(({ pictureLine }) =>
+        pictureLine === null ? [] : [this.state.observations.get(pictureLine) ?? null],
+      ),
+    ];
+  }
+
+  /** What Enter opens after the lab; null if there is nothing. */
+  get following(): 'the tasks' | 'next lab' | null {
+    if (this.course.lab.tasks.length > 0) return 'the tasks';
+    return this.place?.next ? 'next lab' : null;
   }
 
   get isMoreBelow(): boolean {
@@ -123,9 +186,9 @@ export class LabModel {
   }
 
   get progress(): LabProgress {
-    const { read, choice } = this.state;
+    const { read, choice, seen } = this.state;
     const answers = this.#answers;
-    if (read) return { chapter: this.at + 1, answers };
+    if (read && seen?.verdict === 'passed') return { chapter: this.at + 1, answers };
     return { chapter: this.at, answers, ...(choice === null ? {} : { choice }) };
   }
 
@@ -137,34 +200,43 @@ export class LabModel {
     this.#chapters = this.#chapters.with(this.at, { ...this.state, ...change });
   }
 
-  /** Goes to a page that the reader has reached, or to the next one, and shows it from its top. */
-  show(phase: Phase): void {
-    this.phase = phase;
+  /** Shows a page of this chapter from its top. */
+  show(page: LabScreenPage): void {
+    this.page = page;
     this.scroll = 0;
-    const { reached } = this.state;
-    if (phases.indexOf(phase) > phases.indexOf(reached)) this.change({ reached: phase });
-    if (phase === this.pages.at(-1)) this.change({ read: true });
+    if (this.view === 'picture') this.view = 'step';
+    if (page === 'explain' || (page !== 'failure' && page === this.pages.findLast((one) => one !== 'end')))
+      this.change({ read: true });
   }
 
-  goTo(chapter: number, phase: Phase): void {
-    this.at = chapter;
-    this.show(phase);
-  }
-
-  began(): void {
-    this.change({ playing: true, steps: [], seen: null });
-    this.show('run');
-  }
-
-  stepped(step: LabStep): void {
-    this.change({ steps: [...this.state.steps, step] });
+  /** Runs the steps before the question, or the chapter once the choice is final. */
+  async play(onChange: () => void): Promise<void> {
+    const { isLocked, seen: earlier } = this.state;
+    if (earlier !== null || !isLocked) this.change({ steps: [], observations: new Map() });
+    this.change({ playing: true, seen: null });
+    this.show(this.pages[this.pages.indexOf(isLocked ? 'question' : 'intro') + 1]!);
+    onChange();
+    const onStep = (step: LabStep): void => {
+      this.change({ steps: [...this.state.steps, step] });
+      onChange();
+    };
+    const seen = await this.course.play(this.at, onStep, {
+      untilLine: isLocked ? undefined : this.plan.opening.flatMap(commandsOfSlide).at(-1)!.line,
+      pictureLines: new Set(this.slides.map(({ pictureLine }) => pictureLine)),
+      onObserved: (line, observation) => {
+        this.change({ observations: new Map(this.state.observations).set(line, observation) });
+        onChange();
+      },
+    });
+    this.change({ playing: false });
+    if (isLocked || seen.verdict !== 'passed') this.#end(seen);
+    onChange();
   }
 
   /** Stores the result of a chapter. Only the first answer counts, even if the chapter runs again. */
-  ended(seen: ChapterResult): void {
-    this.change({ playing: false, seen });
-    // The error is at the end of the page.
-    if (seen.verdict !== 'passed') this.scroll = Number.MAX_SAFE_INTEGER;
+  #end(seen: ChapterResult): void {
+    this.change({ seen });
+    if (seen.verdict !== 'passed') this.show('failure');
     const { choice } = this.state;
     if (seen.verdict !== 'passed' || this.#answers[this.at] !== undefined) return;
     const answers = Array.from({ length: this.at + 1 }, (_, i) => this.#answers[i] ?? null);

@@ -1,42 +1,38 @@
-import { columnsOf, textOfCell } from '../../commands/shared/replica-columns.ts';
-import { judgeState } from '../../commands/shared/replica-state.ts';
-import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
-import { keptNames } from '../../lab/saved-names.ts';
-import { type Section, blocksOf } from '../../lab/lab.ts';
-import { type Line, type Span, lineText } from '../line.ts';
-import { commandLines, outputLines, plannedLines } from './command-lines.ts';
-import { indented, prose, title, widthOfPage } from './layout.ts';
+import { blocksOf } from '../../lab/lab.ts';
+import type { LabStep } from '../../lab/lab-run.ts';
+import type { CoursePlace } from '../../lab/place.ts';
+import { plainCommandText } from '../../lab/plain-command.ts';
+import { commandsOfSlide, type ProseItem } from '../../lab/slide.ts';
+import { lineText, safe, type Line } from '../line.ts';
+import { commandLines, outputLines, ranLines, sentenceLines } from './command-lines.ts';
+import { indented, prose, spaced, textOfItem, title, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { paragraph } from './prose.ts';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { count } from '../../../lib/text.ts';
-import type { Glyphs } from '../glyphs.ts';
-import { withoutLabTitle } from '../../lab/lab-syntax.ts';
-import { requireKind } from '../../../engines/engines.ts';
 
-/** The text before the question, the question with its answers, and the hints. */
-export function predictPage(model: LabModel): readonly Line[] {
-  const { chapter, state, hints } = model;
-  const before = sectionsBefore(model).flatMap((section) => sectionText(model, section));
-  const lines: Line[] = [...before];
-  const { question } = chapter;
-  if (question !== null) {
-    lines.push(...(lines.length > 0 ? [[]] : []), title('PREDICT'), ...prose(model, question.text), []);
-    lines.push(...answers(model));
-    const said = state.skipped
-      ? 'You skipped it.'
-      : state.choice === null
-        ? 'Answer with a letter, or s to skip.'
-        : null;
-    if (said !== null) lines.push([], indented([['dim', said]]));
-  }
-  const shown = hints.slice(0, state.hints);
-  if (shown.length > 0) lines.push([], title('HINTS'), ...shown.flatMap((hint) => hintLines(model, hint)));
-  return lines;
+export function introPage(model: LabModel): readonly Line[] {
+  const start = indented([['dim', 'Enter starts the cluster.']]);
+  return spaced(itemLines(model, model.plan.intro), model.state.steps.length === 0 ? [start] : []);
 }
 
-function hintLines(model: LabModel, hint: string): readonly Line[] {
-  return paragraph(hint, widthOfPage(model), model.ascii, '- ', '  ').map(indented);
+/** The text before the question, the question with its answers, and the hints. */
+export function questionPage(model: LabModel): readonly Line[] {
+  const { chapter, state, hints, plan, ascii } = model;
+  const open = state.isLocked ? 'You skipped it.' : 'Answer with a letter, or s to skip.';
+  const shown = hints
+    .slice(0, state.hints)
+    .flatMap((hint) => paragraph(hint, widthOfPage(model), ascii, 'Hint: ', '      ').map(indented));
+  if (chapter.question === null) return spaced(itemLines(model, plan.lead), shown);
+  return spaced(
+    itemLines(model, plan.lead),
+    prose(model, chapter.question.text),
+    answers(model),
+    state.choice === null ? [indented([['dim', open]])] : [],
+    shown,
+  );
+}
+
+function itemLines(model: LabModel, items: readonly ProseItem[]): readonly Line[] {
+  return spaced(...items.map((item) => prose(model, textOfItem(model, item))));
 }
 
 function answers(model: LabModel): readonly Line[] {
@@ -44,112 +40,104 @@ function answers(model: LabModel): readonly Line[] {
   return chapter.question!.answers.flatMap(({ text }, i) => {
     const isChosen = state.choice === i;
     const mark = isChosen ? glyphs.selected : ' ';
-    const locked = isChosen && state.reached !== 'predict' ? '  LOCKED' : '';
+    const locked = isChosen && state.isLocked ? '  LOCKED' : '';
     return paragraph(`${text}${locked}`, widthOfPage(model), ascii, ` ${mark}${'abcd'[i]!}) `, '     ').map(
       (line): Line => (isChosen ? [['bold', lineText(line)]] : line),
     );
   });
 }
 
-/** Sections up to the question; without one, up to the first commands. */
-export function sectionsBefore({ chapter }: LabModel): readonly Section[] {
-  const { sections } = chapter;
-  const question = sections.findIndex(({ kind }) => kind === 'predict');
-  const first = sections.findIndex(({ parts }) => parts.some(({ kind }) => kind === 'block'));
-  return sections.slice(0, question >= 0 ? question : first + 1);
-}
-
-/** The prose of a section, and its commands before they run. */
-function sectionText(model: LabModel, { heading, parts }: Section): readonly Line[] {
-  const lines: Line[] = heading === null ? [] : [[], title(heading)];
-  for (const part of parts) {
-    if (lines.length > 0) lines.push([]);
-    if (part.kind === 'text') lines.push(...prose(model, withoutLabTitle(part.markdown)));
-    if (part.kind === 'block')
-      lines.push(...part.block.commands.flatMap((command) => plannedLines(model, command)));
-  }
-  return lines;
-}
-
-/** The answer that the run proved right, the output that proves it, and the state of the cluster now. */
-export function observePage(model: LabModel): readonly Line[] {
-  const { chapter, state, ascii, called, glyphs } = model;
-  const { seen } = state;
-  if (seen === null) return [];
-  const lines: Line[] = [];
-  if (seen.right !== null) {
-    const answer = chapter.question!.answers[seen.right]!.text;
-    lines.push(
-      title('WHAT HAPPENED'),
-      ...paragraph(answer, widthOfPage(model), ascii, ` ${'abcd'[seen.right]!}) `, '    '),
-      [],
-      indented(guessLine(model, seen.right)),
-      [],
-      ...evidenceLines(model, chapter.question!.answers[seen.right]!.expression),
-    );
-  }
-  if (seen.snapshot !== null) {
-    lines.push(title('THE CLUSTER NOW'));
-    for (const node of seen.snapshot.nodes) lines.push(indented(roleWord(node, seen.snapshot, glyphs)));
-    lines.push([], ...prose(model, 'It still runs. To look at it, type this in another terminal:'));
-    lines.push(...commandLines(model, `${called} watch -c ${seen.snapshot.cluster}`));
-  }
-  return lines;
-}
-
-/** The commands whose results decide the answer, with their output. */
-function evidenceLines(model: LabModel, expression: string): readonly Line[] {
-  const asked = fieldsIn(expression);
-  return blocksOf(model.chapter)
-    .flatMap(({ commands }) => commands)
-    .filter((command) => keptNames(command).some((name) => asked.has(name)))
-    .flatMap(({ line, text }) => {
-      const step = model.stepAt(line);
-      return step === undefined ? [] : [...commandLines(model, text), ...outputLines(model, step), []];
-    });
-}
-
-function guessLine({ state, glyphs }: LabModel, right: number): Line {
-  if (state.choice === null) return [['dim', 'You made no prediction.']];
-  const letter = 'abcd'[state.choice]!;
-  const verdict: Span =
-    state.choice === right ? ['good', `${glyphs.ok} right`] : ['caution', `${glyphs.cut} not what happened`];
-  return [`Your answer ${letter}: `, verdict];
-}
-
-/** The explanation, with values and event numbers from this run. */
-export function explainPage(model: LabModel): readonly Line[] {
-  const { seen } = model.state;
-  if (seen === null) return [];
-  return seen.after.flatMap(({ heading, text }, i): Line[] => [
-    ...(i === 0 ? [] : [[] as Line]),
-    title(heading.toUpperCase() === 'EXPLAIN' ? 'EXPLAIN' : heading),
-    ...prose(model, text),
-  ]);
-}
-
-/** One line about a node: its role and its most important values. */
-function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
-  const { id, state, role, keys, stopped } = node;
-  const { face } = requireKind(snapshot);
-  const shown = judgeState(node, snapshot, face);
-  const sign: Span =
-    state === 'paused'
-      ? ['caution', glyphs.paused]
-      : state !== 'running' || stopped !== null
-        ? ['bad', glyphs.down]
-        : shown.sign === 'leader'
-          ? [shown.isReplaced ? 'bad' : 'bold', glyphs.leader]
-          : glyphs.replica;
-  const facts = [
-    state === 'running' ? (stopped === null ? (role ?? '?') : 'halted') : state,
-    ...(role === null
+/** Stands in for a page until the run has got that far. */
+export function waitingPage(model: LabModel): readonly Line[] {
+  const { course, chapter, state, plan, glyphs } = model;
+  const own = state.isLocked
+    ? blocksOf(chapter).flatMap(({ commands }) => commands)
+    : plan.opening.flatMap(commandsOfSlide);
+  const last = state.steps.at(-1)?.line ?? chapter.sections[0]!.line;
+  const earlier = blocksOf({
+    sections: course.chapters.slice(0, model.at).flatMap(({ sections }) => sections),
+  });
+  const isRepeating = earlier.some(({ commands }) => commands.some(({ line }) => line > last));
+  if (isRepeating) return prose(model, 'The commands of the earlier questions run first, on a new cluster.');
+  const ran = own.filter(({ line }) => line <= last).length;
+  const running = own[ran];
+  return spaced(
+    [indented([...drawBar(model, ran, own.length), `  ${ran} of ${own.length} commands have run`])],
+    running === undefined || running.words[0] === 'expect'
       ? []
-      : columnsOf(face)
-          .slice(0, 2)
-          .map((field) => `${field.title.toLowerCase()} ${textOfCell(field.cell(node))}`)),
-    // A cluster without any keys may have tables, and must not look empty.
-    ...(keys === null || snapshot.nodes.every((one) => (one.keys ?? 0) === 0) ? [] : [count(keys, 'key')]),
+      : commandLines(model, plainCommandText(running), 'dim', glyphs.selected),
+  );
+}
+
+function drawBar({ glyphs }: LabModel, done: number, total: number): Line {
+  const cells = 24;
+  const full = Math.ceil((cells * done) / Math.max(1, total));
+  return [
+    ['bold', glyphs.played.repeat(full)],
+    ['dim', glyphs.dot.repeat(cells - full)],
   ];
-  return [sign, ` ${id}  `, ['dim', facts.join('  ')]];
+}
+
+/** What did not pass, with nothing folded, and then the commands that led to it. */
+export function failurePage(model: LabModel): readonly Line[] {
+  const { state, slides, course, ascii } = model;
+  const failed = state.steps.filter(({ verdict }) => verdict !== 'passed');
+  const commands = slides
+    .map(commandsOfSlide)
+    .find((own) => own.some(({ line }) => line === failed[0]?.line));
+  const before = (commands ?? [])
+    .flatMap(({ line }) => model.stepAt(line) ?? [])
+    .filter((one) => !failed.includes(one));
+  const advice =
+    state.seen?.verdict === 'mistake'
+      ? 'Correct the file, then start the lab again.'
+      : 'Something did not go as expected. r runs it again.';
+  const describe = (step: LabStep): readonly Line[] => [
+    title(safe(`${course.lab.file}:${step.line}`, ascii), 'dim'),
+    ...(step.kind === 'command' ? ranLines(model, step) : outputLines(model, step)),
+  ];
+  return spaced(
+    [title(advice, 'bad')],
+    ...failed.map(describe),
+    before.length === 0
+      ? []
+      : [title('Before it:', 'dim'), ...before.flatMap((step) => ranLines(model, step))],
+  );
+}
+
+/** The explanation, with values from this run. */
+export function explainPage(model: LabModel): readonly Line[] {
+  return spaced(
+    ...model.state.seen!.after.map(({ heading, text }) => [
+      ...(heading.toLowerCase() === 'explain' ? [] : [title(safe(heading, model.ascii))]),
+      ...prose(model, text),
+    ]),
+  );
+}
+
+/** The reader's score and place, and the points of the lab once more. */
+export function endPage(model: LabModel): readonly Line[] {
+  const { course, score, place, glyphs } = model;
+  const points = blocksOf(course.lab).flatMap(({ commands }) =>
+    commands.flatMap(({ marks }) => marks?.point || []),
+  );
+  const scored = score.asked === 0 ? '' : ` Right predictions: ${score.right} of ${score.asked}.`;
+  return spaced(
+    prose(model, `You have finished **${course.lab.front.title}**.${scored}`),
+    points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
+    place === null ? [] : placeLines(model, place),
+    prose(model, describeFollowing(model)),
+  );
+}
+
+function placeLines(model: LabModel, { track, number, total, done, part }: CoursePlace): readonly Line[] {
+  return [
+    ...prose(model, `This was lab ${number} of ${total} in the ${track}, from the part "${part}".`),
+    indented([...drawBar(model, done, total), `  ${done} of ${total} done`]),
+  ];
+}
+
+function describeFollowing({ following, place }: LabModel): string {
+  if (following === 'the tasks') return 'Enter goes on to the tasks of this lab.';
+  return place?.next ? `Enter goes on to lab ${place.next.number}, **${place.next.name}**.` : '';
 }

@@ -1,4 +1,5 @@
 import type { Course } from '../../lab/course.ts';
+import type { CoursePlace } from '../../lab/place.ts';
 import type { LabProgress } from '../../lab/progress.ts';
 import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
@@ -9,6 +10,9 @@ import { keyFor } from './keys.ts';
 import { LabModel } from './model.ts';
 
 export interface LabIo extends ScreenIo {
+  readonly place: CoursePlace | null;
+  /** Writes and opens the page of the run so far. Returns a message for the reader. */
+  openPage(predictions: readonly (number | null)[]): Promise<string>;
   /** Called with the reader's progress when the screen closes, also after an error. */
   onEnd(progress: LabProgress, predictions: readonly (number | null)[]): void;
 }
@@ -22,24 +26,32 @@ export async function openLabScreen(
   progress: LabProgress,
   ascii: boolean,
   io: LabIo,
-): Promise<void> {
-  const model = new LabModel({ course, progress, ascii, called: io.called, size: sizeOf(io.stdout) });
+): Promise<'leave' | 'go-on'> {
+  const model = new LabModel({
+    course,
+    place: io.place,
+    progress,
+    ascii,
+    called: io.called,
+    size: sizeOf(io.stdout),
+  });
   try {
-    await new LabScreen(course, model, io).show();
+    return await new LabScreen(model, io).show();
   } finally {
     io.onEnd(model.progress, model.predictions);
   }
 }
 
 class LabScreen extends ScreenSource {
-  readonly #course: Course;
+  readonly #io: LabIo;
   readonly #model: LabModel;
-  readonly #terminal: OnTerminal<void>;
+  readonly #terminal: OnTerminal<'leave' | 'go-on'>;
   readonly #painter: Painter;
+  #isWritingPage = false;
 
-  constructor(course: Course, model: LabModel, io: ScreenIo) {
+  constructor(model: LabModel, io: LabIo) {
     super();
-    this.#course = course;
+    this.#io = io;
     this.#model = model;
     this.#terminal = new OnTerminal(io, this, (size) => {
       model.resize(size);
@@ -53,30 +65,27 @@ class LabScreen extends ScreenSource {
   paste(): void {}
 
   press(name: string): void {
+    const fail = (error: unknown): void => this.#terminal.fail(error);
+    this.#model.notice = null;
     const effect = keyFor(this.#model, name)?.press(this.#model) ?? null;
-    this.#changed();
-    if (effect === 'play') void this.#play();
-    else if (effect === 'leave') this.#terminal.end();
+    if (effect === 'play') this.#model.play(() => this.#changed()).catch(fail);
+    else if (effect === 'open-page') this.#openPage().catch(fail);
+    else if (effect === 'leave' || effect === 'go-on') this.#terminal.end(effect);
     else if (effect !== null) this.#terminal.carryOut(effect);
+    this.#changed();
   }
 
-  show(): Promise<void> {
+  show(): Promise<'leave' | 'go-on'> {
     return this.#terminal.show();
   }
 
-  async #play(): Promise<void> {
-    this.#model.began();
+  async #openPage(): Promise<void> {
+    this.#model.notice = 'replab is writing the page.';
+    if (this.#isWritingPage) return;
+    this.#isWritingPage = true;
+    this.#model.notice = await this.#io.openPage(this.#model.predictions);
+    this.#isWritingPage = false;
     this.#changed();
-    try {
-      const seen = await this.#course.play(this.#model.at, (step) => {
-        this.#model.stepped(step);
-        this.#changed();
-      });
-      this.#model.ended(seen);
-      this.#changed();
-    } catch (error) {
-      this.#terminal.fail(error);
-    }
   }
 
   #changed(): void {

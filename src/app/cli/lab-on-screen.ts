@@ -1,0 +1,99 @@
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
+import { foldLine } from '../../lib/fold.ts';
+import type { LabRequest } from '../commands/command.ts';
+import { wordFor } from '../lab/catalogue.ts';
+import type { Course } from '../lab/course.ts';
+import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
+import { openLabReport } from '../lab/lab-report.ts';
+import { openCourse } from '../lab/labs.ts';
+import { openPageOfCourse } from '../lab/open-page.ts';
+import { describeCoursePlace, findCoursePlace, findDoneLabs, type CoursePlace } from '../lab/place.ts';
+import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/progress.ts';
+import { saidWithBusy } from '../lab/step-output.ts';
+import { exitOf } from '../lab/verdict.ts';
+import { openLabScreen } from '../tui/lab/screen.ts';
+import { labAid } from './lab-aid.ts';
+import { wantsColour } from './output.ts';
+import type { ShowOptions } from './show.ts';
+
+/** Shows a lab, and then prints how it ended. Null for a lab that has only tasks, and so no commands for the screen. */
+export async function runLabOnScreen(
+  { context, asked }: LabRequest,
+  { output, signal, onOpen, onGoOn }: ShowOptions,
+): Promise<number | null> {
+  const { stdin, stdout, env } = process;
+  const aid = labAid(signal, output);
+  const report = await openLabReport(asked.report, context);
+  const course = await openCourse(asked, context, aid, report);
+  const { lab } = course;
+  if (blocksOf(lab).length === 0) return null;
+  const place = findPlaceOnceDone(context.root, lab, asked.tour);
+  let progress = readProgress(context.root)[labelOfLab(lab)] ?? noProgress;
+  let predictions: readonly (number | null)[] = [];
+  let pageNote: string | null = null;
+  let isGoingOn = false;
+  try {
+    const ending = await openLabScreen(course, progress, false, {
+      stdin,
+      stdout,
+      colour: wantsColour(stdout, env),
+      called: aid.calledElsewhere,
+      place,
+      signal,
+      onOpen,
+      openPage: async (chosen) => (pageNote = await openPageOfCourse(course, chosen, context)),
+      onEnd(reached, chosen) {
+        [progress, predictions] = [reached, chosen];
+        saveProgress(context.root, lab, reached);
+      },
+    });
+    isGoingOn = ending === 'go-on';
+  } finally {
+    const { dir, left } = await course.close(predictions);
+    const said = [
+      ...describeLeaving(course, progress, isGoingOn ? null : place, aid.called),
+      ...describeFailures(course, aid.width),
+      dir === null ? null : `What happened is kept in ${dir}`,
+      left,
+      pageNote,
+      await report?.write(),
+    ].filter((line) => typeof line === 'string');
+    if (!output.quiet) output.err(`${output.style.dim(said.join('\n'))}\n`);
+  }
+  if (isGoingOn) onGoOn?.();
+  return course.verdict === 'interrupted' ? exitCodes.ok : exitOf[course.verdict];
+}
+
+function findPlaceOnceDone(root: string, lab: Lab, isTour: boolean): CoursePlace | null {
+  const place = findCoursePlace(root, lab, isTour);
+  return place === null || findDoneLabs(root).has(lab.name) ? place : { ...place, done: place.done + 1 };
+}
+
+function describeFailures({ lab, failures }: Course, width: number): readonly string[] {
+  return failures
+    .filter(({ verdict }) => verdict !== 'interrupted')
+    .flatMap((step) => [
+      `${lab.file}:${step.line}`,
+      ...saidWithBusy(step)
+        .split('\n')
+        .flatMap((line) => foldLine(`  ${line}`, width)),
+    ]);
+}
+
+function describeLeaving(
+  { lab, chapters }: Course,
+  { chapter, answers }: LabProgress,
+  place: CoursePlace | null,
+  called: string,
+): readonly string[] {
+  const asked = answers.filter((one) => one !== null);
+  const right = asked.filter((one) => one).length;
+  const score = asked.length === 0 ? '' : ` Right predictions: ${right} of ${asked.length}.`;
+  if (chapter >= chapters.length)
+    return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePlace(place, called)];
+  return [
+    `You left the lab ${lab.name} at question ${chapter + 1} of ${chapters.length}.${score}`,
+    'To continue:',
+    `  ${called} lab ${place?.track === 'tour' ? 'next --tour' : `run ${wordFor(lab)}`}`,
+  ];
+}

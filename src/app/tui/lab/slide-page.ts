@@ -1,0 +1,75 @@
+import { nameOfCommand } from '../../lab/plain-command.ts';
+import { commandsOfSlide, type Slide } from '../../lab/slide.ts';
+import type { Line } from '../line.ts';
+import { drawPicture } from '../picture/picture.ts';
+import { commandLines, ranLines } from './command-lines.ts';
+import { prose, spaced, title } from './layout.ts';
+import type { LabModel } from './model.ts';
+import { listShownCommands, readAnswerOfItem, slideText, type Brevity } from './slide-text.ts';
+
+/** The rows of a picture, with the empty line above it. */
+const pictureRows = { least: 10, good: 13, best: 16 } as const;
+/** The text takes at least this many rows if there is room, so that the picture stays in its place from step to step. */
+const steadyRows = 10;
+
+/** One step: its text, and below it the picture of the cluster after it. */
+export function slidePage(model: LabModel, slide: Slide, room: number): readonly Line[] {
+  if (model.view === 'details' && commandsOfSlide(slide).length > 0) return detailLines(model, slide);
+  if (model.view === 'picture')
+    return pictureLines(model, slide, room) ?? prose(model, 'There is no picture of this step.');
+  const text = fitText(model, slide, room);
+  const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
+  const picture = room - rows < pictureRows.least ? null : pictureLines(model, slide, room - rows - 1);
+  if (picture === null) return text;
+  return [...Array.from({ length: rows + 1 }, (_, i) => text[i] ?? []), ...picture];
+}
+
+function fitText(model: LabModel, slide: Slide, room: number): readonly Line[] {
+  let text: readonly Line[] = [];
+  for (const [brevity, most] of listLayouts(model, slide, room)) {
+    text = slideText(model, slide, brevity);
+    if (text.length <= most) break;
+  }
+  return text;
+}
+
+/**
+ * The ways to show a step, the best first, each with the rows that its text may take. The picture matters more than
+ * early commands, and less than output that is the lesson.
+ */
+function* listLayouts(model: LabModel, slide: Slide, room: number): Generator<readonly [Brevity, number]> {
+  const shown = listShownCommands(slide);
+  const whole: Brevity = { hasNotes: true, mostOutput: room, hidden: 0 };
+  const brief: Brevity = { ...whole, hasNotes: false };
+  yield [whole, room - pictureRows.best];
+  yield [brief, room - pictureRows.least];
+  if (slide.point === null && !shown.some((item) => readAnswerOfItem(model, item).isLesson))
+    for (let hidden = 2; hidden < shown.length; hidden += 1)
+      yield [{ ...brief, hidden }, room - pictureRows.good];
+  yield [whole, room];
+  for (let mostOutput = room; mostOutput >= 3; mostOutput -= 1) yield [{ ...brief, mostOutput }, room];
+  for (let hidden = 1; hidden < shown.length; hidden += 1) yield [{ ...brief, mostOutput: 3, hidden }, room];
+}
+
+/** A slide with only prose keeps the picture of the step before. */
+function pictureLines(model: LabModel, slide: Slide, rows: number): readonly Line[] | null {
+  const [now, ...earlier] = model.observationsTo(slide).toReversed();
+  if (!now) return null;
+  const drawn = model.slides
+    .slice(0, model.slides.indexOf(slide) + 1)
+    .findLast((one) => one.pictureLine !== null);
+  const isNew = commandsOfSlide(drawn ?? slide).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
+  const before = isNew ? null : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
+  const size = { columns: model.size.columns, rows };
+  return drawPicture(now, { size, ascii: model.ascii, before: before ?? undefined });
+}
+
+function detailLines(model: LabModel, slide: Slide): readonly Line[] {
+  return spaced(
+    commandsOfSlide(slide).flatMap(({ line }) => ranLines(model, model.stepAt(line)!)),
+    [
+      title('To look at the cluster as it is now, type this in another terminal:', 'dim'),
+      ...commandLines(model, `${model.called} watch -c ${model.course.cluster}`, 'dim'),
+    ],
+  );
+}

@@ -1,0 +1,104 @@
+import { count } from '../../../lib/text.ts';
+import { isReporting, nameOfCommand, plainAnswerLines, plainCommandText } from '../../lab/plain-command.ts';
+import type { CommandItem, Slide, SlideItem } from '../../lab/slide.ts';
+import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
+import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
+import { indented, prose, textOfItem, widthOfPage } from './layout.ts';
+import type { LabModel } from './model.ts';
+import { paragraph } from './prose.ts';
+
+/** How much of its commands a step leaves out. Sentences and prose are never left out. */
+export interface Brevity {
+  /** The lines after the first one of a short answer. */
+  readonly hasNotes: boolean;
+  /** For each command whose output is the lesson. */
+  readonly mostOutput: number;
+  /** The number of commands that are only counted, from the first one. */
+  readonly hidden: number;
+}
+
+export function listShownCommands({ items }: Slide): readonly CommandItem[] {
+  return items.filter((item): item is CommandItem => item.kind === 'command' && !item.isFolded);
+}
+
+/** The sentences of a step, its commands with their answers, and its point. */
+export function slideText(model: LabModel, slide: Slide, brevity: Brevity): readonly Line[] {
+  const hidden: readonly SlideItem[] = listShownCommands(slide).slice(0, brevity.hidden);
+  const lines: Line[] = [];
+  let isAfterProse = false;
+  for (const item of slide.items) {
+    if (hidden.includes(item) && item !== hidden.at(-1)) continue;
+    const own = hidden.includes(item)
+      ? [describeLeftOut(model, count(hidden.length, 'command'))]
+      : itemLines(model, item, slide.point === null ? 'bold' : 'point', brevity);
+    if (own.length === 0) continue;
+    if (lines.length > 0 && (isAfterProse || item.kind === 'text')) lines.push([]);
+    isAfterProse = item.kind === 'text';
+    lines.push(...own);
+  }
+  const point = pointLines(model, slide);
+  return [...lines, ...(brevity.hasNotes && lines.length > 0 && point.length > 0 ? [[]] : []), ...point];
+}
+
+function itemLines(model: LabModel, item: SlideItem, paint: Paint, brevity: Brevity): readonly Line[] {
+  if (item.kind === 'text') return prose(model, textOfItem(model, item));
+  if (item.kind === 'command') return item.isFolded ? [] : answeredLines(model, item, paint, brevity);
+  if (item.kind === 'set-up') return sentenceLines(model, item.text, ['dim', model.glyphs.more], 'dim');
+  return paragraph(item.text, widthOfPage(model), model.ascii).map(indented);
+}
+
+/** The lines of an answer. `isLesson`: the reader needs all of them, as of a table or of siblings. */
+export function readAnswerOfItem(
+  model: LabModel,
+  { command, output }: CommandItem,
+): { readonly lines: readonly string[]; readonly isLesson: boolean } {
+  const lines = plainAnswerLines(command, model.stepAt(command.line)!, output);
+  const hasValues = nameOfCommand(command) === 'get' && lines.length > 2;
+  return { lines, isLesson: lines.length > 1 && (isReporting(command) || output !== undefined || hasValues) };
+}
+
+function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity: Brevity): readonly Line[] {
+  const { glyphs, ascii, size } = model;
+  const typed = commandLines(model, `replab ${plainCommandText(item.command)}`, undefined, ['dim', '$']);
+  const { lines, isLesson } = readAnswerOfItem(model, item);
+  if (isLesson) return [...typed, ...cutOutput(model, lines, brevity.mostOutput)];
+  const [head, ...notes] = lines;
+  if (head === undefined) return typed;
+  const inline: Line = [...typed.at(-1)!, ['dim', `  ${glyphs.arrow} `], [paint, safe(head.trim(), ascii)]];
+  const answered =
+    widthOfLine(inline) <= size.columns
+      ? typed.with(-1, inline)
+      : [...typed, ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint)];
+  if (notes.length === 0) return answered;
+  const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(notes.join('; '), ascii)})`]];
+  if (widthOfLine(noted) <= size.columns) return answered.with(-1, noted);
+  return brevity.hasNotes
+    ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
+    : answered;
+}
+
+/** Keeps the last line too, because it often has the verdict. */
+function cutOutput(model: LabModel, lines: readonly string[], most: number): readonly Line[] {
+  const head = lines.slice(0, -1).flatMap((line) => foldOutput(model, line));
+  const last = foldOutput(model, lines.at(-1)!);
+  const kept = Math.max(1, most - last.length - 1);
+  if (head.length <= kept + 1) return [...head, ...last];
+  return [...head.slice(0, kept), describeLeftOut(model, count(head.length - kept, 'line')), ...last];
+}
+
+function describeLeftOut({ glyphs }: LabModel, what: string): Line {
+  return indented([['dim', `${glyphs.more} d shows ${what} more`]]);
+}
+
+function pointLines(model: LabModel, { point, isAnswer }: Slide): readonly Line[] {
+  const { state, chapter, glyphs } = model;
+  const mark = ['point', glyphs.point] as const;
+  const told = point ? sentenceLines(model, point, mark, 'point') : [];
+  const right = isAnswer ? (state.seen?.right ?? null) : null;
+  if (right === null) return told;
+  const answer = `${'abcd'[right]!}) ${chapter.question!.answers[right]!.text}`;
+  const missed = state.choice === null ? '' : `You predicted ${'abcd'[state.choice]!}. `;
+  const text =
+    state.choice === right ? `**You were right:** ${answer}` : `**${missed}The answer is** ${answer}`;
+  return [...told, ...(point ? sentenceLines(model, text, ' ') : sentenceLines(model, text, mark, 'point'))];
+}
