@@ -4,6 +4,7 @@ import type { Slide, SlideItem } from './slide.ts';
 /** A plan is made for 80×24, so that a step has the same number on every terminal. */
 const columns = 76;
 const rowsAbovePicture = 8;
+const rowsOfScreen = 19;
 /** A guess, because the plan is made before the run. */
 const rowsOfReport = 3;
 
@@ -14,7 +15,8 @@ export function joinProse(slides: readonly Slide[]): readonly Slide[] {
     const prose = joined[i]!;
     if (prose.items.some(({ kind }) => kind !== 'text')) continue;
     const at = joined[i + 1]?.heading === prose.heading ? i : i - 1;
-    if (joined[at]?.heading === prose.heading && countPairRows(joined, at) <= rowsAbovePicture)
+    const room = joined[at]?.isTextOnly || joined[at + 1]?.isTextOnly ? rowsOfScreen : rowsAbovePicture;
+    if (joined[at]?.heading === prose.heading && countPairRows(joined, at) <= room)
       joined = mergePair(joined, at);
   }
   return joined;
@@ -44,6 +46,7 @@ function mergeTwo(first: Slide, second: Slide): Slide {
     point: first.point ?? second.point,
     isAnswer: first.isAnswer || second.isAnswer,
     isFix: first.isFix || second.isFix,
+    isTextOnly: (second.pictureLine === null ? first : second).isTextOnly,
     pictureLine: second.pictureLine ?? first.pictureLine,
   };
 }
@@ -52,7 +55,7 @@ function countPairRows(slides: readonly Slide[], at: number): number {
   return countSlideRows(slides[at]!) + countSlideRows(slides[at + 1]!);
 }
 
-function countSlideRows({ items, point, isAnswer }: Slide): number {
+export function countSlideRows({ items, point, isAnswer }: Slide): number {
   return items.reduce((sum, item) => sum + countItemRows(item), countRows(point ?? '') + (isAnswer ? 2 : 0));
 }
 

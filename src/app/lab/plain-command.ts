@@ -1,3 +1,4 @@
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { splitWords } from '../../lib/shell-words.ts';
 import type { CommandLine } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
@@ -45,7 +46,7 @@ export function plainCommandText({ text, negated }: CommandLine): string {
  */
 export function plainAnswerLines(
   command: Words,
-  { said }: Pick<LabStep, 'said'>,
+  { said, exit, document }: Pick<LabStep, 'said' | 'exit' | 'document'>,
   wanted?: readonly string[],
 ): readonly string[] {
   if (wanted?.length === 0) return [];
@@ -59,7 +60,9 @@ export function plainAnswerLines(
   const lines = !isError && (name === 'get' || name === 'sql') ? all : dropPlumbing(all);
   const chosen = lines.filter((line) => wanted?.some((text) => line.includes(text)));
   if (chosen.length > 0) return chosen;
-  if (silent.has(name) && !isError) return [];
+  const { seen = exit } = (document ?? {}) as { readonly seen?: unknown };
+  if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
+  if (silent.has(name)) return [];
   return name === 'get' ? lines : lines.map((line) => line.replace(/^ok \d+@\S+,/, 'ok,'));
 }
 

@@ -1,9 +1,16 @@
 import { blocksOf, chaptersOf, explanationsOf, type Chapter, type CommandLine, type Lab } from './lab.ts';
 import { withoutLabTitle } from './lab-syntax.ts';
-import { joinProse, limitSlides } from './merge-slides.ts';
+import { countSlideRows, joinProse, limitSlides } from './merge-slides.ts';
 import { nameOfCommand } from './plain-command.ts';
 import { fieldsInWord, keptNames } from './saved-names.ts';
-import { commandsOfSlide, emptySlide, type ProseItem, type Slide, type SlideItem } from './slide.ts';
+import {
+  commandsOfSlide,
+  dependsOnRun,
+  emptySlide,
+  type ProseItem,
+  type Slide,
+  type SlideItem,
+} from './slide.ts';
 
 /** The screens of a chapter, up to its explanation. */
 export interface ChapterPlan {
@@ -23,7 +30,21 @@ const mostCommands = 6;
 
 /** Divides each chapter into screens. It needs no run, so the run knows where to observe the cluster. */
 export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
-  return chaptersOf(lab).map(planChapter);
+  const chapters = chaptersOf(lab);
+  const plans = chapters.map(planChapter);
+  for (let i = 1; i < plans.length; i += 1) {
+    const { slides } = plans[i - 1]!;
+    if (explanationsOf(chapters[i - 1]!).length > 0 || !isClosingRemark(slides.at(-1)!)) continue;
+    plans[i - 1] = { ...plans[i - 1]!, slides: slides.slice(0, -1) };
+    plans[i] = { ...plans[i]!, lead: listProse(slides.slice(-1)) };
+  }
+  return plans;
+}
+
+/** A few lines at the end of a chapter lead to the next question, and need no screen of their own. */
+function isClosingRemark(slide: Slide): boolean {
+  const isFixed = slide.items.every((item) => item.kind === 'text' && !dependsOnRun(item));
+  return isFixed && !slide.isAnswer && countSlideRows(slide) <= 6;
 }
 
 /** The keys that the last `show:` up to this line has chosen. */
@@ -123,7 +144,8 @@ class SlideCutter {
     this.#output = undefined;
     for (const command of commands) {
       const { comment, marks } = command;
-      if (comment !== null || marks?.isSetUp || marks?.point !== undefined) {
+      const isRemark = isSetUp && nameOfCommand(command) === 'expect';
+      if ((comment !== null && !isRemark) || marks?.isSetUp || marks?.point !== undefined) {
         isSetUp = marks?.isSetUp === true && marks.point === undefined;
         this.#output = undefined;
       }
@@ -148,7 +170,8 @@ class SlideCutter {
   }
 
   #addSetUp(command: CommandLine): void {
-    if (command.comment !== null) this.#waiting.push({ kind: 'set-up', text: command.comment });
+    if (command.marks?.isSetUp && command.comment !== null)
+      this.#waiting.push({ kind: 'set-up', text: command.comment });
     this.#waiting.push({ kind: 'command', command, isFolded: true });
     this.#takes = 'nothing';
   }
@@ -169,6 +192,7 @@ class SlideCutter {
     this.#extend([{ kind: 'command', command, isFolded, output: this.#output }], {
       point,
       isFix: isFix || last.isFix,
+      isTextOnly: marks?.isTextOnly === true || last.isTextOnly,
       pictureLine: command.line,
     });
     if ((isFolded && isTold) || command === this.#deciding) this.#takes = 'checks';

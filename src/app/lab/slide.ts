@@ -9,6 +9,8 @@ export interface Slide {
   /** The slide tells the answer to the chapter's question. */
   readonly isAnswer: boolean;
   readonly isFix: boolean;
+  /** The picture appears only if the reader asks for it. */
+  readonly isTextOnly: boolean;
   /** The picture shows the cluster after the command in this line; null if the slide has only prose. */
   readonly pictureLine: number | null;
 }
@@ -34,9 +36,14 @@ export const emptySlide: Slide = {
   point: null,
   isAnswer: false,
   isFix: false,
+  isTextOnly: false,
   pictureLine: null,
 };
 
 export function commandsOfSlide({ items }: Slide): readonly CommandLine[] {
   return items.flatMap((item) => (item.kind === 'command' ? [item.command] : []));
+}
+
+export function dependsOnRun({ condition, markdown }: ProseItem): boolean {
+  return condition !== undefined || markdown.includes('{{');
 }

@@ -9,6 +9,8 @@ export interface StepMarks {
   readonly point?: string;
   /** The keys after `show:`. With none, the picture chooses again. */
   readonly keys?: readonly string[];
+  /** `show: nothing` gives the whole screen of this step to its text. */
+  readonly isTextOnly: boolean;
   /** The texts after `output:`. The step shows only lines that contain one of them. */
   readonly output?: readonly string[];
 }
@@ -34,7 +36,8 @@ export function readComments(lines: readonly string[]): {
     sentence,
     isSetUp: texts.has('set-up'),
     ...(point === undefined ? {} : { point }),
-    ...(keys === undefined ? {} : { keys: splitList(keys) }),
+    isTextOnly: keys === 'nothing',
+    ...(keys === undefined || keys === 'nothing' ? {} : { keys: splitList(keys) }),
     ...(output === undefined ? {} : { output: splitList(output) }),
   };
   return { comment, marks };

@@ -1,5 +1,5 @@
 import { blankOut } from '../../lab/placeholders.ts';
-import type { ProseItem } from '../../lab/slide.ts';
+import { dependsOnRun, type ProseItem } from '../../lab/slide.ts';
 import type { Line, Paint } from '../line.ts';
 import type { LabModel } from './model.ts';
 import { proseLines } from './prose.ts';
@@ -23,8 +23,9 @@ export function title(text: string, paint: Paint = 'bold'): Line {
 }
 
 /** A text of the lab. Its placeholders have their values once the chapter has run. */
-export function textOfItem({ state }: LabModel, { line, markdown, condition }: ProseItem): string {
-  if (condition === undefined && !markdown.includes('{{')) return markdown;
+export function textOfItem({ state }: LabModel, item: ProseItem): string {
+  const { line, markdown, condition } = item;
+  if (!dependsOnRun(item)) return markdown;
   return state.seen?.texts.get(line) ?? (condition === undefined ? blankOut(markdown) : '');
 }
 

@@ -2,7 +2,7 @@ import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import type { Course, ChapterResult } from '../../lab/course.ts';
 import type { CoursePlace } from '../../lab/place.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-slides.ts';
-import { commandsOfSlide, type Slide } from '../../lab/slide.ts';
+import { commandsOfSlide, dependsOnRun, type Slide } from '../../lab/slide.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { noProgress, type LabProgress } from '../../lab/progress.ts';
@@ -139,9 +139,7 @@ export class LabModel {
   isReady(page: LabScreenPage): boolean {
     const { seen, observations } = this.state;
     if (typeof page === 'string') return seen !== null || page === 'intro' || page === 'question';
-    const hasValues = page.items.some(
-      (item) => item.kind === 'text' && (item.condition !== undefined || item.markdown.includes('{{')),
-    );
+    const hasValues = page.items.some((item) => item.kind === 'text' && dependsOnRun(item));
     if (seen === null && (page.isAnswer || (hasValues && this.plan.slides.includes(page)))) return false;
     return (
       (page.pictureLine === null || observations.has(page.pictureLine)) &&

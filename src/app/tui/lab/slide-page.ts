@@ -18,6 +18,7 @@ export function slidePage(model: LabModel, slide: Slide, room: number): readonly
   if (model.view === 'picture')
     return pictureLines(model, slide, room) ?? prose(model, 'There is no picture of this step.');
   const text = fitText(model, slide, room);
+  if (slide.isTextOnly) return text;
   const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
   const picture = room - rows < pictureRows.least ? null : pictureLines(model, slide, room - rows - 1);
   if (picture === null) return text;
@@ -41,9 +42,13 @@ function* listLayouts(model: LabModel, slide: Slide, room: number): Generator<re
   const shown = listShownCommands(slide);
   const whole: Brevity = { hasNotes: true, mostOutput: room, hidden: 0 };
   const brief: Brevity = { ...whole, hasNotes: false };
-  yield [whole, room - pictureRows.best];
+  yield [whole, slide.isTextOnly ? room : room - pictureRows.best];
   yield [brief, room - pictureRows.least];
-  if (slide.point === null && !shown.some((item) => readAnswerOfItem(model, item).isLesson))
+  if (
+    slide.point === null &&
+    !slide.isTextOnly &&
+    !shown.some((item) => readAnswerOfItem(model, item).isLesson)
+  )
     for (let hidden = 2; hidden < shown.length; hidden += 1)
       yield [{ ...brief, hidden }, room - pictureRows.good];
   yield [whole, room];

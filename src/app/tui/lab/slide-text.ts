@@ -3,7 +3,7 @@ import { isReporting, nameOfCommand, plainAnswerLines, plainCommandText } from '
 import type { CommandItem, Slide, SlideItem } from '../../lab/slide.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
 import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
-import { indented, prose, textOfItem, widthOfPage } from './layout.ts';
+import { indented, prose, spaced, textOfItem, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { paragraph } from './prose.ts';
 
@@ -25,11 +25,12 @@ export function listShownCommands({ items }: Slide): readonly CommandItem[] {
 export function slideText(model: LabModel, slide: Slide, brevity: Brevity): readonly Line[] {
   const hidden: readonly SlideItem[] = listShownCommands(slide).slice(0, brevity.hidden);
   const lines: Line[] = [];
+  const end = slide.items.findLastIndex(({ kind }) => kind !== 'text') + 1;
   let isAfterProse = false;
-  for (const item of slide.items) {
+  for (const item of slide.items.slice(0, end)) {
     if (hidden.includes(item) && item !== hidden.at(-1)) continue;
     const own = hidden.includes(item)
-      ? [describeLeftOut(model, count(hidden.length, 'command'))]
+      ? [describeLeftOut(model, count(hidden.length, 'earlier command'))]
       : itemLines(model, item, slide.point === null ? 'bold' : 'point', brevity);
     if (own.length === 0) continue;
     if (lines.length > 0 && (isAfterProse || item.kind === 'text')) lines.push([]);
@@ -37,7 +38,8 @@ export function slideText(model: LabModel, slide: Slide, brevity: Brevity): read
     lines.push(...own);
   }
   const point = pointLines(model, slide);
-  return [...lines, ...(brevity.hasNotes && lines.length > 0 && point.length > 0 ? [[]] : []), ...point];
+  const closing = slide.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity));
+  return spaced(brevity.hasNotes ? spaced(lines, point) : [...lines, ...point], ...closing);
 }
 
 function itemLines(model: LabModel, item: SlideItem, paint: Paint, brevity: Brevity): readonly Line[] {
@@ -83,11 +85,11 @@ function cutOutput(model: LabModel, lines: readonly string[], most: number): rea
   const last = foldOutput(model, lines.at(-1)!);
   const kept = Math.max(1, most - last.length - 1);
   if (head.length <= kept + 1) return [...head, ...last];
-  return [...head.slice(0, kept), describeLeftOut(model, count(head.length - kept, 'line')), ...last];
+  return [...head.slice(0, kept), describeLeftOut(model, count(head.length - kept, 'more line')), ...last];
 }
 
 function describeLeftOut({ glyphs }: LabModel, what: string): Line {
-  return indented([['dim', `${glyphs.more} d shows ${what} more`]]);
+  return indented([['dim', `${glyphs.more} d shows ${what}`]]);
 }
 
 function pointLines(model: LabModel, { point, isAnswer }: Slide): readonly Line[] {
