@@ -89,6 +89,10 @@ describe('report', () => {
       [[dir, '-o', file], 4, /contains no recorded run/],
       [['l1', '-o', file], 4, /has no history called l1/],
       [['--from', '1h', '-o', file], 3, /leave no time/],
+      [['out.html'], 4, /Did you mean `.*report .*-o out\.html`/],
+      [['split-brain'], 4, /lab run split-brain --ci --report split-brain\.html/],
+      [['-o', file, '--scene', '1'], 3, /--scene needs a picture/],
+      [['-o', join(dir, 'run.svg'), '--scene', '2'], 3, /There is no scene 2\. This run has 1 scene\./],
       [['-o', dir], 3, /is a folder/],
       [['-o', join(dir, 'notes.md')], 3, /ends in \.html/],
       [['-o', join(dir, 'no/run.html')], 3, /There is no folder/],
@@ -145,4 +149,11 @@ test('a lab that fails has a page with all its clusters, and its kept folder giv
   const page = readFileSync(file!, 'utf8');
   expect(page).toMatch(/failed[^]*put x third[^]*not run/);
   expect(readFileSync(again!, 'utf8')).toBe(page);
+
+  const slide = join(dir, 'slide.svg');
+  expect(await json('report', kept, '-o', slide, '--scene', '2')).toMatchObject({
+    scene: { number: 2, total: 2 },
+  });
+  expect(readFileSync(slide, 'utf8')).toMatch(/^<\?xml[^]*Scene 2 of 2/);
+  expect(await say(['report'])).toMatchObject({ exit: 4, stderr: expect.stringContaining('down --keep') });
 });

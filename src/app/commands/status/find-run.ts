@@ -13,6 +13,8 @@ import type { Context } from '../command.ts';
 import { type Candidate, type Completes, wordFrom } from '../shared/completes.ts';
 import { historyFile, isLoadId } from '../shared/histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
+import { findLabFile, isLab, labNames, ownLabs } from '../shared/lab-names.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 export const runSummary =
@@ -27,12 +29,17 @@ export interface FoundRun {
 
 /**
  * `given` is the folder that a lab has kept, the name of that folder, the name of a cluster, or the id of a load. Null:
- * the cluster of `-c`, or the only one. Throws `no-such-run`, and the errors of a missing cluster or history.
+ * the cluster of `-c`, or the only one. Throws `no-such-run`, and the errors of a missing cluster or history. `adviseOn` may
+ * know what the user meant by a word that names no run.
  */
-export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: string | null): FoundRun {
+export function findRun(
+  context: Pick<Context, 'root' | 'cluster'>,
+  given: string | null,
+  adviseOn = (_word: string): string | null => null,
+): FoundRun {
   const { root } = context;
   if (given === null || isLoadId(given)) {
-    const name = context.cluster ?? onlyCluster(root);
+    const name = context.cluster ?? findRecordedCluster(root);
     const dir = clusterDir(root, name);
     recordOrThrow(readRecord(dir), name, root);
     if (given !== null) historyFile({ root, cluster: name }, given);
@@ -50,7 +57,23 @@ export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: strin
     run: given,
     exists: existsSync(given),
     names: names.slice(-5).join(', '),
+    advice: adviseOn(given) ?? adviseOnLab(given, '--keep'),
   });
+}
+
+/** Null: the word names no lab. */
+export function adviseOnLab(word: string, option: string): string | null {
+  const namesLab = labNames(ownLabs()).includes(word) || isLab(word) || isLab(findLabFile('.', word));
+  return namesLab ? `That is a lab. Run it: \`replab lab run ${quoteWord(word)} --ci ${option}\`.` : null;
+}
+
+function findRecordedCluster(root: string): string {
+  try {
+    return onlyCluster(root);
+  } catch (error) {
+    if (!(error instanceof ReplabError) || error.code !== 'no-cluster' || 'lab' in error.facts) throw error;
+    throw new ReplabError('no-cluster', { isForRecording: true });
+  }
 }
 
 export interface OpenRun extends FoundRun {

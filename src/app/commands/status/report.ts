@@ -1,8 +1,9 @@
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand } from '../command.ts';
 import { files } from '../shared/completes.ts';
 import { withCompletion, span, integer, lasting, optional, text } from '../params.ts';
-import { findRun, runSummary, runWords } from './find-run.ts';
+import { adviseOnLab, findRun, runSummary, runWords } from './find-run.ts';
 
 export const reportCommand = defineCommand({
   name: 'report',
@@ -33,7 +34,14 @@ export const reportCommand = defineCommand({
   ],
   waitMs: () => 600_000,
   async run(context, { args, options }) {
-    const found = findRun(context, args.run);
+    const found = findRun(context, args.run, (word) => {
+      const ofCluster = context.cluster === null ? '' : ` -c ${context.cluster}`;
+      const ofScene = options.scene === null ? '' : ` --scene ${options.scene}`;
+      if (/\.(html?|svg)$/i.test(word))
+        return `Did you mean \`replab report${ofCluster} -o ${quoteWord(word)}${ofScene}\`?`;
+      const named = options.output ?? `${basename(word, '.md')}.${options.scene === null ? 'html' : 'svg'}`;
+      return adviseOnLab(word, `--report ${quoteWord(named)}${ofScene}`);
+    });
     // Help and completion load this command too, and should not have to load the code that draws.
     const { describeRecordedRun } = await import('./report-page.ts');
     const { requireReportFile, writeReportFile } = await import('./report-file.ts');

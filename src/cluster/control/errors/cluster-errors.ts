@@ -123,12 +123,21 @@ export const clusterErrors = {
   ),
 
   // Finding things.
-  'no-cluster': row<'lab'>(
+  'no-cluster': row<'lab' | 'isForRecording'>(
     notFound,
     (f) => (f.lab ? 'Only the cluster of a lab is up.' : 'No cluster is up.'),
-    (f) => (f.lab ? 'A command uses it only when you name it.' : 'This command needs one.'),
     (f) =>
-      (f.lab ? `Name it: \`-c ${f.lab}\`. Or start a cluster of your own: ` : 'Start one: ') + '`replab up`.',
+      f.lab
+        ? 'A command uses it only when you name it.'
+        : f.isForRecording === true
+          ? 'This command reads the recording of a cluster, and `down` deletes that. `down --keep` keeps it.'
+          : 'This command needs one.',
+    (f) =>
+      (f.lab
+        ? `Name it: \`-c ${f.lab}\`. Or start a cluster of your own: `
+        : f.isForRecording === true
+          ? 'Record a new run: '
+          : 'Start one: ') + '`replab up`.',
   ),
   'no-such-cluster': row<'names' | 'meant' | 'ending'>(
     notFound,

@@ -20,12 +20,14 @@ export const loadErrors = {
         : '`replab load` records one, and commands such as `put` and `get` record the history `manual`.',
     (f) => `Record one: \`replab load${c(f)} register --for 2s\`.`,
   ),
-  'no-such-run': row<'exists' | 'run' | 'names'>(
+  'no-such-run': row<'exists' | 'run' | 'names' | 'advice'>(
     notFound,
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
-      `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
-    '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
+      `A run is a cluster, a load such as l1, or the folder that a lab has kept. \`down\` deletes the run of a cluster, unless it has --keep. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
+    (f) =>
+      f.advice ??
+      '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
   ),
   'several-loads': row<'names' | 'first'>(
     usage,
