@@ -28,8 +28,13 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
   if (single.size === 0 || single.size > operationsMax) return buildEvenAxis(range);
 
   const hasLoad = single.size < inside.length;
+  // The start of the cluster is no news, and needs no room.
+  const firstMs = timeline.operations[0]!.fromMs;
+  const states = timeline.states.map((one) =>
+    one.kind === 'leads' && one.fromMs < firstMs ? { ...one, fromMs: firstMs } : one,
+  );
   // Within a load, the width of an outage has to show how long it lasted.
-  const spans = hasLoad ? [] : [...timeline.states, ...timeline.faults, ...timeline.alarms];
+  const spans = hasLoad ? [] : [...states, ...timeline.faults, ...timeline.alarms];
   const moments = [
     ...[...single].flatMap((i) => [timeline.operations[i]!.fromMs, timeline.operations[i]!.toMs]),
     ...timeline.messages
@@ -44,7 +49,7 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
   const weights = gaps.map((gap) => Math.log1p(gap / 0.5));
   const [weightTotal, msTotal] = [sum(weights), sum(gaps)];
   // A load has no moments of its own here, so it needs its width from the time that it took.
-  const evenPart = hasLoad ? 0.6 : 0.12;
+  const evenPart = hasLoad ? Math.max(0.5, 1 - single.size * 0.05) : 0.12;
   const shares = [0];
   for (const [i, gap] of gaps.entries())
     shares.push(shares[i]! + (evenPart * gap) / msTotal + ((1 - evenPart) * weights[i]!) / weightTotal);
@@ -59,11 +64,15 @@ function dropLoads({ operations, lanes }: Timeline, indexes: readonly number[]):
   }
   // The clients of a load make few operations during an outage, and those still belong to the load.
   const byLane = Map.groupBy(indexes.keys(), (i) => operations[indexes[i]!]!.lane);
-  return [...byLane]
-    .filter(
-      ([lane, own]) => lanes[lane]?.name !== finalReadsLane && sum(own, (i) => inLoad[i]) <= own.length / 2,
-    )
-    .flatMap(([, own]) => own.filter((i) => inLoad[i] === 0).map((i) => indexes[i]!));
+  const most = Math.max(...[...byLane.values()].map(({ length }) => length));
+  const single = [...byLane].flatMap(([lane, own]) => {
+    if (lanes[lane]?.name === finalReadsLane) return [];
+    const isPerson = own.length < Math.min(crowd, most / 5);
+    if (isPerson) return own;
+    const apart = own.filter((i) => inLoad[i] === 0);
+    return apart.length < own.length / 2 ? [] : apart;
+  });
+  return single.map((i) => indexes[i]!);
 }
 
 function joinPieces(times: readonly number[], shares: readonly number[], isStretched: boolean): TimeAxis {

@@ -40,9 +40,9 @@ export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, 
     `Time runs to the right${view.axis.isStretched ? ', and is not to scale' : ''}.`,
     ...(unlabelled > 0 ? [`There is no room for ${printCount(unlabelled, 'label')}.`] : []),
     ...shown.notes,
-    `Recorded with replab${range.setup === undefined ? '' : `: ${range.setup}`}.`,
+    `Recorded with replab${place.titles.length > 1 && range.setup !== undefined ? `: ${range.setup}` : ''}.`,
   ];
-  const foot = fitProse(remarks.join(' '), [13, 11], room, 2);
+  const foot = fitProse(remarks.join(' '), [12, 11], room, 2);
   const svg = tag(
     'svg',
     {
@@ -67,17 +67,16 @@ export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, 
 }
 
 function drawHead(timeline: Timeline, place: ScenePlace, scene: number): SlidePart {
-  const { title, result } = findScene(timeline, scene);
+  const { title, result, setup } = findScene(timeline, scene);
   const number = numberScene(timeline, place, scene);
-  const subtitle =
-    place.titles.length > 1 &&
-    (number === null ? title : `Scene ${number} of ${place.titles.length} · ${title}`);
+  const name = number === null ? title : `Scene ${number} of ${place.titles.length} · ${title}`;
+  const subtitle = place.titles.length > 1 ? name : setup;
   const titles = [
     // Bold letters are wider.
     drawProse('heading', margin, 48, fitProse(place.runTitle, [30, 27, 24], room * 0.92, 1)),
-    subtitle !== false && drawProse('plain', margin, 76, fitProse(subtitle, [18], room, 1)),
+    subtitle !== undefined && drawProse('plain', margin, 76, fitProse(subtitle, [18, 15], room, 1)),
   ];
-  const top = subtitle === false ? 66 : 90;
+  const top = subtitle === undefined ? 66 : 90;
   if (result === undefined) return { markup: titles, height: top };
   const isShort = measureProse(result.text, 20) < 1.8 * (room - 56);
   const words = fitProse(result.text, isShort ? [22, 20] : [20, 18, 16], room - 56, isShort ? 2 : 3);

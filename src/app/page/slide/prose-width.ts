@@ -1,4 +1,4 @@
-/** Widths in em. They are a little above those of Arial in bold, because the reader's program chooses the font. */
+/** Widths in em. They are above those of Arial, because the reader's program chooses the font. */
 const widths: readonly (readonly [RegExp, number])[] = [
   [/[ijlI.,:;'|! ]/, 0.32],
   [/[ftr()"-]/, 0.44],

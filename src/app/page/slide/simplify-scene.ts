@@ -9,14 +9,29 @@ export function simplifyScene(timeline: Timeline, range: TimeRange): Timeline {
   const telling = timeline.messages.filter(
     ({ operations, label }) => operations.length > 0 || Boolean(label),
   );
-  const isThinned = hasElection && telling.some(({ sentMs }) => isInside(sentMs));
+  const isLoad = showsLoad(timeline, range);
+  const isThinned = !isLoad && hasElection && telling.some(({ sentMs }) => isInside(sentMs));
   return {
-    ...(showsLoad(timeline, range) ? joinLoadLanes(timeline, isInside) : timeline),
-    messages: isThinned ? telling : timeline.messages,
-    notes: [...(isThinned ? ['Messages that carry no operation are left out.'] : []), ...timeline.notes],
+    ...(isLoad ? joinLoadLanes(dropFinalReads(timeline), isInside) : timeline),
+    ...(isThinned ? { messages: telling } : {}),
+    notes: [...(isThinned ? ['Some messages are left out.'] : []), ...timeline.notes],
     events: timeline.events.filter(({ kind }) => kind === 'crash' || kind === 'loss'),
     // Their numbers refer to a list of the page.
     contradictions: [],
+  };
+}
+
+function dropFinalReads(timeline: Timeline): Timeline {
+  const { lanes, operations, messages } = timeline;
+  const kept = [...operations.keys()].filter((i) => lanes[operations[i]!.lane]?.name !== finalReadsLane);
+  const moved = new Map(kept.map((old, i) => [old, i]));
+  return {
+    ...timeline,
+    operations: kept.map((i) => operations[i]!),
+    messages: messages.map((one) => ({
+      ...one,
+      operations: one.operations.flatMap((i) => moved.get(i) ?? []),
+    })),
   };
 }
 
@@ -27,7 +42,6 @@ function joinLoadLanes(timeline: Timeline, isInside: (ms: number) => boolean): T
     operations.filter(({ fromMs }) => isInside(fromMs)),
     ({ lane }) => lane,
   );
-  byLane.delete(lanes.findIndex(({ name }) => name === finalReadsLane));
   const most = Math.max(...[...byLane.values()].map(({ length }) => length));
   const busy = new Set([...byLane].filter(([, own]) => own.length > most / 5).map(([lane]) => lane));
   if (busy.size < 3) return timeline;
