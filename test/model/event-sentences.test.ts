@@ -41,6 +41,6 @@ test.for([
 test('the end of a fault names its kind if the log has its start', () => {
   const healed = createEvent(null, 'healed', { ids: 'f1', heldFrames: 4 });
   const start = createEvent(null, 'isolate', { id: 'f1', text: 'isolate n1' });
-  expect(describeEvent(healed, [start])).toBe('The cut f1 ended; it had held back 4 messages');
-  expect(describeEvent(healed)).toBe('The fault f1 ended; it had affected 4 messages');
+  expect(describeEvent(healed, [start])).toBe('The cut f1 ended; it had held back 4 data messages');
+  expect(describeEvent(healed)).toBe('The fault f1 ended; it had affected 4 data messages');
 });

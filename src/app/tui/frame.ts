@@ -170,6 +170,11 @@ const mostSaid = 6;
 /** At most six lines of a command's answer, and always the advice on what to do next. */
 function saidLines(scene: Scene, columns: number): readonly Line[] {
   const { state, glyphs } = scene;
+  if (state.input.kind === 'ask') {
+    const question: Line = [['alarm', ` ${safe(state.input.question, scene.ascii)} `]];
+    const lines = wrapLine(question, columns - 7, mostSaid, glyphs.more);
+    return lines.with(-1, justify(lines.at(-1)!, ['y / n '], columns, glyphs.more));
+  }
   const said = saidLine(scene, columns);
   if (state.input.kind !== 'keys' && state.input.kind !== 'help') return [said];
   // Advice would be about a cluster of the past.

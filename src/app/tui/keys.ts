@@ -136,6 +136,14 @@ export const keyBindings: readonly Key[] = [
     press: ({ state }) => prompt(state, ''),
   },
   {
+    keys: ['m'],
+    group: 'node',
+    does: 'promote it to the leader of a new epoch; asks if entries would be lost',
+    footer: 'promote',
+    isForLeader: true,
+    press: onNode('promote'),
+  },
+  {
     keys: ['x'],
     group: 'node',
     does: 'kill it (SIGKILL): its messages in flight are lost; asks first',
@@ -145,14 +153,6 @@ export const keyBindings: readonly Key[] = [
     ),
   },
   { keys: ['s'], group: 'node', does: 'start it', footer: 'start', press: onNode('start') },
-  {
-    keys: ['m'],
-    group: 'node',
-    does: 'promote it to the leader of a new epoch; asks if entries would be lost',
-    footer: 'promote',
-    isForLeader: true,
-    press: onNode('promote'),
-  },
   {
     keys: ['p'],
     group: 'network',

@@ -163,7 +163,7 @@ interface DiffSteps<Read> {
   /** Sorts the node with the newest data first. */
   byNewest(a: Read, b: Read): number;
   compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
-  listPairs(reference: Read): Iterable<KeyWithValues>;
+  listPairs(reference: Read, all: readonly Read[]): Iterable<KeyWithValues>;
   describe(reference: Read, leads: boolean): Omit<Reference, 'name' | 'node' | 'leads'>;
 }
 
@@ -194,6 +194,6 @@ export async function diffWithLeader<Read extends { readonly view: NodeView }>(
   return {
     reference: { name: id, about, node: id, ...contents, leads: id === leader },
     nodes,
-    sample: sampleKeys(listPairs(best), (values) => values),
+    sample: sampleKeys(listPairs(best, reads), (values) => values),
   };
 }

@@ -73,7 +73,10 @@ function sayEnd(verb: string): Sentence {
     const holds = kind !== 'fault' && !String(start?.fields['text']).includes('--reset');
     return [
       `The ${noun} ${sayNames(ids)} ${verb}`,
-      sayIf(heldFrames, `; ${it} had ${holds ? 'held back' : 'affected'} ${sayCount(heldFrames, 'message')}`),
+      sayIf(
+        heldFrames,
+        `; ${it} had ${holds ? 'held back' : 'affected'} ${sayCount(heldFrames, 'data message')}`,
+      ),
       sayIf(unhit, `; ${unhit === ids ? it : sayNames(unhit)} had affected no data`),
     ].join('');
   };

@@ -72,6 +72,12 @@ describe('links', () => {
 });
 
 describe('what the logs are', () => {
+  test('a follower that answered after its leader is not shown ahead of it', () => {
+    const [early, late] = [healthy(2, 700, 0), healthy(2, 703, 0)];
+    const lines = shown({ ...early, nodes: [early.nodes[0]!, late.nodes[1]!] }, 'overview', wide);
+    expect(lines.join('\n')).toMatch(/n2 .* 700 .* 700 /);
+  });
+
   test('contents are said to be forked where a log is', () => {
     const lines = shown(twoLeaders(3, 1310, 0), 'overview', narrow);
     expect(lines[1]).toContain('contents forked');

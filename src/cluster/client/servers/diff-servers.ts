@@ -68,7 +68,9 @@ function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Pro
         ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
     compare: (best, one) => compare(rules, snapshot, best, one),
-    listPairs: ({ pairs }) => pairs,
+    // A key that a server hides is not among the differences, and would pass for equal.
+    listPairs: ({ pairs }, all) =>
+      all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
     describe({ view, point, pairs, tables, scope }, leads) {
       const at = rules.points?.locate(snapshot, point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
