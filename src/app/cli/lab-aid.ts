@@ -1,6 +1,8 @@
 import type { LabAid } from '../lab/aid.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { type Output, wantsColour } from './output.ts';
+import type { Observation } from '../observe/observation.ts';
+import { trustColours } from './guard.ts';
 import { readable } from './readable.ts';
 import { createProgress } from './progress.ts';
 import { readPromptedLines, readTypedLines } from './typed-lines.ts';
@@ -33,8 +35,15 @@ export function labAid(
     rows: process.stdout.rows || null,
     isInteractive: process.stdout.isTTY && process.stdin.isTTY && process.env['CI'] !== 'true',
     width,
+    draw: process.env['INK_SCREEN_READER'] === 'true' ? undefined : drawAsText,
     readable: (markdown) => readable(markdown, width, wantsColour(process.stdout, process.env)),
   };
+}
+
+async function drawAsText(now: Observation, before?: Observation): Promise<string> {
+  const { printPicture } = await import('../tui/lab/print-picture.ts');
+  const { stdout, env } = process;
+  return trustColours(printPicture(now, before, stdout.columns || 80, wantsColour(stdout, env)));
 }
 
 /** Says in sentences why a command line is not valid; null if it is valid. Runs nothing. */

@@ -1,3 +1,4 @@
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../lib/fold.ts';
 import type { LabRequest } from '../commands/command.ts';
@@ -23,7 +24,7 @@ export async function runLabOnScreen(
 ): Promise<number | null> {
   const { stdin, stdout, env } = process;
   const aid = labAid(signal, output);
-  const report = await openLabReport(asked.report, context);
+  const report = await openLabReport(asked.report, context, asked.scene);
   const course = await openCourse(asked, context, aid, report);
   const { lab } = course;
   if (blocksOf(lab).length === 0) return null;
@@ -48,6 +49,10 @@ export async function runLabOnScreen(
       },
     });
     isGoingOn = ending === 'go-on';
+  } catch (error) {
+    // The lines below say how to continue, which the general advice after Ctrl-C does not.
+    if (signal.aborted || !(error instanceof ReplabError) || error.code !== 'interrupted') throw error;
+    return exitCodes.interrupted;
   } finally {
     const { dir, left } = await course.close(predictions);
     const said = [

@@ -1,3 +1,4 @@
+import type { Observation } from '../observe/observation.ts';
 import type { LineFault } from './check-lines.ts';
 
 /** The lines that a user types. */
@@ -34,4 +35,6 @@ export interface LabAid {
   readonly width: number;
   /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */
   readable(markdown: string): string;
+  /** The picture of a cluster as text. Absent where a picture is of no use, as for a screen reader. */
+  readonly draw?: ((now: Observation, before?: Observation) => Promise<string>) | undefined;
 }

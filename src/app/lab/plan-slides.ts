@@ -202,6 +202,11 @@ class SlideCutter {
     if (this.#takes === 'prose' || this.#takes === 'nothing') return true;
     const { items, point } = this.#slides.at(-1)!;
     if (isFolded) return point !== null && command.marks?.point !== undefined;
+    if (
+      point === null &&
+      items.every((item) => item.kind === 'set-up' || (item.kind === 'command' && item.isFolded))
+    )
+      return false;
     const shown = items.filter((item) => item.kind === 'command' && !item.isFolded).length;
     // A reset would wipe out what the picture of this step has to show.
     return isTold || this.#takes === 'checks' || shown >= mostCommands || nameOfCommand(command) === 'reset';

@@ -18,6 +18,10 @@ import {
   blocksOf,
 } from './lab.ts';
 import { LabRun, type RunSettings } from './lab-run.ts';
+import type { Observation } from '../observe/observation.ts';
+import { nameOfCommand } from './plain-command.ts';
+import { planLab } from './plan-slides.ts';
+import type { Slide } from './slide.ts';
 import { blankOut } from './placeholders.ts';
 import { isPartShown } from './play.ts';
 import { commentLines, headingPage } from './show.ts';
@@ -29,6 +33,8 @@ export interface StepOptions extends RunSettings {
   readonly aid: LabAid;
   readonly signal: AbortSignal;
   onExit(exit: ExitCode): void;
+  /** Called when the reader has reached the end of the lab. */
+  onFinished?(): void;
 }
 
 /**
@@ -46,7 +52,7 @@ export async function* stepLab(lab: Lab, options: StepOptions): AsyncGenerator<S
       'To look at the cluster from another terminal:',
       `  ${aid.calledElsewhere} watch -c ${run.runDir.cluster}`,
     ]);
-    yield* steps.all();
+    yield* steps.all(options);
   } finally {
     typed.close();
     const { dir, left } = await run.close(keep);
@@ -68,20 +74,25 @@ class Steps {
   readonly #typed: TypedLines;
   /** The last verdict of each command, by its line. */
   readonly #verdicts = new Map<number, LabVerdict>();
+  readonly #slides: readonly Slide[];
   #hasTyped = false;
+  /** The last picture, drawn without regard to the one before it. */
+  #drawn: { readonly observation: Observation; readonly text: string } | null = null;
 
   constructor(run: LabRun, aid: LabAid, typed: TypedLines) {
     this.#run = run;
     this.#aid = aid;
     this.#typed = typed;
+    this.#slides = planLab(run.lab).flatMap(({ opening, slides }) => [...opening, ...slides]);
   }
 
   get verdict(): LabVerdict {
     return worst([...this.#verdicts.values()]);
   }
 
-  async *all(): StepItems {
+  async *all({ onFinished }: StepOptions): StepItems {
     for (const chapter of chaptersOf(this.#run.lab)) if (!(yield* this.#chapter(chapter))) return false;
+    onFinished?.();
     yield this.#text('This is the end of the lab. You can still type commands of your own. Enter ends it.');
     return (yield* this.#runTyped()) === 'enter';
   }
@@ -174,11 +185,37 @@ class Steps {
       const step = yield* whileRunning(this.#run.command(command, mark));
       this.#verdicts.set(command.line, step.verdict);
       yield this.#output(step.said);
-      if (step.verdict === 'passed') return true;
+      if (step.verdict === 'passed') {
+        yield* this.#showEffect(command);
+        return true;
+      }
       yield said((style) => [style.bad('The lab expects something else here.')]);
       if (step.busy !== undefined) yield this.#text(step.busy);
       yield this.#text(adviseAfterFailure(this.#run.lab, command, this.#hasTyped && step.busy === undefined));
     }
+  }
+
+  async *#showEffect(command: CommandLine): AsyncGenerator<StreamItem> {
+    if (['up', 'reset'].includes(nameOfCommand(command))) this.#drawn = null;
+    yield* this.#showPicture(command);
+    const point = this.#slides.find(({ pictureLine }) => pictureLine === command.line)?.point;
+    // After a command that the reader has skipped, the point may be untrue.
+    if (point && this.verdict === 'passed') yield this.#text(`**The point:** ${point}`);
+  }
+
+  /** Prints the picture of the cluster that a command has used, if it has changed. */
+  async *#showPicture(command: Pick<CommandLine, 'words' | 'line'>): AsyncGenerator<StreamItem> {
+    const { draw } = this.#aid;
+    if (draw === undefined) return;
+    const observation = await this.#run.observe(command);
+    if (observation === null) return;
+    const text = await draw(observation);
+    if (text === this.#drawn?.text) return;
+    const before = this.#drawn?.observation;
+    const picture =
+      before?.snapshot.cluster === observation.snapshot.cluster ? await draw(observation, before) : text;
+    this.#drawn = { observation, text };
+    yield said(() => ['', picture]);
   }
 
   /**
@@ -199,8 +236,10 @@ class Steps {
         continue;
       }
       this.#hasTyped = true;
-      const { out, err } = yield* whileRunning(this.#run.runTypedLine(line));
+      const { out, err, document } = yield* whileRunning(this.#run.runTypedLine(line));
       yield this.#output(`${out}${err}`.trimEnd());
+      // No `show:` applies to line 0, so the picture has the keys that the reader has just used.
+      if (document !== null) yield* this.#showPicture({ words: line.split(/\s+/), line: 0 });
     }
   }
 
@@ -210,7 +249,7 @@ class Steps {
     const [first = '', ...rest] = shellLines(next.text, width - 2);
     return [
       '',
-      ...commentLines(next.comment, width).map((line) => style.dim(line)),
+      ...commentLines((next.marks?.sentence ?? next.comment) || null, width).map((line) => style.dim(line)),
       `${style.bold('>')} ${first}`,
       ...rest.map((line) => `  ${line}`),
     ];

@@ -67,17 +67,50 @@ function codeLines({ raw, text }: Tokens.Code, width: number, ascii: boolean): r
 }
 
 function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolean): readonly Line[] {
-  return items.flatMap(({ raw }) => {
+  return items.flatMap(({ raw, tokens }) => {
     // The author's own number, which marked does not keep.
-    const marker = raw.trim().split(/\s/, 1)[0]!;
-    const first = ordered ? `${marker} ` : '- ';
-    const parts = raw.trimStart().slice(marker.length).split('\n\n');
-    return parts.flatMap((part, i) =>
-      i === 0
-        ? paragraph(part, width, ascii, first, ' '.repeat(first.length))
-        : [[], ...proseLines(part.trimStart(), width, ascii)],
-    );
+    const marker = ordered ? `${raw.trim().split(/\s/, 1)[0]!} ` : '- ';
+    const room = Math.max(leastWidth, width - marker.length);
+    const blocks = (tokens as MarkedToken[]).filter(({ type }) => type !== 'space');
+    const box = blocks[0]?.type === 'checkbox' ? blocks.shift()!.raw : '';
+    const lines = blocks.flatMap((block, i) => [
+      ...(i === 0 || block.type === 'list' ? [] : [[]]),
+      ...blockLines(i === 0 ? { ...block, raw: box + block.raw } : block, room, ascii),
+    ]);
+    const [first = [], ...rest] = lines;
+    return [
+      [marker, ...first],
+      ...rest.map((line) => (line.length === 0 ? line : [' '.repeat(marker.length), ...line])),
+    ];
   });
+}
+
+const entities: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    amp: '&',
+    lt: '<',
+    gt: '>',
+    quot: '"',
+    apos: "'",
+    nbsp: ' ',
+    ndash: '–',
+    mdash: '—',
+    hellip: '…',
+    rarr: '→',
+    larr: '←',
+    times: '×',
+    le: '≤',
+    ge: '≥',
+    ne: '≠',
+  }),
+);
+
+/** Code keeps its entities, and so does a name that is not in the table. */
+function readTokenText({ type, raw }: Token): string {
+  if (type !== 'text') return raw;
+  return raw.replaceAll(/&(?:#(\d{1,6}|x[\da-f]{1,5})|([a-z]+));/gi, (whole, code?: string, name?: string) =>
+    code === undefined ? (entities.get(name!) ?? whole) : String.fromCodePoint(Number(`0${code}`)),
+  );
 }
 
 /** Splits a text into words, with the style of each piece. */
@@ -102,7 +135,7 @@ function splitAtBold(tokens: readonly Token[], runs: string[] = ['']): readonly 
     else if (token.type === 'em' && mark === '*' && !/[^\s(]$/.test(runs.at(-1)!))
       splitAtBold(token.tokens, runs);
     else if (token.type === 'link' && mark === '[') splitAtBold(token.tokens, runs);
-    else runs[runs.length - 1] += token.raw;
+    else runs[runs.length - 1] += readTokenText(token);
   }
   return runs;
 }
@@ -139,7 +172,9 @@ function readRows(block: MarkedToken): readonly TableRow[] {
 /** An entry that is wider than its column gets several lines. */
 function tableLines(table: readonly TableRow[], width: number, ascii: boolean): readonly Line[] {
   const withoutBold = (token: Token): string =>
-    token.type === 'strong' && token.raw.startsWith('*') ? (token as Tokens.Strong).text : token.raw;
+    token.type === 'strong' && token.raw.startsWith('*')
+      ? (token as Tokens.Strong).text
+      : readTokenText(token);
   const rows = table.map((row) => row.map(({ tokens }) => safe(tokens.map(withoutBold).join(''), ascii)));
   const count = Math.max(...rows.map((row) => row.length));
   const wanted = Array.from({ length: count }, (_, i) =>

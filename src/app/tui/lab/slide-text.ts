@@ -72,11 +72,14 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
       ? typed.with(-1, inline)
       : [...typed, ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint)];
   if (notes.length === 0) return answered;
-  const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(notes.join('; '), ascii)})`]];
-  if (widthOfLine(noted) <= size.columns) return answered.with(-1, noted);
-  return brevity.hasNotes
+  const addNote = (note: string): readonly Line[] | null => {
+    const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(note, ascii)})`]];
+    return widthOfLine(noted) <= size.columns ? answered.with(-1, noted) : null;
+  };
+  const below = brevity.hasNotes
     ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
-    : answered;
+    : null;
+  return addNote(notes.join('; ')) ?? below ?? addNote(notes[0]!.split('; ')[0]!) ?? answered;
 }
 
 /** Keeps the last line too, because it often has the verdict. */
