@@ -14,6 +14,8 @@ export interface Connectivity {
   losesHeartbeats(from: NodeId, to: NodeId): boolean;
   /** Ids of the faults that make the messages from `from` to `to` slow or lossy. */
   slowedBy(from: Place, to: NodeId): readonly string[];
+  /** What each of these faults does to the messages. */
+  shapeOf(from: Place, to: NodeId): readonly ShapePart[];
   /**
    * Groups of nodes that reach each other in both directions, directly or through other nodes. The largest comes first.
    */
@@ -49,6 +51,7 @@ export function connectivityAmong(
       cutBy: () => [],
       losesHeartbeats: () => false,
       slowedBy: () => [],
+      shapeOf: () => [],
       groups: [ids],
       oneWay: [],
       apart: [],
@@ -85,7 +88,15 @@ export function connectivityAmong(
       group.slice(i + 1).flatMap((b) => (isHeld(a, b) && isHeld(b, a) ? [[a, b] as const] : [])),
     ),
   );
-  return { cutBy, losesHeartbeats, slowedBy, groups, oneWay, apart };
+  return {
+    cutBy,
+    losesHeartbeats,
+    slowedBy,
+    shapeOf: (from, to) => judge(from, to).shape,
+    groups,
+    oneWay,
+    apart,
+  };
 }
 
 /** Real engines send in both directions of a connection, so a reset of one direction also ends the other one. */

@@ -3,6 +3,7 @@ import type { DiskId, NodeId } from './node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
 import type { Configuration } from './layout.ts';
 import type { ModePage } from './mode-page.ts';
+import type { ModePicture } from './mode-picture.ts';
 import type { EncodedAdvice } from '../lib/advice.ts';
 
 /**
@@ -169,6 +170,7 @@ export interface ModeFields {
   /** The fields of an event in words; null if names and values are clear enough. */
   describeEvent?(event: SeenEvent): string | null;
   readonly page: ModePage;
+  readonly picture: ModePicture;
 }
 
 export interface ReplicaField {

@@ -19,6 +19,16 @@ export const leaderlessFields: ModeFields = {
       createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
     ],
   },
+  picture: {
+    sketch(replica) {
+      const { hints, repairs, antiEntropy } = reportOf(replica);
+      return {
+        hints: hints.homes,
+        repairs: { received: repairs, copied: antiEntropy.keysCopied },
+        notes: [],
+      };
+    },
+  },
   cluster: {
     layout: objectShape({
       number: scalar('number'),

@@ -6,6 +6,7 @@ import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { RegionReplicaReport } from './observer.ts';
 import { createGauge } from '../../mode-page.ts';
+import { noteIf } from '../../mode-picture.ts';
 
 const trafficNames = Object.keys(noTraffic);
 const trafficShape = objectShape(Object.fromEntries(trafficNames.map((name) => [name, scalar('number')])));
@@ -30,6 +31,18 @@ export const multiLeaderFields: ModeFields = {
       createGauge('Conflicts found so far', 'conflicts', ['conflicts']),
     ],
     isLeading: ({ role }) => role === 'leader',
+  },
+  picture: {
+    sketch(replica) {
+      const { have, held, conflicts } = replica as unknown as RegionReplicaReport;
+      const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
+      const notes = noteIf(held > 0, `holds ${held} back`);
+      return { log: { length, unit: 'change', isForked: false }, conflicts, notes };
+    },
+    hasWrite(replica, at) {
+      const [actor = '', counter] = at.split('/');
+      return ((replica as unknown as RegionReplicaReport).have[actor] ?? 0) >= Number(counter);
+    },
   },
   cluster: {
     regions: objectShape({

@@ -5,12 +5,15 @@ import type { ModeFields } from '../../observer.ts';
 import { multiLeaderFields } from '../observer/fields.ts';
 import type { MeshSource } from './status.ts';
 import { createGauge } from '../../mode-page.ts';
+import { noteIf } from '../../mode-picture.ts';
 
 const text = scalar('string');
 const numbers: ValueShape = { kind: 'record', of: scalar('number') };
 
 /** The fields of snapshots for database servers that all take writes, and their form in tables. */
 export function listMeshFields(unit: string): ModeFields {
+  const formatLag = (behind: unknown): string =>
+    unit === 'byte' ? describeBytes(Number(behind)) : String(behind);
   return {
     page: {
       ...multiLeaderFields.page,
@@ -18,6 +21,16 @@ export function listMeshFields(unit: string): ModeFields {
         createGauge('Lag of each node', pluralOf(unit), ['behind']),
         createGauge('Conflicts found so far', 'conflicts', ['conflicts']),
       ],
+    },
+    picture: {
+      sketch: ({ behind, sources }) => ({
+        notes: [
+          ...(sources as readonly MeshSource[]).flatMap(({ node, halt }) =>
+            noteIf(halt !== null, `halted at ${node}`),
+          ),
+          ...noteIf(Number(behind) > 0, `${formatLag(behind)} behind`),
+        ],
+      }),
     },
     cluster: { regions: multiLeaderFields.cluster['regions']!, origins: numbers, unit: text },
     replica: [
@@ -27,10 +40,7 @@ export function listMeshFields(unit: string): ModeFields {
         shape: scalar('number'),
         title: 'BEHIND',
         means: `the ${pluralOf(unit)} in the logs of the other nodes that this one has not applied`,
-        cell: ({ behind }) =>
-          behind === 0
-            ? '-'
-            : { text: unit === 'byte' ? describeBytes(Number(behind)) : String(behind), paint: 'caution' },
+        cell: ({ behind }) => (behind === 0 ? '-' : { text: formatLag(behind), paint: 'caution' }),
       },
       {
         name: 'sources',

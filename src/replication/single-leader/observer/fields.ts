@@ -8,6 +8,7 @@ import { unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { LagView } from './view.ts';
 import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
 import { createLeaderPage } from './page.ts';
+import { createLeaderPicture } from './picture.ts';
 
 const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
 const epoch = { number, node: text, disk: number, text };
@@ -21,6 +22,7 @@ export const singleLeaderFields: ModeFields = {
   describeEvent: describeLeaderEvent,
   recount: recountFailovers,
   page: createLeaderPage('entries'),
+  picture: createLeaderPicture('entry'),
   cluster: {
     failovers: objectShape({
       count: number,

@@ -7,6 +7,7 @@ import { singleLeaderFields } from '../observer/fields.ts';
 import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
+import { createLeaderPicture } from '../observer/picture.ts';
 
 /** `3 transactions`, or `1.2 kB` where offsets count bytes. */
 export function formatDistance(distance: number, unit: string): string {
@@ -34,6 +35,7 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
   return {
     ...singleLeaderFields,
     page: createLeaderPage(pluralOf(unit)),
+    picture: createLeaderPicture(unit),
     replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>

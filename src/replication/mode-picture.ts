@@ -1,0 +1,31 @@
+import type { NodeId } from './node-id.ts';
+import type { Cell, ShownReplica } from './observer.ts';
+
+/** The facts about a mode that the picture of a cluster needs. Both functions get only replicas that have answered. */
+export interface ModePicture {
+  sketch(replica: ShownReplica): ReplicaSketch;
+  /** True if the fields show that the replica has applied the write at this position, provided that it is not lost. */
+  hasWrite?(replica: ShownReplica, at: string): boolean;
+}
+
+export interface ReplicaSketch {
+  readonly epoch?: number;
+  /** The node whose log it copies; null if it knows none. */
+  readonly follows?: NodeId | null;
+  /** The applied part of its log. `behind` of the replica has the same unit. */
+  readonly log?: { readonly length: number; readonly unit: string; readonly isForked: boolean };
+  /** For how long it has been behind. */
+  readonly lagMs?: number | null;
+  /** The number of writes that it holds for each replica that has missed them. */
+  readonly hints?: Readonly<Record<NodeId, number>>;
+  /** How often it has got versions that it lacked, and how many keys its anti-entropy has copied. */
+  readonly repairs?: { readonly received: number; readonly copied: number };
+  readonly conflicts?: number;
+  /** Anything else that is unusual, in two or three words each. */
+  readonly notes: readonly Cell[];
+}
+
+/** A note that the picture shows only while `isTrue`. */
+export function noteIf(isTrue: boolean, text: string): readonly Cell[] {
+  return isTrue ? [{ text, paint: 'caution' }] : [];
+}

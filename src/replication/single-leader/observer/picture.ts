@@ -1,0 +1,36 @@
+import { noteIf, type ModePicture } from '../../mode-picture.ts';
+import { compareEpochs, parsePosition } from '../../position.ts';
+import { formatCopied } from './join-view.ts';
+import type { LogReplicaReport } from './replica-view.ts';
+
+/** `unit`: what the log counts, such as `entry`. */
+export function createLeaderPicture(unit: string): ModePicture {
+  return {
+    sketch(replica) {
+      const { role, epoch, leader, applied, lag, lease, copy, candidate, degraded, keptOut } =
+        replica as unknown as LogReplicaReport;
+      return {
+        epoch: epoch.number,
+        follows: leader,
+        log: { length: applied.index, unit, isForked: lag.forked === true },
+        lagMs: lag.appliedMs,
+        notes: [
+          ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),
+          ...noteIf(role === 'leader' && lease === false, 'no lease'),
+          ...(role === 'leader' && lease === true ? ['has a lease'] : []),
+          ...noteIf(candidate, 'asks for votes'),
+          ...noteIf(degraded, 'waits for no copy'),
+          ...noteIf(keptOut, 'kept out'),
+        ],
+      };
+    },
+    hasWrite(replica, at) {
+      const { applied } = replica as unknown as LogReplicaReport;
+      const write = parsePosition(at);
+      if (write === null || write.index > applied.index) return false;
+      const order = compareEpochs(write.epoch, applied);
+      // Only the events of a log of entries show which writes of earlier epochs are lost.
+      return order === 0 || (order < 0 && unit === 'entry');
+    },
+  };
+}
