@@ -37,6 +37,8 @@ export interface RecordedEnd {
   readonly node: NodeId;
   /** The position of a write in the replication log. */
   readonly at?: string;
+  /** The nodes that took part, in modes that choose them for each key. Only the picture reads this. */
+  readonly replicas?: readonly NodeId[] | undefined;
 }
 
 export interface RecordOptions {
@@ -110,7 +112,7 @@ export class ManualHistory {
       this.#end(file, { ...op, ...endOf(done) });
       return done;
     } catch (error) {
-      this.#end(file, { type: definite(error, op) ? 'fail' : 'info', ...op, ...nodeIn(error) });
+      this.#end(file, { type: definite(error, op) ? 'fail' : 'info', ...op, ...describeFailure(error) });
       throw error;
     } finally {
       closeSync(file);
@@ -154,9 +156,10 @@ function definite(error: unknown, { f }: RecordedOp): boolean {
   return f === 'read' || (error instanceof ReplabError && errorTable[error.code].definite);
 }
 
-function nodeIn(error: unknown): { readonly node?: string } {
-  const node = error instanceof ReplabError ? error.facts['node'] : undefined;
-  return typeof node === 'string' ? { node } : {};
+function describeFailure(error: unknown): { readonly node?: string; readonly error?: string } {
+  if (!(error instanceof ReplabError)) return {};
+  const node = error.facts['node'];
+  return { ...(typeof node === 'string' && { node }), error: error.code };
 }
 
 /** Creates the file with its first line already in it, so that several commands can do this at the same time. */

@@ -11,7 +11,7 @@ import { positionView } from '../../../replication/position-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
-import { describeHolders, holderFields } from '../shared/holders.ts';
+import { describeHolders, holderFields, listParticipants } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
 import { completesRead } from '../shared/completes.ts';
@@ -97,6 +97,7 @@ export const getCommand = defineCommand({
           type: 'ok',
           value: historyValues(siblingsIn(done)) ?? historyValue(valueIn(done)),
           node: done.node,
+          replicas: listParticipants(done),
         }),
       );
       const siblings = siblingsIn(read);

@@ -23,6 +23,11 @@ export function holderFields({ holders, standIns = [] }: Answer, spec: ClusterSp
   };
 }
 
+/** The holders and stand-ins of an answer, for its history. Undefined in modes in which each node has all keys. */
+export function listParticipants({ holders, standIns = [] }: Answer): readonly NodeId[] | undefined {
+  return holders && [...holders, ...standIns.map(({ node }) => node)].toSorted(compareNodes);
+}
+
 /** ` (n1 and n2 in eu) and n4 in place of n3`, after the number of replicas. */
 export function describeHolders({ holders = [], standIns = [], regions = [] }: HolderFields): string {
   const where = regions.length === 0 ? '' : ` in ${regions.join(', ')}`;

@@ -23,7 +23,7 @@ import type { WriteOp } from '../../../replication/request.ts';
 import { formatShardPosition } from '../../../replication/token.ts';
 import { count } from '../../../lib/text.ts';
 import type { Context, CommandWords } from '../command.ts';
-import { describeHolders, holderFields, type HolderFields } from './holders.ts';
+import { describeHolders, holderFields, listParticipants, type HolderFields } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { regionWords } from './completes.ts';
 import { withCompletion, text, nodeOption } from '../params.ts';
@@ -222,6 +222,7 @@ export async function writeKeys(
       value: historyValues(siblingsIn(done)) ?? recorded.value,
       node: done.node,
       at: formatShardPosition(done.shard, done.at),
+      replicas: listParticipants(done),
     }));
     const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;
