@@ -1,8 +1,81 @@
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
+import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Value } from '../../verify/history/value.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
 export interface Observation {
   readonly kind: ClientKind;
   readonly snapshot: Snapshot;
+  /** The last operations since `up` or `reset`, the oldest first. */
+  readonly operations: readonly SeenOperation[];
+  /** The most important first. */
+  readonly keys: readonly SeenKey[];
+  /** The conflicts of the first of these keys. For each key, the newest comes first. */
+  readonly conflicts: readonly ListedConflict[];
+}
+
+/** An operation of one of replab's clients. Its times are on the axis of the recording. */
+export interface SeenOperation {
+  /** Null: a command without `--as`. */
+  readonly client: string | null;
+  /** Null: a single command. */
+  readonly load: string | null;
+  /** The name of the operation in histories, such as `write`. */
+  readonly f: string;
+  readonly key: string | null;
+  readonly input: Value;
+  readonly startMs: number;
+  /** Null while no end is recorded. */
+  readonly answer: SeenAnswer | null;
+  /** The write was acknowledged, and is known to be lost. */
+  readonly isLost?: true;
+  /** For a stale read: the newer write that was acknowledged before the read began. */
+  readonly missed?: SeenOperation;
+}
+
+export interface SeenAnswer {
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly value: Value;
+  readonly endMs: number;
+  readonly node: NodeId | null;
+  /** The position of a write. */
+  readonly at: string | null;
+  /** The nodes that took part, in modes that choose them for each key. */
+  readonly replicas: readonly NodeId[];
+  /** The code of the error. */
+  readonly error: string | null;
+}
+
+export interface SeenKey {
+  readonly key: string;
+  readonly shard: number;
+  /** A node is absent if it was not read. */
+  readonly copies: Readonly<Record<NodeId, SeenCopy>>;
+}
+
+/**
+ * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
+ * home of the key. `hint`: it holds the values for a home.
+ */
+export interface SeenCopy {
+  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint';
+  /** Empty if the key does not exist there. Several values are siblings. */
+  readonly values: readonly string[];
+}
+
+/** The copies at the nodes that should have the key. */
+export function listHomeCopies({ copies }: SeenKey): readonly (readonly [NodeId, SeenCopy])[] {
+  return Object.entries(copies).filter(([, { state }]) => state === 'stored' || state === 'deleted');
+}
+
+/** Copies with the same values, and only those, have the same text. */
+export function identifyCopy({ values }: SeenCopy): string {
+  return JSON.stringify(values.toSorted());
+}
+
+/** The newest operation that is not part of a load. */
+export function findLastCommand({ operations }: Observation): SeenOperation | undefined {
+  return operations.findLast(({ load }) => load === null);
 }

@@ -1,10 +1,138 @@
+import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import type { Observation } from './observation.ts';
+import { diffShard, type ClusterDiff } from '../../cluster/client/diff-cluster.ts';
+import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
+import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { LostChange } from '../../model/lost-report.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
+import { listDivergedRows } from './diverged-rows.ts';
+import { mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
+import type { Observation, SeenOperation } from './observation.ts';
+import { readLoadOperations, readSingleOperations } from './operations.ts';
+
+export interface ObserveOptions {
+  /** The only keys that are read. Without them: those that were just used, those that differ, and the first ones. */
+  readonly keys?: readonly string[] | undefined;
+  /** Ends the reads at the nodes. */
+  readonly signal?: AbortSignal;
+}
 
 /** Looks at a cluster once, and changes nothing in it. */
-export async function observeCluster(
+export function observeCluster(
   cluster: ClusterConnection,
-  _wish: { readonly keys?: readonly string[] | undefined } = {},
+  options: ObserveOptions = {},
 ): Promise<Observation> {
-  return { kind: cluster.kind, snapshot: await cluster.freshSnapshot() };
+  return new ClusterObserver(cluster, options).look();
+}
+
+/** Conflicts are searched for so many keys, because each search reads all nodes. */
+const mostConflictKeys = 4;
+/** The keys of single commands leave room for some keys that differ. */
+const mostUsedKeys = mostSeenKeys - 3;
+
+/** Looks at a cluster again and again, and repeats a costly read only if its result can have changed. */
+export class ClusterObserver {
+  readonly #cluster: ClusterConnection;
+  readonly #options: ObserveOptions;
+  #single: { readonly stamp: string; readonly operations: readonly SeenOperation[] } | null = null;
+  #losses: { readonly stamp: string; readonly writes: readonly LostChange[] } | null = null;
+
+  constructor(cluster: ClusterConnection, options: ObserveOptions) {
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  /** `recent` saves a round of probes, unless a single command has run since the last look. */
+  async look(recent?: Snapshot): Promise<Observation> {
+    const cluster = this.#cluster;
+    const { keys: chosen = [], signal } = this.#options;
+    const life = cluster.life();
+    const known = this.#single?.operations;
+    // The operations come first, so that the snapshot and the values are at least as new.
+    const single = this.#readSingle(life);
+    const operations = [...single, ...readLoadOperations(cluster.dir, life)].toSorted(
+      (a, b) => a.startMs - b.startMs,
+    );
+    const snapshot = recent !== undefined && single === known ? recent : await cluster.freshSnapshot();
+    const addsKeys = chosen.length === 0;
+    const diff = addsKeys ? await this.#compare(snapshot) : null;
+    const wanted = addsKeys
+      ? [...listUsedKeys(single).slice(0, mostUsedKeys), ...listDivergedKeys(diff)]
+      : chosen;
+    const values = await readNodeValues(cluster, snapshot, wanted, { addsKeys, signal });
+    const keys = [...(diff === null ? [] : listDivergedRows(diff, mostSeenKeys)), ...values];
+    const conflicts = await this.#readConflicts(
+      snapshot,
+      values.map(({ key }) => key),
+    );
+    const lost = await this.#readLosses(snapshot, single);
+    const losers = conflicts.flatMap(({ key, versions }) =>
+      versions.flatMap((one) => (one.lost ? [{ ...one, key }] : [])),
+    );
+    return markAnomalies({ kind: cluster.kind, snapshot, operations, keys, conflicts }, (write) =>
+      [...lost, ...losers].some((one) => isSameWrite(one, write)),
+    );
+  }
+
+  #readSingle(life: string): readonly SeenOperation[] {
+    const { dir } = this.#cluster;
+    const stamp = `${life} ${tryOr(() => statSync(paths.history(dir, manualHistory)).size, 0)}`;
+    if (this.#single?.stamp !== stamp) this.#single = { stamp, operations: readSingleOperations(dir, life) };
+    return this.#single.operations;
+  }
+
+  /** Only a comparison of everything finds a key or row that has diverged. */
+  async #compare(snapshot: Snapshot): Promise<ClusterDiff | null> {
+    if (snapshot.divergence.state !== 'diverged' || this.#cluster.attached !== undefined) return null;
+    return await orUnknown(diffShard(this.#cluster, snapshot));
+  }
+
+  async #readConflicts(snapshot: Snapshot, keys: readonly string[]): Promise<readonly ListedConflict[]> {
+    const { rules, face, engine } = this.#cluster.kind;
+    const nodes = snapshot.nodes.filter(({ role }) => role !== null);
+    const hasAny = nodes.some((node) => (face.fields.picture.sketch({ ...node }).conflicts ?? 0) > 0);
+    if (rules.regional === undefined || !hasAny) return [];
+    const conflicts: ListedConflict[] = [];
+    for (const key of keys.slice(0, mostConflictKeys)) {
+      const found = await orUnknown(
+        rules.regional.readConflicts({ ...snapshot, nodes }, { key, engine, progress() {} }),
+      );
+      if (found?.kind === 'versions') conflicts.push(...found.conflicts);
+    }
+    return conflicts;
+  }
+
+  /** Asks as `lost` does, so that both agree. A note in the snapshot tells of every loss and of every doubt. */
+  async #readLosses(
+    { health, nodes }: Snapshot,
+    single: readonly SeenOperation[],
+  ): Promise<readonly LostChange[]> {
+    const { losses } = this.#cluster.kind.rules;
+    const newest = single.findLast(isAcknowledgedWrite);
+    if (losses === null || newest === undefined || health.notes.length === 0) return [];
+    const states = nodes.map(({ state, role, disk }) => [state, role, disk]);
+    const stamp = JSON.stringify([newest.startMs, health.facts['epoch'], 'lost' in health.facts, states]);
+    if (this.#losses?.stamp === stamp) return this.#losses.writes;
+    const report = await orUnknown(losses.find(this.#cluster, { progress() {}, describeBody: () => '' }));
+    if (report === null) return [];
+    this.#losses = { stamp, writes: report.writes.filter(({ state }) => state !== 'undecided') };
+    return this.#losses.writes;
+  }
+}
+
+/** The key of the newest operation comes first. */
+export function listUsedKeys(operations: readonly SeenOperation[]): readonly string[] {
+  return [...new Set(operations.toReversed().flatMap(({ key }) => key ?? []))];
+}
+
+function listDivergedKeys(diff: ClusterDiff | null): readonly string[] {
+  const all = diff?.nodes.flatMap((node) => (node.state === 'unknown' ? [] : node.keys)) ?? [];
+  return all.filter(({ state }) => state === 'diverged').map(({ key }) => key);
+}
+
+/** A history puts the shard before a position. On a real engine, several writes can have the same position. */
+function isSameWrite({ key, at }: Pick<LostChange, 'key' | 'at'>, write: SeenOperation): boolean {
+  return key === write.key && at === write.answer?.at?.replace(/^\d+=/, '');
 }

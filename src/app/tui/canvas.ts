@@ -1,79 +1,50 @@
-import { widthOf, type Line, type Paint, type Span } from './line.ts';
+import { splitCells, spanText, type Line, type Paint, type Span } from './line.ts';
 
-interface Cell {
-  readonly char: string;
-  readonly paint: Paint | null;
-}
-
-/** A grid of cells to draw on. Cells outside the grid are ignored. */
+/** A grid of cells to draw on. Later text covers earlier text, and text outside the grid is left out. */
 export class Canvas {
-  readonly #cells: (Cell | null)[][];
   readonly columns: number;
+  /** The second cell of a wide character is empty. */
+  readonly #chars: string[][];
+  readonly #paints: (Paint | null)[][];
 
   constructor(columns: number, rows: number) {
     this.columns = columns;
-    this.#cells = Array.from({ length: rows }, () => Array.from({ length: columns }, () => null));
+    this.#chars = Array.from({ length: rows }, () => ' '.repeat(columns).split(''));
+    this.#paints = this.#chars.map((row) => row.map(() => null));
   }
 
-  put(x: number, y: number, char: string, paint: Paint | null): void {
-    const row = this.#cells[y];
-    if (row !== undefined && x >= 0 && x < this.columns) row[x] = { char, paint };
-  }
-
-  text(x: number, y: number, text: string, paint: Paint | null): void {
-    for (const [i, char] of [...text].entries()) this.put(x + i, y, char, paint);
-  }
-
-  /** Draws a line with Bresenham's algorithm, but only every `gap`-th cell of it. */
-  line(
-    from: readonly [number, number],
-    to: readonly [number, number],
-    char: string,
-    paint: Paint | null,
-    gap = 1,
-  ): void {
-    let [x, y] = from;
-    const [dx, dy] = [Math.abs(to[0] - x), -Math.abs(to[1] - y)];
-    const [sx, sy] = [x < to[0] ? 1 : -1, y < to[1] ? 1 : -1];
-    let error = dx + dy;
-    for (let step = 0; ; step += 1) {
-      if (step % gap === 0) this.put(x, y, char, paint);
-      if (x === to[0] && y === to[1]) return;
-      const twice = 2 * error;
-      if (twice >= dy) {
-        error += dy;
-        x += sx;
-      }
-      if (twice <= dx) {
-        error += dx;
-        y += sy;
+  write(x: number, y: number, line: Line): void {
+    const [chars, paints] = [this.#chars[y], this.#paints[y]!];
+    if (chars === undefined || x < 0) return;
+    // Half of a wide character cannot stay.
+    if (chars[x] === '') chars[x - 1] = ' ';
+    let at = x;
+    for (const span of line) {
+      for (const char of splitCells(spanText(span))) {
+        if (at >= this.columns) {
+          if (char === '') chars[this.columns - 1] = ' ';
+          return;
+        }
+        chars[at] = char;
+        paints[at] = typeof span === 'string' ? null : span[0];
+        at += 1;
       }
     }
+    if (chars[at] === '') chars[at] = ' ';
   }
 
   lines(): readonly Line[] {
-    return this.#cells.map((row) => {
+    return this.#chars.map((chars, y) => {
+      const paints = this.#paints[y]!;
       const spans: Span[] = [];
-      let run = '';
-      let paint: Paint | null = null;
-      const close = (): void => {
-        if (run !== '') spans.push(paint === null ? run : [paint, run]);
-        run = '';
-      };
-      for (const cell of row) {
-        const next = cell?.paint ?? null;
-        if (next !== paint) close();
-        paint = next;
-        run += cell?.char ?? ' ';
+      for (let [from, to] = [0, 1]; to <= chars.length; to += 1) {
+        const paint = paints[from]!;
+        if (paints[to] === paint) continue;
+        const text = chars.slice(from, to).join('');
+        spans.push(paint === null ? text : [paint, text]);
+        from = to;
       }
-      close();
       return spans;
     });
   }
-}
-
-/** The column where a label begins, so that it is centred on `x` but stays inside the canvas. */
-export function centred(x: number, label: string, columns: number): number {
-  const width = widthOf(label);
-  return Math.max(0, Math.min(columns - width, x - Math.floor(width / 2)));
 }

@@ -1,6 +1,7 @@
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors/errors.ts';
+import { stampContents } from '../observe/live-observer.ts';
 import type { DiffView } from './scene.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 
@@ -31,7 +32,7 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
     let diff: DiffView;
     try {
       diff = { kind: 'read', diff: await diffShard(cluster, snapshot) };
-      read = contentsOf(snapshot);
+      read = stampContents(snapshot);
     } catch (error) {
       diff = { kind: 'failed', reason: toReplabError(error).message };
     }
@@ -47,7 +48,7 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
   };
 
   const look = (snapshot: Snapshot): void => {
-    if (stopped || contentsOf(snapshot) === read) return;
+    if (stopped || stampContents(snapshot) === read) return;
     if (busy) waiting = snapshot;
     else void start(snapshot);
   };
@@ -59,12 +60,4 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
       if (timer !== null) clearTimeout(timer);
     },
   };
-}
-
-/** A text that changes when the contents of a node may have changed. */
-function contentsOf({ nodes, health }: Snapshot): string {
-  return JSON.stringify([
-    health.shards.map(({ fingerprint }) => fingerprint),
-    nodes.map(({ state, role }) => [state, role]),
-  ]);
 }

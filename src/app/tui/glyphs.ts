@@ -25,6 +25,22 @@ export interface Glyphs {
   /** The part of a replay before its position, and the position. */
   readonly played: string;
   readonly position: string;
+  readonly differs: string;
+  /** An entry of a log, and one that the node lacks. */
+  readonly entry: string;
+  readonly noEntry: string;
+  /** The parts of frames and of the lines between them. */
+  readonly box: Readonly<
+    Record<
+      | `${'top' | 'bottom' | 'branch'}${'Left' | 'Right'}`
+      | 'branchDown'
+      | 'vertical'
+      | 'dashed'
+      | 'up'
+      | 'down',
+      string
+    >
+  >;
   /** The bars of a sparkline, the lowest first. The lowest one stands only for 0. */
   readonly bars: readonly string[];
 }
@@ -53,6 +69,22 @@ export const unicodeGlyphs: Glyphs = {
   backwards: '◄',
   played: '━',
   position: '█',
+  differs: '≠',
+  entry: '■',
+  noEntry: '□',
+  box: {
+    topLeft: '┌',
+    topRight: '┐',
+    bottomLeft: '└',
+    bottomRight: '┘',
+    branchLeft: '┤',
+    branchRight: '├',
+    branchDown: '┬',
+    vertical: '│',
+    dashed: '╌',
+    up: '▲',
+    down: '▼',
+  },
   bars: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
 };
 
@@ -80,5 +112,21 @@ export const asciiGlyphs: Glyphs = {
   backwards: '<',
   played: '=',
   position: '#',
+  differs: '!',
+  entry: '#',
+  noEntry: '.',
+  box: {
+    topLeft: '+',
+    topRight: '+',
+    bottomLeft: '+',
+    bottomRight: '+',
+    branchLeft: '+',
+    branchRight: '+',
+    branchDown: '+',
+    vertical: '|',
+    dashed: '.',
+    up: '^',
+    down: 'v',
+  },
   bars: ['_', '.', ':', '-', '=', '+', '*', '#'],
 };

@@ -12,9 +12,12 @@ export type Line = readonly Span[];
 
 export type Painter = Readonly<Record<Paint, (text: string) => string>>;
 
+/** Only ASCII and the signs of screens, each of which takes one cell. To measure a text costs far more than this test. */
+const narrow = /^[ -~─-▟■□▲►▼◄○●★✕≠…·→›‖]*$/;
+
 /** The width of a text in cells, as Ink counts it. */
 export function widthOf(text: string): number {
-  if (/^[ -~]*$/.test(text)) return text.length;
+  if (narrow.test(text)) return text.length;
   // Caches the widths of short texts, because a frame of fifty nodes has thousands of them, but few different ones.
   if (text.length > 12) return stringWidth(text);
   const known = signWidths.get(text);
@@ -62,10 +65,16 @@ function mostUnits(width: number): number {
 function piecesOf(text: string): readonly string[] {
   return text.split(/(\\u\{[\da-f]+\}|\\[nrt])/).flatMap((part, i) => {
     if (i % 2 === 1) return [part];
-    return /^[ -~]*$/.test(part)
-      ? part.split('')
-      : Array.from(segmenter.segment(part), ({ segment }) => segment);
+    return narrow.test(part) ? part.split('') : Array.from(segmenter.segment(part), ({ segment }) => segment);
   });
+}
+
+/** One element for each cell of a text. The further cells of a wide character are empty. */
+export function splitCells(text: string): readonly string[] {
+  if (narrow.test(text)) return text.split('');
+  return [...segmenter.segment(text)].flatMap(({ segment }) =>
+    Array.from({ length: widthOf(segment) }, (_, i) => (i === 0 ? segment : '')),
+  );
 }
 
 /** The number of pieces that fit, counted from the first. */

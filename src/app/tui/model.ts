@@ -6,6 +6,7 @@ import type { ViewName } from '../commands/status/watch.ts';
 import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
+import { findLastCommand, type Observation } from '../observe/observation.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
@@ -111,6 +112,12 @@ export class ScreenModel {
   /** Shows the state of another time of a recorded run. */
   replace(seen: SeenCluster): void {
     this.#seen = seen;
+  }
+
+  observed(now: Observation): void {
+    const old = this.#seen.observed;
+    const isSame = findLastCommand(now)?.startMs === (old && findLastCommand(old.now)?.startMs);
+    this.#seen = { ...this.#seen, observed: { now, before: isSame ? old?.before : old?.now } };
   }
 
   compared(diff: DiffView): void {

@@ -1,6 +1,7 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
+import { observeCluster } from '../observe/observe-cluster.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
 import { painterOf } from './painter.ts';
@@ -15,7 +16,8 @@ export async function frameOnce(
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): Promise<string> {
   try {
-    const snapshot = await cluster.freshSnapshot();
+    const observation = options.view === 'map' ? await observeCluster(cluster) : null;
+    const snapshot = observation?.snapshot ?? (await cluster.freshSnapshot());
     const model = new ScreenModel({
       kind: cluster.kind,
       snapshot,
@@ -28,6 +30,7 @@ export async function frameOnce(
     });
     model.add(await requestEvents(cluster));
     if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
+    if (observation !== null) model.observed(observation);
     return joinFrame(model);
   } finally {
     cluster.close();

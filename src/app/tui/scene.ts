@@ -3,6 +3,7 @@ import type { ClusterEvent } from '../../model/event.ts';
 import type { HealthView, Snapshot } from '../../model/snapshot.ts';
 import type { Connectivity } from '../../faults/connectivity.ts';
 import type { ReplayedRun } from '../commands/status/replayed-run.ts';
+import type { Observation } from '../observe/observation.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
 import type { TimelineMark } from './replay/timeline.ts';
@@ -34,6 +35,8 @@ export interface SeenCluster {
   /** Oldest first. */
   readonly events: readonly ClusterEvent[];
   readonly diff: DiffView;
+  /** The last look at clients and values, and the one before the newest command. Absent until the first look. */
+  readonly observed?: { readonly now: Observation; readonly before: Observation | undefined };
   /** The time since `up` in this frame. It is later than that of the snapshot if no newer one has arrived. */
   readonly nowMs: number;
   /** For how long the supervisor has not answered; null while it does. */

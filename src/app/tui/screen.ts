@@ -1,5 +1,7 @@
 import type { ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { LiveObserver } from '../observe/live-observer.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
@@ -27,7 +29,7 @@ export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<st
       size: sizeOf(io.stdout),
       nowMs: performance.now(),
     });
-    return await new Screen(screen, io, model).show();
+    return await new Screen(screen, io, model, snapshot).show();
   } finally {
     cluster.close();
   }
@@ -40,8 +42,12 @@ class Screen {
   readonly #diffs: DiffReader;
   readonly #terminal: OnTerminal<string>;
   readonly #called: string;
+  readonly #observer: LiveObserver;
+  /** The newest snapshot of all shards. */
+  #whole: Snapshot;
 
-  constructor(screen: ScreenResult, io: ScreenIo, model: ScreenModel) {
+  constructor(screen: ScreenResult, io: ScreenIo, model: ScreenModel, whole: Snapshot) {
+    this.#whole = whole;
     this.#screen = screen;
     this.#called = io.called;
     this.#model = model;
@@ -49,6 +55,13 @@ class Screen {
     this.#terminal = new OnTerminal(io, this.#stage, (size) => {
       model.resize(size);
       this.#stage.changed(true);
+    });
+    this.#observer = new LiveObserver(screen.cluster, {
+      seen: (observation) => {
+        model.observed(observation);
+        this.#stage.changed();
+      },
+      failed: (error) => this.#terminal.fail(error),
     });
     this.#diffs = createDiffReader(screen.cluster, (diff) => {
       model.compared(diff);
@@ -65,6 +78,7 @@ class Screen {
     } finally {
       this.#stage.stop();
       this.#diffs.stop();
+      this.#observer.stop();
     }
   }
 
@@ -77,6 +91,7 @@ class Screen {
           this.#stage.changed();
         },
         snapshot: (now) => {
+          this.#whole = now;
           this.#model.receive(now, performance.now());
           this.#lookCloser();
           this.#stage.changed();
@@ -123,10 +138,11 @@ class Screen {
     this.#stage.changed(true);
   }
 
-  /** Reads the contents of the nodes while the view `keys` shows them, or when they have diverged. */
+  /** Reads the contents of the nodes while a view shows them, or when they have diverged. */
   #lookCloser(): void {
     const { snapshot } = this.#model.seen;
     const { view, zoomed } = this.#model.state;
+    this.#observer.follow(view === 'map' && !zoomed ? this.#whole : null);
     const isShown = view === 'keys' && !zoomed;
     if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.look(snapshot);
   }

@@ -17,6 +17,7 @@ export interface ReplayedRun {
   readonly snapshots: readonly Snapshot[];
   readonly events: readonly ClusterEvent[];
   readonly operations: readonly ReplayedOperation[];
+  readonly histories: Recording['histories'];
   /** The missing parts that a replay would have shown, one sentence each. */
   readonly gaps: readonly string[];
 }
@@ -57,6 +58,7 @@ export function prepareReplay(
     snapshots: sortByTime(snapshots),
     events: sortByTime(events),
     operations: sortByTime(operations),
+    histories,
     gaps,
   };
 }

@@ -10,7 +10,7 @@ import { openReplay } from './watch-replay.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 
 /** The views, in the order of their keys. */
-export const viewNames = ['overview', 'links', 'keys', 'events', 'map'] as const;
+export const viewNames = ['map', 'overview', 'links', 'keys', 'events'] as const;
 export type ViewName = (typeof viewNames)[number];
 
 const atOption: Option<number | null> = parsedOption(
@@ -36,7 +36,7 @@ export const watchCommand = defineCommand({
   ],
   args: {},
   options: {
-    view: oneOf('VIEW', `the first view: ${viewNames.join(', ')}`, viewNames, 'overview'),
+    view: oneOf('VIEW', `the first view: ${viewNames.join(', ')}`, viewNames, 'map'),
     every: span('the shortest time between two updates', 250),
     once: flag('show the current state once, and end'),
     plain: flag('print lines instead of a screen'),

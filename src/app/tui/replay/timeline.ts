@@ -4,6 +4,8 @@ import { processEndings, type ClusterEvent } from '../../../model/event.ts';
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
+import { findLastCommand } from '../../observe/observation.ts';
+import { RecordedObserver } from '../../observe/recorded-observer.ts';
 import { advance, mostEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
 
@@ -26,10 +28,12 @@ export class ReplayTimeline {
   /** The times at which something happens that is worth watching. */
   readonly activity: readonly Moment[];
   readonly #checkpoints: ScreenHistory[] = [];
+  readonly #observer: RecordedObserver;
 
   constructor(run: ReplayedRun) {
     const { snapshots, events, operations, fromMs, toMs } = run;
     this.run = run;
+    this.#observer = new RecordedObserver(run);
     let history = noHistory;
     for (const [i, snapshot] of snapshots.entries()) {
       if (snapshot.tMs > toMs) break;
@@ -61,6 +65,8 @@ export class ReplayTimeline {
     const [first, ...others] = eachShard(whole) as [Snapshot, ...Snapshot[]];
     const happened = countUntil(this.run.events, nowMs);
     const events = this.run.events.slice(Math.max(0, happened - mostEvents), happened);
+    const now = this.#observer.lookAt(nowMs);
+    const command = findLastCommand(now);
     return {
       snapshot: { ...first, events: events.at(-1)?.seq ?? first.events },
       others,
@@ -69,6 +75,7 @@ export class ReplayTimeline {
       wires: connectivityOf(first),
       events,
       diff: { kind: 'none' },
+      observed: { now, before: command && this.#observer.lookAt(command.startMs - 0.001) },
       nowMs,
       silentMs: null,
     };

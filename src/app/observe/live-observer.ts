@@ -1,0 +1,104 @@
+import { watch, type FSWatcher } from 'node:fs';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { paths } from '../../cluster/control/state-dir.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { orUnknown } from './node-values.ts';
+import type { Observation } from './observation.ts';
+import { ClusterObserver } from './observe-cluster.ts';
+
+/** The largest share of the time that looking may take, and the limits of the pause between two looks. */
+const share = 0.1;
+const pauseMs = { least: 500, most: 10_000 } as const;
+/** A command writes two lines to its history. This wait lets one look see both. */
+const settleMs = 40;
+
+export interface ObservationListener {
+  seen(observation: Observation): void;
+  /** Only for a bug in replab. */
+  failed(error: unknown): void;
+}
+
+/** Looks at a cluster whenever its contents or its histories change. It does nothing while both stay the same. */
+export class LiveObserver {
+  readonly #dir: string;
+  readonly #observer: ClusterObserver;
+  readonly #listener: ObservationListener;
+  readonly #stopping = new AbortController();
+  /** Null while the picture is hidden. */
+  #snapshot: Snapshot | null = null;
+  #isDue = false;
+  /** Not null from a change until the end of the pause after its look. */
+  #timer: NodeJS.Timeout | null = null;
+  #watcher: FSWatcher | null = null;
+
+  constructor(cluster: ClusterConnection, listener: ObservationListener) {
+    this.#dir = cluster.dir;
+    this.#observer = new ClusterObserver(cluster, { signal: this.#stopping.signal });
+    this.#listener = listener;
+  }
+
+  /** Takes the newest snapshot of all shards, or null if the picture is hidden. */
+  follow(snapshot: Snapshot | null): void {
+    const before = this.#snapshot;
+    this.#snapshot = snapshot;
+    if (snapshot === null) return;
+    if (
+      before === null ||
+      before.events !== snapshot.events ||
+      stampContents(before) !== stampContents(snapshot)
+    )
+      this.#noteChange();
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    clearTimeout(this.#timer ?? undefined);
+    this.#watcher?.close();
+  }
+
+  #noteChange(): void {
+    this.#isDue = true;
+    if (this.#timer === null) this.#lookIn(settleMs);
+  }
+
+  #lookIn(ms: number): void {
+    if (this.#stopping.signal.aborted) return;
+    this.#timer = setTimeout(() => void this.#look().catch(this.#listener.failed), ms);
+  }
+
+  async #look(): Promise<void> {
+    if (!this.#isDue || this.#snapshot === null) {
+      this.#timer = null;
+      return;
+    }
+    // Without a watcher, only the next look can notice a read.
+    this.#isDue = !this.#watchHistories();
+    const beganMs = performance.now();
+    const seen = await orUnknown(this.#observer.look(this.#snapshot));
+    if (seen !== null && !this.#stopping.signal.aborted) this.#listener.seen(seen);
+    this.#lookIn(Math.min(pauseMs.most, Math.max(pauseMs.least, (performance.now() - beganMs) / share)));
+  }
+
+  /** A read changes no snapshot. The watcher ends at its first event, because a load causes fifty a second. */
+  #watchHistories(): boolean {
+    const onChange = (): void => {
+      this.#watcher?.close();
+      this.#noteChange();
+    };
+    const open = (dir: string): FSWatcher | null =>
+      tryOr(() => watch(dir, onChange).on('error', onChange), null);
+    this.#watcher?.close();
+    // The first operation creates the folder of the histories.
+    this.#watcher = open(paths.histories(this.#dir)) ?? open(this.#dir);
+    return this.#watcher !== null;
+  }
+}
+
+/** A text that changes when the contents of a node may have changed. */
+export function stampContents({ nodes, health }: Snapshot): string {
+  return JSON.stringify([
+    health.shards.map(({ fingerprint, contents }) => [fingerprint, contents]),
+    nodes.map(({ state, role }) => [state, role]),
+  ]);
+}

@@ -1,0 +1,139 @@
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import {
+  isDone,
+  siblingsIn,
+  valueIn,
+  type ClientRead,
+  type NodeConnection,
+  type RequestParts,
+} from '../../cluster/client/node-connection.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { compareText } from '../../lib/text.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Result } from '../../replication/request.ts';
+import { shardOf } from '../../replication/shard.ts';
+import type { SeenCopy, SeenKey } from './observation.ts';
+
+/** The number of keys in an observation. */
+export const mostSeenKeys = 10;
+/** The number of each node's first keys among which more keys are chosen. */
+const pageKeys = 48;
+/** Some engines sort all their keys for one page, so a larger node is not searched. */
+const mostSearched = 20_000;
+/** No fault of the proxy affects these reads, so only an overloaded node takes longer. */
+const answerMs = 3000;
+
+/**
+ * Reads `wanted` at each node that answers, past the proxy. With `addsKeys`, other keys follow, first those that differ.
+ */
+export async function readNodeValues(
+  cluster: ClusterConnection,
+  snapshot: Snapshot,
+  wanted: readonly string[],
+  { addsKeys, signal }: { readonly addsKeys: boolean; readonly signal?: AbortSignal | undefined },
+): Promise<readonly SeenKey[]> {
+  const { kind, spec, attached } = cluster;
+  const readers = snapshot.nodes
+    .filter(({ state, role, address }) => state === 'running' && role !== null && address.direct !== null)
+    .map((view) => new ValueReader(cluster, view));
+  const close = (): void => readers.forEach((reader) => reader.close());
+  const findHomes = (key: string): readonly NodeId[] | undefined =>
+    kind.rules.locateKey?.(snapshot, key).homes;
+  signal?.addEventListener('abort', close);
+  try {
+    // The keys of an attached cluster are other people's data, which a screen must not show unasked.
+    if (addsKeys && attached === undefined) await Promise.all(readers.map((reader) => reader.search()));
+    const found = [...new Set(readers.flatMap(({ page }) => [...page.keys()]))].toSorted(compareText);
+    const differing = found.slice(0, pageKeys).filter((key) => {
+      const homes = readers.length > 1 ? findHomes(key) : undefined;
+      const pages = readers.filter(({ id }) => homes?.includes(id) ?? true);
+      return new Set(pages.map(({ page }) => page.get(key))).size > 1;
+    });
+    const keys = [...new Set([...wanted, ...differing, ...found])].slice(0, mostSeenKeys);
+    return await Promise.all(
+      keys.map(async (key): Promise<SeenKey> => {
+        const [shard, homes] = [shardOf(key, spec.shards), findHomes(key)];
+        const copies = await Promise.all(
+          readers.map((one) =>
+            homes === undefined ? one.readValue(key, shard) : one.readVersions(key, homes),
+          ),
+        );
+        const known = copies.flatMap((copy, i) => (copy === null ? [] : [[readers[i]!.id, copy] as const]));
+        return { key, shard, copies: Object.fromEntries(known) };
+      }),
+    );
+  } finally {
+    signal?.removeEventListener('abort', close);
+    close();
+  }
+}
+
+/** Reads the own state of one node. Its methods give null if the node does not show it. */
+class ValueReader {
+  readonly id: NodeId;
+  /** The first keys of the first shard, each with one value. */
+  page: ReadonlyMap<string, string> = new Map();
+  readonly #cluster: ClusterConnection;
+  readonly #view: NodeView;
+  readonly #connection: NodeConnection;
+  #hints: Promise<Result | null> | undefined;
+
+  constructor(cluster: ClusterConnection, view: NodeView) {
+    this.id = view.id;
+    this.#cluster = cluster;
+    this.#view = view;
+    this.#connection = cluster.kind.access.connect(cluster, { node: view.id, address: view.address.direct! });
+  }
+
+  async search(): Promise<void> {
+    if ((this.#view.keys ?? 0) > mostSearched) return;
+    const result = await this.#ask({ kind: 'scan', after: null, limit: pageKeys }, { local: true });
+    if (result?.kind === 'page') this.page = new Map(result.pairs);
+  }
+
+  async readValue(key: string, shard: number): Promise<SeenCopy | null> {
+    const paged = this.page.get(key);
+    // In other modes a key can have siblings, which a page does not show.
+    if (paged !== undefined && this.#cluster.kind.rules.hasCommonLog)
+      return { state: 'stored', values: [paged] };
+    const result = await this.#ask({ kind: 'get', key }, { shard, local: true });
+    if (result === null) return null;
+    return { state: 'stored', values: siblingsIn({ result }) ?? [valueIn({ result }) ?? []].flat() };
+  }
+
+  /** For modes in which a plain read would ask other replicas, and repair them. */
+  async readVersions(key: string, homes: readonly NodeId[]): Promise<SeenCopy | null> {
+    if (!homes.includes(this.id)) return await this.#readHint(key);
+    const result = await this.#ask({ kind: 'versions', key }, { replicas: [this.id] });
+    const versions = result?.kind === 'replicas' ? result.replicas[0]?.versions : null;
+    if (versions == null) return null;
+    const values = versions.flatMap(({ value }) => value ?? []);
+    return { state: values.length === 0 && versions.length > 0 ? 'deleted' : 'stored', values };
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #readHint(key: string): Promise<SeenCopy> {
+    const result = await (this.#hints ??= this.#ask({ kind: 'hints' }, {}));
+    const hint = result?.kind === 'hints' ? result.hints.find((one) => one.key === key) : undefined;
+    return { state: hint === undefined ? 'elsewhere' : 'hint', values: hint?.values ?? [] };
+  }
+
+  async #ask(op: ClientRead, parts: RequestParts): Promise<Result | null> {
+    const exchange = await orUnknown(this.#connection.ask(op, parts, answerMs));
+    return exchange !== null && isDone(exchange) ? exchange.outcome.result : null;
+  }
+}
+
+/** Null if the cluster does not give this part of an observation. The picture then draws the other parts. */
+export async function orUnknown<T>(read: Promise<T>): Promise<T | null> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof ReplabError && error.code !== 'internal') return null;
+    throw error;
+  }
+}

@@ -1,0 +1,104 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { historiesOf, manualHistory, paths } from '../../cluster/control/state-dir.ts';
+import { parseOrNull } from '../../cluster/recording/files.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import { isFields } from '../../verify/history/events.ts';
+import { isList, type Value } from '../../verify/history/value.ts';
+import type { SeenAnswer, SeenOperation } from './observation.ts';
+
+type Fields = Readonly<Record<string, Value>>;
+
+/** How many of the last single commands, and of the last operations of loads, an observation has. */
+export const keptOperations = { single: 200, load: 4 } as const;
+/** A history can have gigabytes, so only its end is read. A single value can have a megabyte. */
+const tailBytes = { single: 4 << 20, load: 16 << 10 } as const;
+const headerBytes = 16 << 10;
+
+/** The last single commands of the cluster in `dir`. Empty if their history cannot be read. */
+export function readSingleOperations(dir: string, life: string): readonly SeenOperation[] {
+  const lines = readEnds(paths.history(dir, manualHistory), tailBytes.single, 2 * keptOperations.single);
+  return parseOperations(manualHistory, lines, life);
+}
+
+/** The last answered operations of the newest load. */
+export function readLoadOperations(dir: string, life: string): readonly SeenOperation[] {
+  const name = tryOr(() => historiesOf(dir), []).findLast((one) => one !== manualHistory);
+  if (name === undefined) return [];
+  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 200), life)
+    .filter(({ answer }) => answer !== null)
+    .slice(-keptOperations.load);
+}
+
+/** The first line of a file, and at most `most` of the whole lines in its last `bytes`. */
+function readEnds(path: string, bytes: number, most: number): readonly string[] {
+  return tryOr(() => {
+    const file = openSync(path, 'r');
+    try {
+      const { size } = fstatSync(file);
+      const readLines = (from: number, length: number): readonly string[] => {
+        const buffer = Buffer.allocUnsafe(Math.min(length, size));
+        return buffer.toString('utf8', 0, readSync(file, buffer, 0, buffer.length, from)).split('\n');
+      };
+      const tail = readLines(Math.max(0, size - bytes), bytes).slice(1, -1);
+      return [readLines(0, headerBytes)[0]!, ...tail.slice(-most)];
+    } finally {
+      closeSync(file);
+    }
+  }, []);
+}
+
+/**
+ * Pairs the lines of one of replab's histories. Unlike the reader of the checkers, it takes a part of a file, and skips
+ * what it cannot pair. With `life`, a history of other data has no operations.
+ */
+export function parseOperations(
+  name: string,
+  lines: readonly string[],
+  life?: string,
+): readonly SeenOperation[] {
+  const header = parseFields(lines[0] ?? '');
+  if (life !== undefined && (header['life'] ?? life) !== life) return [];
+  const beganMs = Number(header['beganMs']) || 0;
+  const operations: SeenOperation[] = [];
+  const open = new Map<number, number>();
+  for (const line of lines) {
+    const fields = parseFields(line);
+    const { type, process, f, key, value = null, session, time, final } = fields;
+    if (typeof process !== 'number' || typeof f !== 'string' || final === true) continue;
+    const atMs = beganMs + (Number(time) || 0) / 1e6;
+    const index = open.get(process);
+    if (type === 'invoke') {
+      open.set(process, operations.length);
+      const who = { client: textOrNull(session), load: name === manualHistory ? null : name };
+      operations.push({ ...who, f, key: textOrNull(key), input: value, startMs: atMs, answer: null });
+    } else if (index !== undefined) {
+      open.delete(process);
+      operations[index] = { ...operations[index]!, answer: parseAnswer(fields, atMs) };
+    }
+  }
+  return operations;
+}
+
+function parseAnswer(
+  { type, value = null, node, at, replicas = [], error }: Fields,
+  endMs: number,
+): SeenAnswer {
+  return {
+    outcome: type === 'ok' || type === 'fail' ? type : 'info',
+    value,
+    endMs,
+    node: textOrNull(node),
+    at: textOrNull(at),
+    replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
+    error: textOrNull(error),
+  };
+}
+
+function parseFields(line: string): Fields {
+  const value = parseOrNull(line) as Value;
+  return isFields(value) ? value : {};
+}
+
+function textOrNull(value: Value | undefined): string | null {
+  return typeof value === 'string' ? value : null;
+}

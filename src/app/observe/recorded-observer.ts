@@ -1,0 +1,55 @@
+import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { countBefore } from '../../lib/sorted.ts';
+import { shardCount } from '../../model/shard-view.ts';
+import { shardOf } from '../../replication/shard.ts';
+import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
+import { markAnomalies } from './anomalies.ts';
+import { mostSeenKeys } from './node-values.ts';
+import type { Observation, SeenOperation } from './observation.ts';
+import { listUsedKeys } from './observe-cluster.ts';
+import { keptOperations, parseOperations } from './operations.ts';
+
+/** Gives the observation of any time of a recorded run. A recording lacks the contents of nodes, so keys have no copies. */
+export class RecordedObserver {
+  readonly #run: ReplayedRun;
+  readonly #single: readonly SeenOperation[];
+  readonly #loads: readonly SeenOperation[];
+
+  constructor(run: ReplayedRun) {
+    const parse = (isSingle: boolean): readonly SeenOperation[] =>
+      run.histories
+        .filter(({ name }) => (name === manualHistory) === isSingle)
+        .flatMap(({ name, text }) => parseOperations(name, text.split('\n')))
+        .toSorted((a, b) => a.startMs - b.startMs);
+    this.#run = run;
+    this.#single = parse(true);
+    this.#loads = parse(false);
+  }
+
+  /** The result has nothing that happened after `nowMs`. */
+  lookAt(nowMs: number): Observation {
+    const { kind, snapshots, events: all } = this.#run;
+    const snapshot = snapshots[Math.max(0, countUntil(snapshots, nowMs) - 1)]!;
+    const past = all.slice(0, countUntil(all, nowMs));
+    const reset = past.findLastIndex(({ name }) => name === 'reset');
+    const takeLast = (operations: readonly SeenOperation[], most: number): readonly SeenOperation[] => {
+      const end = countBefore(operations.length, (i) => operations[i]!.startMs > nowMs);
+      return operations
+        .slice(Math.max(0, end - most), end)
+        .filter(({ startMs }) => startMs >= (past[reset]?.tMs ?? 0))
+        .map((one) => (one.answer !== null && one.answer.endMs > nowMs ? { ...one, answer: null } : one));
+    };
+    const single = takeLast(this.#single, keptOperations.single);
+    const operations = [...single, ...takeLast(this.#loads, keptOperations.load)].toSorted(
+      (a, b) => a.startMs - b.startMs,
+    );
+    const keys = listUsedKeys(single)
+      .slice(0, mostSeenKeys)
+      .map((key) => ({ key, shard: shardOf(key, shardCount(snapshot)), copies: {} }));
+    const findLoss = kind.face.fields.page.createLossFinder?.(past.slice(reset + 1));
+    return markAnomalies(
+      { kind, snapshot, operations, keys, conflicts: [] },
+      ({ answer }) => answer?.at != null && findLoss?.(answer.at) != null,
+    );
+  }
+}

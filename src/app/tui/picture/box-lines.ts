@@ -1,0 +1,159 @@
+import { shortDuration } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import { isClientPlace } from '../../../model/place.ts';
+import { findWritten, isAcknowledgedWrite } from '../../observe/anomalies.ts';
+import type { SeenOperation } from '../../observe/observation.ts';
+import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
+import { shortBytes } from '../node-words.ts';
+import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
+import { showText, showValues } from './words.ts';
+
+/** The first of these forms that fits, or else the last one. */
+export function firstFitting(width: number, ...forms: readonly Line[]): Line {
+  return forms.find((form) => widthOfLine(form) <= width) ?? forms.at(-1)!;
+}
+
+export function describeRole(
+  { state: { text, paint, sign, isReplaced } }: StoryNode,
+  { glyphs }: PictureStory,
+): Span {
+  const words = `${glyphs[sign]} ${text}${isReplaced ? ' OLD' : ''}`;
+  return paint === null ? words : [paint, words];
+}
+
+/** The value of a key at a node, with a mark if it differs, and with its author if there is room. */
+export function describeCopy(key: StoryKey, node: StoryNode, width: number, story: PictureStory): Line {
+  const copy = key.copies[node.id];
+  if (copy === undefined) {
+    const write = findLastArrived(key, node, story);
+    const value = write && findWritten(write);
+    return [
+      ['dim', value === undefined ? '?' : `(${showValues(value === null ? [] : [value], width - 2, story)})`],
+    ];
+  }
+  if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
+  if (copy.state === 'hint') return [['caution', `hint ${showValues(copy.values, width - 5, story)}`]];
+  const isOdd = key.odd.includes(node.id);
+  const mark = isOdd ? ` ${story.glyphs.differs}` : '';
+  const text =
+    (copy.state === 'deleted' ? 'deleted' : showValues(copy.values, width - mark.length, story)) + mark;
+  const usual = key.changed.includes(node.id) ? 'bold' : copy.values.length === 0 ? 'dim' : null;
+  const paint = isOdd ? 'bad' : copy.values.length > 1 ? 'caution' : usual;
+  const value: Span = paint === null ? text : [paint, text];
+  const author = key.odd.length === 0 ? null : findAuthor(story, key.key, copy.values)?.client;
+  return author == null
+    ? [value]
+    : firstFitting(width, [value, ['dim', ` by ${showText(author, 14, story)}`]], [value]);
+}
+
+/** For a node that was not read: the newest recorded write that is known to have reached it. */
+function findLastArrived(
+  { key }: StoryKey,
+  { id, view, sketch }: StoryNode,
+  story: PictureStory,
+): SeenOperation | undefined {
+  const { picture } = story.kind.face.fields;
+  return story.operations.findLast((write) => {
+    if (write.key !== key || !isAcknowledgedWrite(write)) return false;
+    const { node, replicas, at } = write.answer!;
+    const tookIt =
+      replicas.length > 0 ? replicas.includes(id) : node === id && story.kind.rules.locateKey === undefined;
+    if (view.role === null) return tookIt;
+    // A node keeps a lost write only until it follows the new leader.
+    if (write.isLost === true) return tookIt && sketch.log?.isForked === true;
+    return tookIt || (at !== null && picture.hasWrite?.({ ...view }, at) === true);
+  });
+}
+
+const mostLogCells = 12;
+
+/** The end of the log, one cell for each entry. The same entry has the same column in every box. */
+export function describeLog({ view, sketch: { log } }: StoryNode, width: number, story: PictureStory): Line {
+  if (log === undefined) return [['dim', '?']];
+  const { glyphs, nodes } = story;
+  const behind = view.behind ?? 0;
+  const lag = log.unit === 'byte' ? shortBytes(behind) : String(behind);
+  const words: readonly Span[] = log.isForked
+    ? [['bad', 'forked']]
+    : behind === 0
+      ? []
+      : [
+          ['caution', `${lag} behind`],
+          ['caution', `-${lag}`],
+        ];
+  if (log.unit === 'byte') {
+    const position: readonly Span[] = [
+      ['dim', `at byte ${log.length}`],
+      ['dim', String(log.length)],
+      ['dim', shortBytes(log.length)],
+    ];
+    return firstFitting(width, ...(words.length > 0 ? words : position).map((word) => [word]));
+  }
+  const ends = nodes.map(({ sketch, view: one }) =>
+    sketch.log?.isForked === false ? sketch.log.length + (one.behind ?? 0) : 0,
+  );
+  const end = Math.max(...ends);
+  const last = Math.max(end, ...nodes.map(({ sketch }) => sketch.log?.length ?? 0));
+  if (last === 0) return [['dim', 'empty']];
+  const from = Math.max(0, last - Math.max(3, Math.min(mostLogCells, width - (width >= 15 ? 10 : 6))));
+  const cells = (sign: string, after: number, until: number): string =>
+    sign.repeat(Math.max(0, until - Math.max(from, after)));
+  // Without a lag, the beginning of a fork is not known. Its last entry is the least that differs.
+  const common = log.isForked
+    ? Math.min(log.length - 1, view.behind === null ? Infinity : end - behind)
+    : log.length;
+  const bar: Line = [
+    ['dim', from > 0 ? glyphs.more : ''],
+    cells(glyphs.entry, 0, common),
+    log.isForked
+      ? ['bad', cells(glyphs.cut, common, log.length)]
+      : ['caution', cells(glyphs.noEntry, common, common + behind)],
+  ];
+  if (words.length === 0)
+    return firstFitting(width, [...bar, ['dim', from > 0 ? ` ${log.length}` : '']], bar);
+  return firstFitting(width, ...words.map((word) => [...bar, ' ', word]), [words.at(-1)!]);
+}
+
+/** Whatever else is unusual about a node, the most important first. */
+export function listNodeNotes(
+  { id, view, state, sketch }: StoryNode,
+  width: number,
+  story: PictureStory,
+): readonly Line[] {
+  const { glyphs, snapshot, repairs } = story;
+  const warn = (isTrue: boolean, ...texts: readonly string[]): readonly Span[] =>
+    isTrue ? [['caution', texts.find((text) => widthOf(text) <= width) ?? texts.at(-1)!]] : [];
+  const clients = snapshot.links.filter(({ from, to }) => to === id && isClientPlace(from));
+  const skewMs = view.clockErrorMs ?? 0;
+  const skew = shortDuration(Math.abs(skewMs));
+  const pending = view.pending ?? 0;
+  const hints = Object.values(sketch.hints ?? {}).reduce((sum, held) => sum + held, 0);
+  const repaired = repairs.find(({ node }) => node === id)?.count;
+  const notes: readonly Span[] = [
+    ...(repaired === undefined ? [] : [['good', `got ${count(repaired, 'repair')}`] as const]),
+    ...sketch.notes.map((note): Span => (typeof note === 'string' ? ['dim', note] : [note.paint, note.text])),
+    ...warn(
+      clients.some(({ state }) => state === 'held' || state === 'reset'),
+      `${glyphs.cut} clients cut off`,
+      `${glyphs.cut} clients`,
+    ),
+    ...warn(
+      clients.some(({ state }) => state === 'slow'),
+      'slow link to clients',
+      'slow clients',
+    ),
+    ...warn(
+      Math.abs(skewMs) >= 50,
+      `clock ${skew} ${skewMs > 0 ? 'ahead' : 'behind'}`,
+      `clock ${skewMs > 0 ? '+' : '-'}${skew}`,
+    ),
+    ...warn(
+      pending > 0 && (view.waiting.oldestMs ?? 0) >= 200,
+      `${count(pending, 'write')} waiting`,
+      `${pending} waiting`,
+    ),
+    ...warn(hints > 0, `holds ${count(hints, 'hint')}`, count(hints, 'hint')),
+    ...warn(state.isReplaced === true, `still in epoch ${sketch.epoch}`, `epoch ${sketch.epoch}`),
+  ];
+  return notes.map((note) => [note]);
+}

@@ -1,0 +1,137 @@
+import { count } from '../../../lib/text.ts';
+import type { Canvas } from '../canvas.ts';
+import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../line.ts';
+import { describeCopy, describeLog, describeRole, firstFitting, listNodeNotes } from './box-lines.ts';
+import type { BoxRow } from './box-row.ts';
+import type { PictureStory, StoryKey, StoryNode } from './story.ts';
+import { showText } from './words.ts';
+
+/** A row that goes through all boxes. */
+export interface BoxLine {
+  /** Empty if the text takes the whole width. */
+  readonly label: string;
+  text(node: StoryNode, width: number): Line;
+}
+
+function innerWidth({ width, padding }: BoxRow): number {
+  return width - 2 - 2 * padding;
+}
+
+/** True if the top of each frame has room for the role. Otherwise the role takes the first row. */
+export function hasRoleInTitle({ boxes, width }: BoxRow, story: PictureStory): boolean {
+  return boxes.every(({ node }) => widthOfLine([node.id, describeRole(node, story)]) + 5 <= width);
+}
+
+export function countNoteRows(row: BoxRow, story: PictureStory): number {
+  return Math.max(...row.boxes.map(({ node }) => listNodeNotes(node, innerWidth(row), story).length));
+}
+
+export function listBoxLines(
+  row: BoxRow,
+  story: PictureStory,
+  {
+    keys,
+    hasLog,
+    notes,
+  }: { readonly keys: readonly StoryKey[]; readonly hasLog: boolean; readonly notes: number },
+): readonly BoxLine[] {
+  const role: BoxLine = { label: '', text: (node, width) => shortenRole(node, width, story) };
+  const log: BoxLine = story.nodes.some(({ sketch }) => sketch.log !== undefined)
+    ? { label: 'log', text: (node, width) => describeLog(node, width, story) }
+    : { label: '', text: ({ view }) => [['dim', view.keys === null ? '' : count(view.keys, 'key')]] };
+  return [
+    ...(hasRoleInTitle(row, story) ? [] : [role]),
+    ...keys.map((key): BoxLine => ({
+      label: showText(key.key === '' || key.key === 'log' ? `"${key.key}"` : key.key, row.labelWidth, story),
+      text: (node, width) => describeCopy(key, node, width, story),
+    })),
+    ...(hasLog ? [log] : []),
+    ...Array.from({ length: notes }, (_, i): BoxLine => ({
+      label: '',
+      text: (node, width) => listNodeNotes(node, width, story)[i] ?? [],
+    })),
+  ];
+}
+
+function shortenRole(node: StoryNode, width: number, story: PictureStory): Line {
+  const role = describeRole(node, story);
+  return firstFitting(width, [role], [[node.state.paint ?? 'dim', spanText(role).slice(2)]]);
+}
+
+/** Draws the boxes with their tops at `y`, and a wall between neighbours that no path connects. */
+export function drawBoxes(
+  canvas: Canvas,
+  story: PictureStory,
+  row: BoxRow,
+  lines: readonly BoxLine[],
+  y: number,
+): void {
+  const { glyphs, wires } = story;
+  const { boxes, labelWidth, hasMargin, padding, gap } = row;
+  for (const [i, { node, x }] of boxes.entries()) {
+    drawFrame(canvas, story, row, node, { x, y, height: lines.length + 2 });
+    const left = boxes[i - 1]?.node.id;
+    const isWalled =
+      left !== undefined && !wires.groups.some((ids) => ids.includes(left) && ids.includes(node.id));
+    for (let down = 0; isWalled && down < lines.length + 2; down += 1)
+      canvas.write(x - (gap + 1) / 2, y + down, [['bad', glyphs.cut]]);
+    for (const [down, { label, text }] of lines.entries()) {
+      const isLog = label === 'log';
+      const name = fit(label, isLog && !hasMargin ? 3 : labelWidth, glyphs.more, hasMargin);
+      if (hasMargin && i === 0)
+        canvas.write(Math.max(0, x - labelWidth - 2), y + 1 + down, [isLog ? ['dim', name] : name]);
+      const head = hasMargin || label === '' ? '' : `${name}  `;
+      const width = innerWidth(row) - widthOf(head);
+      const line = clipLine([['dim', head], ...text(node, width)], innerWidth(row), glyphs.more);
+      canvas.write(x + 1 + padding, y + 1 + down, line);
+    }
+  }
+}
+
+function drawFrame(
+  canvas: Canvas,
+  story: PictureStory,
+  row: BoxRow,
+  node: StoryNode,
+  { x, y, height }: { readonly x: number; readonly y: number; readonly height: number },
+): void {
+  const { box, rule, selected, laneDown } = story.glyphs;
+  const isSelected = node.id === story.selected;
+  const paint: Paint = node.state.paint ?? (isSelected ? 'bold' : 'dim');
+  const [across, side] = node.view.role === null ? [box.dashed, laneDown] : [rule, box.vertical];
+  const edge = across.repeat(row.width - 2);
+  canvas.write(x, y, [[paint, box.topLeft + edge + box.topRight]]);
+  for (let down = 1; down < height - 1; down += 1)
+    for (const at of [x, x + row.width - 1]) canvas.write(at, y + down, [[paint, side]]);
+  canvas.write(x, y + height - 1, [[paint, box.bottomLeft + edge + box.bottomRight]]);
+  const name: Line = [['bold', `${isSelected ? selected : ' '}${node.id} `]];
+  const title: Line = hasRoleInTitle(row, story) ? [...name, describeRole(node, story), ' '] : name;
+  const { epoch } = node.sketch;
+  const epochs = node.leads && !node.state.isReplaced && epoch !== undefined ? [`epoch ${epoch} `] : [];
+  canvas.write(
+    x + 1,
+    y,
+    firstFitting(row.width - 2, ...epochs.map((text): Line => [...title, ['dim', text]]), title),
+  );
+}
+
+/** Draws a dashed frame from `top` to `bottom` around the boxes of each region. Without `isClosed` it has no bottom. */
+export function drawRegions(
+  canvas: Canvas,
+  story: PictureStory,
+  { boxes, width }: BoxRow,
+  { top, bottom, isClosed }: { readonly top: number; readonly bottom: number; readonly isClosed: boolean },
+): void {
+  const { box, laneDown } = story.glyphs;
+  for (const [region, own] of Map.groupBy(boxes, ({ node }) => node.view.region)) {
+    if (region === null) continue;
+    const [left, right] = [own[0]!.x - 1, own.at(-1)!.x + width];
+    const edge = box.dashed.repeat(right - left - 1);
+    for (let y = top + 1; y <= bottom; y += 1)
+      for (const x of [left, right]) canvas.write(x, y, [['dim', laneDown]]);
+    canvas.write(left, top, [['dim', box.topLeft + edge + box.topRight]]);
+    if (isClosed) canvas.write(left, bottom, [['dim', box.bottomLeft + edge + box.bottomRight]]);
+    // The arrows of clients end two cells from each side of a box.
+    canvas.write(left + 4, top, [['bold', ` ${showText(region, width - 8, story)} `]]);
+  }
+}

@@ -1,0 +1,142 @@
+import { someOf } from '../../../lib/text.ts';
+import { listTexts } from '../../observe/anomalies.ts';
+import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
+import type { Canvas } from '../canvas.ts';
+import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
+import type { BoxRow } from './box-row.ts';
+import type { PictureStory } from './story.ts';
+import { nameSeenClient, showText, showValues } from './words.ts';
+
+const commandNames = new Map([
+  ['write', 'put'],
+  ['read', 'get'],
+  ['delete', 'del'],
+]);
+const mostOfLoads = 2;
+
+/**
+ * The operations that get a row, the most important first: the newest, those that the sentence is about, and then
+ * the others from new to old. A load gets few rows, because it would push all single commands out.
+ */
+export function rankOperations(
+  { operations, news }: PictureStory,
+  about: readonly SeenOperation[],
+): readonly SeenOperation[] {
+  const single = operations.filter(({ load }) => load === null);
+  const loads = operations.filter(
+    ({ load, startMs }) => load !== null && startMs > (single.at(-1)?.startMs ?? -1),
+  );
+  const first = [...news.slice(-1), ...about, ...news.toReversed()];
+  return [...new Set([...first, ...loads.slice(-mostOfLoads), ...single.toReversed()])];
+}
+
+/** Draws one row for each operation, the newest last, with a line down to `arrowY` above the node that answered. */
+export function drawClients(
+  canvas: Canvas,
+  story: PictureStory,
+  operations: readonly SeenOperation[],
+  { row, endY, arrowY }: { readonly row: BoxRow; readonly endY: number; readonly arrowY: number },
+): void {
+  const { box: signs, more } = story.glyphs;
+  const sorted = operations.toSorted((a, b) => a.startMs - b.startMs);
+  const stems = new Set<number>();
+  for (const [i, operation] of sorted.entries()) {
+    const y = endY - sorted.length + i;
+    const box = row.boxes.find(({ node }) => node.id === operation.answer?.node);
+    if (box === undefined) {
+      canvas.write(1, y, fitOperation(operation, story, canvas.columns - 1, true));
+      continue;
+    }
+    const [left, right] = [box.x + 2, box.x + row.width - 3];
+    const [roomAfter, roomBefore] = [canvas.columns - left - 2, right - 1];
+    const own = sorted.filter(({ answer }) => answer?.node === box.node.id);
+    const isAfter =
+      roomAfter >= roomBefore - 4 ||
+      own.every((one) => widthOfLine(fitOperation(one, story, roomBefore)) <= roomAfter);
+    const room = isAfter ? roomAfter : roomBefore;
+    const line = clipLine(fitOperation(operation, story, room), room, more);
+    const x = isAfter ? left : right;
+    for (let below = y + 1; below <= arrowY; below += 1)
+      canvas.write(x, below, [['dim', below === arrowY ? signs.down : signs.vertical]]);
+    if (isAfter)
+      canvas.write(x, y, [['dim', stems.has(x) ? signs.branchRight : signs.topLeft], ' ', ...line, ' ']);
+    else
+      canvas.write(x - widthOfLine(line) - 2, y, [
+        ' ',
+        ...line,
+        ' ',
+        ['dim', stems.has(x) ? signs.branchLeft : signs.topRight],
+      ]);
+    stems.add(x);
+  }
+}
+
+/** Shortens the texts of the user until the line fits, so that the answer and its mark stay. */
+function fitOperation(operation: SeenOperation, story: PictureStory, room: number, namesNode = false): Line {
+  let line: Line = [];
+  for (const [width, hasDetail] of [
+    [40, true],
+    [20, true],
+    [20, false],
+    [12, false],
+    [7, false],
+    [4, false],
+  ] as const) {
+    line = describeOperation(operation, story, { width, hasDetail, namesNode });
+    if (widthOfLine(line) <= room) break;
+  }
+  return line;
+}
+
+interface Brevity {
+  /** The width of each key and value. */
+  readonly width: number;
+  readonly hasDetail: boolean;
+  readonly namesNode: boolean;
+}
+
+function describeOperation(
+  operation: SeenOperation,
+  story: PictureStory,
+  { width, hasDetail, namesNode }: Brevity,
+): Line {
+  const { f, key, input, answer, isLost, missed } = operation;
+  const { glyphs } = story;
+  const inputs = Array.isArray(input)
+    ? input.map((one) => listTexts(one))
+    : input === null
+      ? []
+      : [listTexts(input)];
+  const words = [
+    commandNames.get(f) ?? showText(f, 8, story),
+    ...(key === null ? [] : [showText(key, width, story)]),
+    ...inputs.slice(0, 3).map((texts) => showValues(texts, width, story)),
+    ...(namesNode && answer?.node != null ? [`at ${showText(answer.node, 6, story)}`] : []),
+  ];
+  const told: Line = [
+    ['bold', nameSeenClient(operation, story)],
+    `: ${words.join(' ')} ${story.ascii ? '->' : glyphs.arrow} `,
+    answer === null ? ['caution', 'no answer yet'] : describeAnswer(f, answer, width, story),
+    ['dim', answer === null || !hasDetail ? '' : showText(describeDetail(f, answer), 40, story)],
+  ];
+  if (isLost === true) return [...told, ' ', ['alarm', ` ${glyphs.cut} LOST `]];
+  if (missed !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
+  return operation.load === null ? told : told.map((span) => ['dim', spanText(span)]);
+}
+
+function describeAnswer(
+  f: string,
+  { outcome, value, error }: SeenAnswer,
+  width: number,
+  story: PictureStory,
+): Span {
+  if (outcome === 'info') return ['caution', '? unknown'];
+  if (outcome === 'fail')
+    return ['bad', f === 'cas' && error === null ? 'not swapped' : f === 'read' ? 'failed' : 'refused'];
+  return f === 'read' ? ['bold', showValues(listTexts(value), width, story)] : ['good', 'ok'];
+}
+
+function describeDetail(f: string, { error, replicas }: SeenAnswer): string {
+  if (error !== null) return ` (${error.replaceAll('-', ' ')})`;
+  return replicas.length === 0 ? '' : ` (${f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;
+}

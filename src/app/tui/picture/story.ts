@@ -1,0 +1,180 @@
+import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
+import { wholeUnits } from '../../../lib/duration.ts';
+import { ofShard } from '../../../model/shard-view.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import type { ReplicaSketch } from '../../../replication/mode-picture.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
+import { findWritten, isAcknowledgedWrite } from '../../observe/anomalies.ts';
+import {
+  identifyCopy,
+  listHomeCopies,
+  type Observation,
+  type SeenKey,
+  type SeenOperation,
+} from '../../observe/observation.ts';
+import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
+
+export interface StoryOptions {
+  readonly ascii: boolean;
+  /** The observation of the step before. The picture stresses what has happened since. */
+  readonly before?: Observation | undefined;
+  readonly selected?: NodeId;
+  /** The connectivity of the snapshot, if the caller has it already. */
+  readonly wires?: Connectivity;
+}
+
+/** An observation, with the conclusions that several parts of the picture need. Its snapshot shows the first shard. */
+export interface PictureStory extends Observation {
+  readonly nodes: readonly StoryNode[];
+  readonly keys: readonly StoryKey[];
+  /** The single commands that have begun or ended since the observation before; without one, the last command. */
+  readonly news: readonly SeenOperation[];
+  readonly repairs: readonly SeenRepair[];
+  readonly wires: Connectivity;
+  readonly selected: NodeId | null;
+  readonly ascii: boolean;
+  readonly glyphs: Glyphs;
+}
+
+export interface StoryNode {
+  readonly id: NodeId;
+  readonly view: NodeView;
+  readonly state: ShownState;
+  /** It acts as a leader, also if another node has replaced it. */
+  readonly leads: boolean;
+  /** Empty if the node did not answer. */
+  readonly sketch: ReplicaSketch;
+}
+
+export interface StoryKey extends SeenKey {
+  /** The nodes whose value is marked as different. Empty if all homes that were read agree. */
+  readonly odd: readonly NodeId[];
+  /** The nodes that had another value in the observation before. */
+  readonly changed: readonly NodeId[];
+}
+
+export interface SeenRepair {
+  readonly node: NodeId;
+  readonly count: number;
+  /** The reads that have caused it; empty if that is not known. */
+  readonly reads: readonly SeenOperation[];
+}
+
+export function tellStory(seen: Observation, { ascii, before, selected, wires }: StoryOptions): PictureStory {
+  const snapshot = ofShard(seen.snapshot, 0);
+  const nodes = listStoryNodes(seen);
+  const single = seen.operations.filter(({ load }) => load === null);
+  const known = new Set(
+    before?.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : [startMs])),
+  );
+  const news = before === undefined ? single.slice(-1) : single.filter(({ startMs }) => !known.has(startMs));
+  const keys = seen.keys.map((key): StoryKey => {
+    const old = before?.keys.find((one) => one.key === key.key)?.copies ?? {};
+    const changed = listHomeCopies(key).filter(
+      ([id, copy]) => id in old && identifyCopy(old[id]!) !== identifyCopy(copy),
+    );
+    return { ...key, odd: listOddNodes(key, seen, nodes), changed: changed.map(([id]) => id) };
+  });
+  return {
+    ...seen,
+    snapshot,
+    nodes,
+    keys,
+    news,
+    repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
+    wires: wires ?? connectivityOf(snapshot),
+    selected: selected ?? null,
+    ascii,
+    glyphs: ascii ? asciiGlyphs : unicodeGlyphs,
+  };
+}
+
+/** The nodes of a region stand together. */
+function listStoryNodes({ kind: { face }, snapshot: whole }: Observation): readonly StoryNode[] {
+  const snapshot = ofShard(whole, 0);
+  return [...Map.groupBy(snapshot.nodes, ({ region }) => region).values()].flat().map((view) => {
+    const state = judgeState(view, snapshot, face, wholeUnits);
+    const sketch = view.role === null ? { notes: [] } : face.fields.picture.sketch({ ...view });
+    return { id: view.id, view, state, leads: state.sign === 'leader', sketch };
+  });
+}
+
+/** Values are compared with that of the leader, or else with the newest write, or else with the most common one. */
+function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode[]): readonly NodeId[] {
+  const copies = listHomeCopies(key);
+  const groups = [...Map.groupBy(copies, ([, copy]) => identifyCopy(copy)).values()];
+  if (groups.length < 2) return [];
+  const leader = seen.kind.rules.hasCommonLog
+    ? seen.snapshot.health.shards[key.shard]?.writers[0]
+    : undefined;
+  const newest = seen.operations.findLast(
+    (one) => one.key === key.key && isAcknowledgedWrite(one) && !one.isLost,
+  );
+  const written = newest && findWritten(newest);
+  const bySize = groups.toSorted(
+    (a, b) => b[0]![1].values.length - a[0]![1].values.length || b.length - a.length,
+  );
+  const usual =
+    groups.find((group) => group.some(([id]) => id === leader)) ??
+    bySize.find(([first]) =>
+      written === null ? first![1].values.length === 0 : first![1].values.includes(written!),
+    ) ??
+    bySize[0]!;
+  // Of leaders that each have their own write, neither is the usual one.
+  const rivals = copies.filter(
+    ([id, { values }]) =>
+      nodes.some((node) => node.id === id && node.leads) &&
+      findAuthor(seen, key.key, values)?.answer?.node === id,
+  );
+  return copies
+    .filter((one) => !usual.includes(one) || (rivals.length > 1 && rivals.includes(one)))
+    .map(([id]) => id);
+}
+
+/** The recorded write that left this one value. Undefined if there is none, or if several clients wrote the value. */
+export function findAuthor(
+  { operations }: Pick<Observation, 'operations'>,
+  key: string,
+  values: readonly string[],
+): SeenOperation | undefined {
+  if (values.length !== 1) return undefined;
+  const writes = operations.filter(
+    (one) =>
+      one.key === key &&
+      one.load === null &&
+      one.answer?.outcome !== 'fail' &&
+      findWritten(one) === values[0],
+  );
+  return new Set(writes.map(({ client }) => client)).size === 1 ? writes.at(-1) : undefined;
+}
+
+/** A node counts its repairs. Reads have caused them if anti-entropy has copied nothing, and the numbers agree. */
+function findRepairs(
+  before: Observation,
+  { nodes, keys, news }: Pick<PictureStory, 'nodes' | 'keys' | 'news'>,
+): readonly SeenRepair[] {
+  if (nodes.every(({ sketch }) => sketch.repairs === undefined)) return [];
+  const earlier = listStoryNodes(before);
+  const countNew = ({ id, view, sketch }: StoryNode, counter: 'received' | 'copied'): number => {
+    const old =
+      earlier.find((one) => one.id === id)?.view.boot === view.boot
+        ? earlier.find((one) => one.id === id)
+        : null;
+    // The counters begin again when a node starts.
+    const from = old === null ? 0 : (old?.sketch.repairs?.[counter] ?? Infinity);
+    return (sketch.repairs?.[counter] ?? 0) - from;
+  };
+  const hasCopied = nodes.some((node) => countNew(node, 'copied') > 0);
+  return nodes.flatMap((node) => {
+    const count = countNew(node, 'received');
+    if (count <= 0) return [];
+    const mayHaveRepaired = ({ f, key, answer }: SeenOperation): boolean => {
+      if (f !== 'read' || answer?.outcome !== 'ok' || answer.replicas.join() === node.id) return false;
+      const wasRead = before.keys.some((one) => one.key === key && node.id in one.copies);
+      return !wasRead || keys.some((one) => one.key === key && one.changed.includes(node.id));
+    };
+    const reads = news.filter(mayHaveRepaired);
+    return [{ node: node.id, count, reads: hasCopied || reads.length !== count ? [] : reads }];
+  });
+}

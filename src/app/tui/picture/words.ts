@@ -1,0 +1,27 @@
+import type { SeenOperation } from '../../observe/observation.ts';
+import { clip, safe } from '../line.ts';
+import type { PictureStory } from './story.ts';
+
+type Look = Pick<PictureStory, 'ascii' | 'glyphs'>;
+
+/** A key, name or value of a user, safe for the screen and at most `width` cells wide. */
+export function showText(text: string, width: number, { ascii, glyphs }: Look): string {
+  // A value can have a megabyte.
+  return clip(safe(text.slice(0, 32 * (width + 1)), ascii), width, glyphs.more);
+}
+
+/** Siblings stand side by side. Quotes keep a value apart from the picture's own words and signs. */
+export function showValues(values: readonly string[], width: number, look: Look): string {
+  if (values.length === 0) return 'nothing';
+  const texts = values.map((one) => (/^(?:|\?|nothing|deleted)$|^[\s(]|\s$|\|/.test(one) ? `"${one}"` : one));
+  const whole = showText(texts.join(' | '), width + 1, look);
+  if (values.length === 1 || whole === clip(whole, width, '')) return clip(whole, width, look.glyphs.more);
+  const each = Math.floor((width + 1) / values.length) - 1;
+  if (each < 3) return clip(`${values.length} values`, width, look.glyphs.more);
+  return texts.map((one) => showText(one, each, look)).join('|');
+}
+
+export function nameSeenClient({ client, load }: SeenOperation, look: Look): string {
+  if (load !== null) return `load ${showText(load, 8, look)}`;
+  return client === null ? 'client' : showText(client, 14, look);
+}
