@@ -5,7 +5,7 @@ import type { ClaimName } from '../../verify/checkers/checkers.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { beginSentence, sayDeed, sayWrite } from './plain-words.ts';
-import { sayGap, sayStaleRead } from './stale-reads.ts';
+import { sayGap, sayStaleRead, type StaleRead } from './stale-reads.ts';
 
 /** A contradiction whose operations are named by the lines of their history, in rising order. */
 export interface Witnessed extends Omit<Contradiction, 'operations'> {
@@ -37,6 +37,23 @@ const conclusions: Readonly<Record<ClaimName, string>> = {
   staleness: 'A read missed a write that was already confirmed.',
 };
 
+const orderClaims = [
+  'linearizable',
+  'staleness',
+  'sequential',
+  'causal-convergence',
+  'causal-memory',
+  'causal',
+] as const;
+
+/** The claims whose violation the sentence of each kind of stale read explains. */
+const explainedClaims: Readonly<Record<StaleRead['kind'], readonly ClaimName[]>> = {
+  order: [...orderClaims, 'consistent-prefix', 'writes-follow-reads', 'monotonic-writes'],
+  own: [...orderClaims, 'read-your-writes'],
+  back: [...orderClaims, 'monotonic-reads'],
+  plain: ['linearizable', 'staleness'],
+};
+
 const mostTold = 5;
 
 /** One stale read violates many claims. So claims that have the same story and standing become one entry. */
@@ -66,7 +83,7 @@ export function listWitnessed(findings: Findings): readonly Witnessed[] {
   });
 }
 
-/** Null unless one lost write or one stale read of the witness is enough to violate the claim. */
+/** Null unless one lost write or one stale read of the witness explains the violation. */
 function tellBriefly(
   { name, lost }: CheckedClaim,
   operations: readonly Operation[],
@@ -79,9 +96,9 @@ function tellBriefly(
     if (found === undefined || !operations.includes(found.missed)) continue;
     const { kind, read, missed, before } = found;
     const isInWitness = before === undefined || operations.includes(before);
-    if (kind !== 'plain' && isInWitness && !['convergence', 'lost-writes', 'lost-updates'].includes(name))
-      return sayStaleRead(found);
-    if (name === 'linearizable' || name === 'staleness') return sayStaleRead({ kind: 'plain', read, missed });
+    if (isInWitness && explainedClaims[kind].includes(name as ClaimName)) return sayStaleRead(found);
+    if (explainedClaims.plain.includes(name as ClaimName))
+      return sayStaleRead({ kind: 'plain', read, missed });
   }
   return null;
 }

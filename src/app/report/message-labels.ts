@@ -38,7 +38,11 @@ export function findTellingMessages(
     [...messagesOf].flatMap(([one, own]) =>
       one.kind === 'read'
         ? [...labelAnswers(one, own), ...labelErrands(own)]
-        : [...labelMissing(one, own, typed), ...labelErrands(own), ...labelOvertaking(one, messagesOf)],
+        : [
+            ...labelMissing(one, own, typed),
+            ...labelErrands(own.filter((message) => !isIdleCopy(message, one, typed))),
+            ...labelOvertaking(one, messagesOf),
+          ],
     ),
   );
 }
@@ -68,10 +72,34 @@ function labelErrands(own: readonly RecordedMessage[]): readonly Told[] {
       topic: gist.kind,
       text: isHint
         ? `${to} got ${gist.what} as a hint for ${gist.home}`
-        : `${gist.kind} brought ${gist.what} from ${from} to ${to}`,
+        : `${gist.kind} sent ${gist.what} from ${from} to ${to}`,
     };
     return [[message, { label: { text, tone: 'good', at: 'end' }, news }]];
   });
+}
+
+/** Anti-entropy also sends replaced values, which the receiver ignores. They matter only if a read there shows them again. */
+function isIdleCopy(
+  { gist, sentMs, to }: RecordedMessage,
+  write: TimedOperation,
+  typed: readonly TimedOperation[],
+): boolean {
+  if (gist?.kind !== 'anti-entropy') return false;
+  const later = typed.filter(
+    ({ history, operation }) =>
+      history === write.history &&
+      operation.key === write.operation.key &&
+      precedes(write.operation, operation),
+  );
+  return (
+    later.some(
+      ({ kind, operation, fromMs }) => kind === 'write' && operation.outcome === 'ok' && fromMs < sentMs,
+    ) &&
+    !later.some(
+      ({ operation, fromMs }) =>
+        fromMs > sentMs && operation.node === to && showsWrite(operation, write.operation),
+    )
+  );
 }
 
 /** The ordinary copies of a write, by their receiver. */

@@ -12,6 +12,7 @@ import {
   namePerson,
   sayDeed,
   sayKey,
+  sayPlace,
   sayRead,
   sayElapsed,
   sayValue,
@@ -174,7 +175,7 @@ function tellSafety({ operations, settled, outages }: RunEvidence): News {
       ? null
       : ['plain', 'the recording does not show whether writes are lost'];
   const which = known < confirmed.length ? 'checked write' : 'confirmed write';
-  return ['good', `0 of ${printCount(known, which)} are lost`];
+  return ['good', `no ${which} is lost (0 of ${printAmount(known)})`];
 }
 
 function tellViolation({ violations }: RunEvidence, isPromised: boolean): News {
@@ -197,8 +198,13 @@ function tellOutages({ outages }: RunEvidence): News {
   return ['warn', `${who} had no leader for ${sayElapsed(toMs - fromMs)}${until}${among}`];
 }
 
-function tellSplitBrains({ splitBrains }: RunEvidence): News {
-  const longest = findLongest(splitBrains);
+/** An old leader that restarts has its role for a moment. That is news only if a client could have met it. */
+function tellSplitBrains({ splitBrains, operations }: RunEvidence): News {
+  const longest = findLongest(
+    splitBrains.filter(
+      (range) => range.toMs - range.fromMs > 100 || operations.some((one) => isDuring(one, range)),
+    ),
+  );
   if (longest === undefined) return null;
   return [
     'warn',
@@ -238,7 +244,10 @@ function tellFailures(part: RunEvidence): News {
   const { operation, kind } = first;
   const what = kind === 'read' ? sayRead(operation) : sayWrite(operation);
   const rival = kind === 'read' ? undefined : listRivals(part, first).findLast(({ loss }) => loss === null);
-  const end = operation.outcome === 'fail' ? 'was refused' : 'got no "ok", so its outcome is unknown';
+  const end =
+    operation.outcome === 'fail'
+      ? `was refused${kind === 'write' ? sayPlace(operation) : ''}`
+      : 'got no "ok", so its outcome is unknown';
   const other = rival === undefined ? null : namePerson(rival.operation);
   return [
     'warn',

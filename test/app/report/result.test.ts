@@ -136,7 +136,7 @@ test('a read repair and the answers that caused it have labels', async () => {
     'answers nothing',
     'read repair: x = cat',
   ]);
-  expect(result.text).toBe('Read repair brought x = cat from n1 to n3.');
+  expect(result.text).toBe('Read repair sent x = cat from n1 to n3.');
 });
 
 test('a contradiction without a stale read tells its operations in order', async () => {
