@@ -111,8 +111,8 @@ test('a value keeps each byte of UTF-8, and UTF-16 loses only its byte order mar
 
 test('a digest of an earlier release, which counted trailing spaces, still matches', () => {
   const digest = createHash('sha256').update('a  \nb').digest('hex').slice(0, 16);
-  expect(isDigestOf({ source: 'a  \n\nb\n', tasks: [] }, digest)).toBe(true);
-  expect(isDigestOf({ source: 'a  \n\nc\n', tasks: [] }, digest)).toBe(false);
+  expect(isDigestOf({ source: 'a  \n\nb\n', tasks: [], sections: [] }, digest)).toBe(true);
+  expect(isDigestOf({ source: 'a  \n\nc\n', tasks: [], sections: [] }, digest)).toBe(false);
 });
 
 test('a script joins lines after a backslash and inside quotes', () => {

@@ -55,7 +55,11 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
         result: 'false-claim',
         answers: [
           { verdict: 'wrong', claimed: 'right' },
-          { verdict: 'wrong', claimed: 'right', why: 'The goal is not reached: Both nodes run.' },
+          {
+            verdict: 'wrong',
+            claimed: 'right',
+            why: expect.stringMatching(/^Not true yet: Both nodes run\. Seen: .+ is 1\.$/),
+          },
         ],
       },
     ]);

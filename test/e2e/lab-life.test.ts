@@ -132,7 +132,7 @@ describe('lab step, lab new', () => {
     const own = shell();
     enterTempDir();
     expect((await own.say(['lab', 'new', 'mine'])).exit).toBe(0);
-    expect((await own.say(['lab', 'list'])).stdout).toMatch(/^mine /m);
+    expect((await own.say(['lab', 'list'])).stdout).toMatch(/^In this folder.*\n +mine /m);
     expect((await own.say(['lab', 'run', 'mine'])).exit).toBe(0);
     expect((await own.say(['lab', 'run', 'mine', '--without-fix'])).exit).toBe(1);
     expect(await own.say(['lab', 'new', 'mine'])).toMatchObject({

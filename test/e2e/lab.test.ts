@@ -211,7 +211,7 @@ describe('lab run', () => {
 describe('lab list, lab show', () => {
   test('list the labs, and the topics that they show', async () => {
     const own = shell();
-    expect(await own.ok('lab', 'list')).toMatch(/^leader-follower +5 +- +One leader/m);
+    expect(await own.ok('lab', 'list')).toMatch(/^> +1 +leader-follower +5 +- +One leader/m);
     const { rows } = await own.json<{ rows: readonly { ref: string; labs: readonly string[] }[] }>(
       'lab',
       'list',

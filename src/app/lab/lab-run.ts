@@ -13,7 +13,14 @@ import type { Elsewhere, Invoked } from '../commands/command.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
 import { fieldsInWord, keptNames, listCheckedFields } from './saved-names.ts';
-import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
+import {
+  findTickedAnswer,
+  withheldAnswerText,
+  type BlockMark,
+  type CommandLine,
+  type Lab,
+  type Question,
+} from './lab.ts';
 import { mistake } from './mistake.ts';
 import { findClusterName, findFirstCluster, renameCluster } from './named-clusters.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
@@ -74,7 +81,7 @@ export interface LabStep {
 }
 
 export interface JudgedQuestion {
-  /** The indexes of the answers that are right after this run. Unless there is exactly one, the step fails. */
+  /** The indexes of the answers that are right after this run. Unless there is exactly one, the step fails, except for a plain question in a handout. */
   readonly right: readonly number[];
   readonly step: LabStep;
 }
@@ -147,7 +154,9 @@ export class LabRun {
   }
 
   /** Evaluates the answers of a question in the present state of the cluster. */
-  async judge({ text, answers }: Question): Promise<JudgedQuestion> {
+  async judge(question: Question): Promise<JudgedQuestion> {
+    if (question.isPlain === true) return this.#judgePlain(question);
+    const { text, answers } = question;
     const began = performance.now();
     const snapshot = await this.snapshot();
     const beside = this.#results();
@@ -179,14 +188,26 @@ export class LabRun {
     return { right, step };
   }
 
+  #judgePlain(question: Question): JudgedQuestion {
+    const { text, answers } = question;
+    const { line } = answers[0]!;
+    const ticked = findTickedAnswer(question);
+    const right = ticked === null ? [] : [ticked];
+    const said = ticked === null ? withheldAnswerText : answers[ticked]!.text;
+    this.#transcript.answers.set(line, right);
+    return { right, step: { ...noStep, kind: 'question', line, text, verdict: 'passed', said } };
+  }
+
   /** Fills the placeholders of a text with values from this run. */
   async fill(markdown: string, line: number): Promise<string> {
     this.#transcript.texts.set(line, blankOut(markdown));
     if (!markdown.includes('{{')) return markdown;
     const snapshot = await this.snapshot();
     const beside = this.#results();
-    const filled = await fill(markdown, (expression) =>
-      this.#evaluate(line, () => valueOf(expression, snapshot, beside, fieldsOf(snapshot))),
+    const filled = await fill(markdown, (expression, offset) =>
+      this.#evaluate(line + markdown.slice(0, offset).split('\n').length - 1, () =>
+        valueOf(expression, snapshot, beside, fieldsOf(snapshot)),
+      ),
     );
     this.#transcript.texts.set(line, filled);
     return filled;

@@ -87,6 +87,8 @@ export interface CommandLine {
 export interface Question {
   readonly text: string;
   readonly answers: readonly AnswerOption[];
+  /** The author has ticked the right answer, so each expression is `true` or `false`. In a handout all are `false`. */
+  readonly isPlain?: true;
 }
 
 export interface AnswerOption {
@@ -127,6 +129,21 @@ export function chaptersOf({ sections }: Pick<Lab, 'sections'>): readonly Chapte
   return chapters;
 }
 
+/** The index of the answer that the author has ticked; null in a handout, and if the run decides. */
+export function findTickedAnswer({ isPlain, answers }: Question): number | null {
+  const index = answers.findIndex(({ expression }) => expression === 'true');
+  return isPlain === true && index >= 0 ? index : null;
+}
+
+export const withheldAnswerText = 'This copy of the lab does not say which answer is right.';
+
+/** The sections "Explain" of plain questions. They need no run, and they tell the answer. */
+export function listPlainExplanations(lab: Pick<Lab, 'sections'>): readonly Section[] {
+  return chaptersOf(lab).flatMap(({ question, sections }) =>
+    question?.isPlain === true ? sections.filter(({ kind }) => kind === 'explain') : [],
+  );
+}
+
 function questionOf({ parts }: Section): Question | null {
   const part = parts.find(({ kind }) => kind === 'question');
   return part?.kind === 'question' ? part.question : null;
@@ -138,9 +155,9 @@ export function blocksOf({ sections }: Pick<Lab, 'sections'>): readonly Block[] 
   );
 }
 
-/** The sections after the last commands of a chapter. */
+/** The sections after the last commands of a chapter, and after its question. */
 export function explanationsOf({ sections }: Pick<Chapter, 'sections'>): readonly Section[] {
-  const last = sections.findLastIndex(({ parts }) => parts.some(({ kind }) => kind === 'block'));
+  const last = sections.findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'text'));
   return sections.slice(last + 1).filter(({ kind, heading }) => kind !== 'hints' && heading !== null);
 }
 

@@ -17,12 +17,12 @@ export function placeholdersIn(markdown: string): readonly Placeholder[] {
 /** Replaces every placeholder with its value. */
 export async function fill(
   markdown: string,
-  valueOf: (expression: string) => Promise<unknown>,
+  valueOf: (expression: string, offset: number) => Promise<unknown>,
 ): Promise<string> {
   let filled = '';
   let from = 0;
   for (const { expression, offset, end } of placeholdersIn(markdown)) {
-    filled += markdown.slice(from, offset) + valueText(await valueOf(expression));
+    filled += markdown.slice(from, offset) + valueText(await valueOf(expression, offset));
     from = end;
   }
   return filled + markdown.slice(from);

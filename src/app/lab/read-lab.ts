@@ -8,6 +8,8 @@ import { putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront } from './front-matter.ts';
 import {
   blockMarks,
+  chaptersOf,
+  listPlainExplanations,
   type AnswerOption,
   type Block,
   type BlockMark,
@@ -19,6 +21,9 @@ import { mistake } from './mistake.ts';
 import { placeholdersIn } from './placeholders.ts';
 
 const language = 'replab';
+
+/** An answer, and the expression that makes it the right one. */
+const judgedAnswer = /^(.*\S)\s*<!--(.+?)-->\s*$/s;
 
 /**
  * Reads a lab's Markdown, with the commands for `engine`. If the lab is not for that engine, it has those for its first
@@ -53,10 +58,14 @@ class BodyReader {
 
   read(body: string, bodyLine: number): readonly Section[] {
     const sections: OpenSection[] = [{ heading: null, kind: 'prose', line: bodyLine, parts: [] }];
-    let line = bodyLine;
+    let [line, offset] = [bodyLine, 0];
     let condition: string | null = null;
     const tokens = lexMarkdown(this.file, bodyLine, body);
     for (const [i, token] of tokens.entries()) {
+      // The lexer drops some text, such as a second definition of a link.
+      const start = Math.max(offset, body.indexOf(token.raw.split('\n', 1)[0]!, offset));
+      line += body.slice(offset, start).split('\n').length - 1;
+      offset = start + token.raw.length;
       const guard = token.type === 'html' ? /^<!--\s*if\s(.+?)-->\s*$/s.exec(token.raw) : null;
       if (guard !== null) {
         condition = guard[1]!.trim();
@@ -145,25 +154,44 @@ class BodyReader {
     }
     const text = section.parts.flatMap((part) => (part.kind === 'text' ? [part.markdown] : [])).join('\n\n');
     if (text === '') throw mistake(this.file, line, 'The question stands before its answers.');
+    const isPlain =
+      list.items.some(({ task }) => task) && !list.items.every(({ text: one }) => judgedAnswer.test(one));
     let at = line;
     const answers = list.items.map((item) => {
-      const answer = this.answer(item, at);
+      const answer = isPlain ? this.plainAnswer(item, at) : this.answer(item, at);
       at += item.raw.split('\n').length - 1;
       return answer;
     });
     if (answers.length < 2 || answers.length > 4) {
-      throw mistake(this.file, line, `A question has two to four answers; there are ${answers.length}.`);
+      throw mistake(
+        this.file,
+        answers[4]?.line ?? line,
+        `A question has two to four answers; there are ${answers.length}.`,
+      );
     }
-    return { kind: 'question', line, question: { text, answers } };
+    if (!isPlain) return { kind: 'question', line, question: { text, answers } };
+    const [, second] = answers.filter(({ expression }) => expression === 'true');
+    if (second !== undefined) throw mistake(this.file, second.line, 'Only one answer can have `[x]`.');
+    return { kind: 'question', line, question: { text, answers, isPlain } };
+  }
+
+  private plainAnswer({ text, task, checked }: Tokens.ListItem, line: number): AnswerOption {
+    if (!task || judgedAnswer.test(text))
+      throw mistake(
+        this.file,
+        line,
+        'If one answer has a box, each begins with `[ ]` or `[x]`, and none has an expression.',
+      );
+    return { line, text: text.trim().replaceAll(/\s*\n\s*/g, ' '), expression: String(checked === true) };
   }
 
   private answer({ text }: Tokens.ListItem, line: number): AnswerOption {
-    const match = /^(.*\S)\s*<!--(.+?)-->\s*$/s.exec(text);
+    const match = judgedAnswer.exec(text);
     if (match === null) {
       throw mistake(
         this.file,
         line,
-        'An answer ends with what makes it the right one, as for `expect`: `- It is refused. <!-- w.exit = 8 -->`.',
+        'An answer ends with what makes it the right one, as for `expect`: `- It is refused. <!-- w.exit = 8 -->`. Or give each answer a box, and tick the right one: `- [x] Yes`, `- [ ] No`.',
       );
     }
     const expression = match[2]!.trim();
@@ -197,7 +225,9 @@ function kindOf(heading: string): Section['kind'] {
 
 /** Checks the rules that concern the lab as a whole. */
 function checkWhole(file: string, sections: readonly Section[]): void {
-  for (const { kind, heading, line, parts } of sections) {
+  const plain = listPlainExplanations({ sections });
+  const others = sections.filter((section) => !plain.includes(section));
+  for (const { kind, heading, line, parts } of others) {
     const texts = parts.flatMap((part) => (part.kind === 'text' ? [part.markdown] : []));
     if (kind === 'predict' && !parts.some((part) => part.kind === 'question')) {
       throw mistake(file, line, `"${heading}" has no list of answers.`);
@@ -212,10 +242,7 @@ function checkWhole(file: string, sections: readonly Section[]): void {
   }
   const blocks = sections.flatMap(({ parts }) => parts.filter((part) => part.kind === 'block'));
   const [first] = blocks;
-  const kinds = new Set(sections.map(({ kind }) => kind));
-  // Tasks have their own clusters, so a lab that has only tasks needs no other commands.
-  if (first === undefined && kinds.has('task') && !kinds.has('predict') && !kinds.has('explain')) return;
-  if (first === undefined) throw mistake(file, 1, 'There is no block of commands: ` ```replab `.');
+  if (first === undefined) return checkWithoutCommands(file, others);
   if (first.block.commands[0]?.words[0] !== 'up') {
     const { line } = first.block.commands[0]!;
     throw mistake(file, line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
@@ -223,12 +250,22 @@ function checkWhole(file: string, sections: readonly Section[]): void {
   checkMarks(file, blocks);
 }
 
+/** Tasks have their own clusters and plain questions need none, so a lab of these needs no other commands. */
+function checkWithoutCommands(file: string, sections: readonly Section[]): void {
+  const judged = chaptersOf({ sections }).find(
+    ({ question }) => question !== null && question.isPlain !== true,
+  );
+  const needsRun = judged?.question?.answers[0] ?? sections.find(({ kind }) => kind === 'explain');
+  if (needsRun === undefined && sections.some(({ kind }) => kind === 'task' || kind === 'predict')) return;
+  throw mistake(file, needsRun?.line ?? 1, 'There is no block of commands: ` ```replab `.');
+}
+
 function checkMarks(file: string, blocks: readonly Extract<LabPart, { kind: 'block' }>[]): void {
   const fix = blocks.findIndex(({ block }) => block.mark === 'fix');
   if (fix < 0)
     throw mistake(
       file,
-      1,
+      (blocks.findLast(({ block }) => block.mark === 'weak') ?? blocks.at(-1)!).line,
       'A block that begins with ` ```replab fix ` is missing. It holds the commands that solve the problem.',
     );
   if (!blocks.slice(0, fix).some(({ block }) => block.mark === 'weak')) {

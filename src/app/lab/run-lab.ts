@@ -133,8 +133,12 @@ class ChapterRun {
   /** False: the run did not answer the question. */
   async #judgeQuestion({ question }: Chapter): Promise<boolean> {
     if (question === null) return true;
-    const { step } = await this.#run.judge(question);
-    this.add(step);
+    const { step, right } = await this.#run.judge(question);
+    // A reader can use a handout, but an author who forgot the tick has to learn of it.
+    const isUnticked = question.isPlain === true && right.length === 0;
+    this.add(
+      isUnticked ? { ...step, verdict: 'inconclusive', said: 'no `[x]` marks the right answer' } : step,
+    );
     return step.verdict === 'passed';
   }
 }

@@ -3,7 +3,7 @@ import { fold } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid } from './aid.ts';
 import { wordFor } from './catalogue.ts';
-import { writeHandout } from './exercises/handout.ts';
+import { listHandoutSections, writeHandout } from './exercises/handout.ts';
 import { introduceBlock, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
 import { advise } from '../../lib/advice.ts';
@@ -13,14 +13,15 @@ export function describeLab(
   lab: Lab,
   { readable, width }: Pick<LabAid, 'readable' | 'width'>,
 ): DocumentResult {
-  const { name, file, front, engine, sections } = lab;
+  const { name, file, front, engine } = lab;
+  const sections = listHandoutSections(lab);
   const source = writeHandout(lab);
   return {
     kind: 'document',
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
       readonly schema: string;
     },
-    text: () => readable(pageOf(lab, width)),
+    text: () => readable(pageOf({ ...lab, sections }, width)),
     next: [advise('lab', null, [lab.tasks.length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }

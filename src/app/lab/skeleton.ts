@@ -19,7 +19,7 @@ export function newLab(dir: string | null, name: string): DocumentResult {
   const taken = dir === null && labNames(ownLabs()).includes(name) ? join(ownLabs(), `${name}.md`) : path;
   if (existsSync(taken)) throw new ReplabError('lab-exists', { path: taken });
   try {
-    writeFileSync(path, skeleton, { flag: 'wx' });
+    writeFileSync(path, labTemplate, { flag: 'wx' });
   } catch (error) {
     throw userFileError('lab', path, error);
   }
@@ -28,7 +28,11 @@ export function newLab(dir: string | null, name: string): DocumentResult {
     kind: 'document',
     json: { schema: 'replab.lab-new/1', name, path } as { readonly schema: string },
     text: () => `${path} is a new lab. It runs as it is; change it as you like.`,
-    next: [run, { ...run, flags: { 'without-fix': true } }],
+    next: [
+      run,
+      { ...run, flags: { 'without-fix': true } },
+      { ...run, words: run.words.with(0, 'show'), flags: { handout: true } },
+    ],
   };
 }
 
@@ -45,6 +49,7 @@ minutes: 3
 What it is about, in a few sentences. A cluster of three; n1 leads.
 
 \`\`\`replab
+# show: x
 up --nodes 3
 put x old
 wait caught-up
@@ -64,6 +69,7 @@ n3 is cut off from the others, and a client writes x. What does another client r
 # What the others send to n3 is held back. Clients still reach n3.
 isolate n3 --save cut
 put x new --save write
+# point: The write was confirmed, and n3 still returns the old value.
 get x --read n3 --save stale
 # n3 still answers with the old value, because one entry of the log has not arrived.
 expect 'stale.value = "old" and nodes[id="n3"].lag.entries = 1'
@@ -96,4 +102,49 @@ the missing entry, and answered "{{ fresh.value }}".
 ## In real systems
 
 - What PostgreSQL, MySQL or Kafka call this.
+`;
+
+/** The file of `lab new`: the experiment, a plain question and a task. */
+export const labTemplate = `${skeleton}
+## Predict
+
+Which node always has the newest value in this cluster?
+
+- [ ] The follower that is nearest to the client.
+- [x] The leader.
+- [ ] Every node that answers.
+
+## Explain
+
+Every write goes to the leader first. The followers get it later.
+
+## Task: Leave n2 two writes behind
+
+Make n2 lack exactly two entries of the log, while it runs.
+
+\`\`\`replab
+up --nodes 2
+wait caught-up
+\`\`\`
+
+\`\`\`yaml limits
+commands: 4
+\`\`\`
+
+\`\`\`replab goal
+# n2 runs.
+expect 'nodes[id="n2"].state = "running"'
+# n2 lacks exactly two entries.
+expect 'nodes[id="n2"].lag.entries = 2'
+\`\`\`
+
+\`\`\`replab solution
+isolate n2
+put a 1
+put b 2
+\`\`\`
+
+## Hints
+
+- See \`help isolate\`.
 `;

@@ -1,11 +1,13 @@
 import { advise } from '../../lib/advice.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
-import type { DocumentResult } from '../commands/command.ts';
+import type { DocumentResult, StreamItem } from '../commands/command.ts';
 import type { Style } from '../commands/style.ts';
 import type { LabAid } from './aid.ts';
 import { openLab } from './catalogue.ts';
-import { findStanding, type CourseStanding } from './place.ts';
+import type { Lab } from './lab.ts';
+import { describeCoursePlace, findCoursePlace, findStanding, type CourseStanding } from './place.ts';
+import { markLabDone } from './progress.ts';
 import { findCoursePart, tourLabs } from './syllabus.ts';
 
 const barCells = 30;
@@ -47,6 +49,18 @@ export function reportStanding(
       advise('help', null, ['lab']),
     ],
   };
+}
+
+/** Saves that a lab in lines is done, and returns its last lines: the reader's place. */
+export function finishLab(
+  root: string,
+  lab: Lab,
+  { called }: Pick<LabAid, 'called'>,
+  isTour = false,
+): StreamItem {
+  markLabDone(root, lab);
+  const lines = describeCoursePlace(findCoursePlace(root, lab, isTour), called);
+  return { json: null, text: () => (lines.length === 0 ? null : ['', ...lines].join('\n')) };
 }
 
 function describeNextLab({ name, number }: NonNullable<CourseStanding['next']>) {

@@ -253,7 +253,7 @@ describe('a mistake is told with its line and what was expected:', () => {
     ['a placeholder', '40: `w.` is no expression', wrong(but('It was {{ w.at.text }}.', 'It was {{ w. }}.'))],
     [
       'no fix',
-      '1: A block that begins with ` ```replab fix ` is missing.',
+      '24: A block that begins with ` ```replab fix ` is missing.',
       wrong(but('```replab fix', '```replab')),
     ],
     [

@@ -43,7 +43,7 @@ const labOptions = {
   ),
   scene: integer('N', 'run: the scene for --report FILE.svg; the default is the first', 1, 10_000),
   handout: flag('show: print the Markdown file without its solutions, for students'),
-  student: text('NAME', 'solve: your name; the default is your login name'),
+  student: text('NAME', 'solve: your name; without it, a terminal asks, and a script has your login name'),
   from: withCompletion(files, text('FILE', 'solve: read the lines that you would type from this file')),
   out: withCompletion(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
   csv: flag('grade: print the table as CSV'),

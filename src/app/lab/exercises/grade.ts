@@ -64,7 +64,7 @@ class Grader {
   readonly #options: GradingOptions;
   readonly #labs = new Map<string, Promise<Lab>>();
   /** By lab and seed. */
-  readonly #rights = new Map<string, Promise<readonly number[]>>();
+  readonly #rights = new Map<string, Promise<readonly (number | null)[]>>();
 
   constructor(options: GradingOptions) {
     this.#options = options;
@@ -111,11 +111,11 @@ class Grader {
     if (questions.some(({ answer }) => answer !== null) && !this.#rights.has(key))
       this.#rights.set(key, findRightAnswers(lab, this.#seeded(seed)));
     const rights = (await this.#rights.get(key)) ?? [];
-    return listQuestions(lab).map((_, i) => ({
+    return listQuestions(lab).map((question, i) => ({
       kind: 'question',
       number: i + 1,
       claimed: questions[i]?.verdict ?? 'missing',
-      ...judgePrediction(questions[i]?.answer ?? null, rights[i] ?? null),
+      ...judgePrediction(question, questions[i]?.answer ?? null, rights[i] ?? null),
     }));
   }
 

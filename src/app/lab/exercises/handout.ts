@@ -1,19 +1,46 @@
 import { createHash } from 'node:crypto';
-import type { Lab } from '../lab.ts';
+import { chaptersOf, listPlainExplanations, type Lab, type LabPart, type Section } from '../lab.ts';
 
-/** The Markdown of a lab without the example answers of its tasks. */
-export function writeHandout({ source, tasks }: Pick<Lab, 'source' | 'tasks'>): string {
+/** The Markdown of a lab without the example answers of its tasks, and without the ticks and explanations of plain questions. */
+export function writeHandout({
+  source,
+  tasks,
+  sections,
+}: Pick<Lab, 'source' | 'tasks' | 'sections'>): string {
   const examples = tasks.flatMap((task) => task.examples);
+  const explained = listPlainExplanations({ sections });
+  const isInExplanation = (at: number): boolean =>
+    explained.some((one) => at >= one.line && at < (sections[sections.indexOf(one) + 1]?.line ?? Infinity));
+  const boxes = new Set(
+    chaptersOf({ sections }).flatMap(({ question }) =>
+      question?.isPlain === true ? question.answers.map(({ line }) => line) : [],
+    ),
+  );
   const isInExample = (at: number): boolean =>
     examples.some(({ line, lastLine }) => at >= line && at <= lastLine);
   return source
     .split('\n')
-    .filter((text, i) => !isInExample(i + 1) && !(text === '' && isInExample(i)))
+    .map((text, i) => (boxes.has(i + 1) ? text.replace(/\[[ x]\]/i, '[ ]') : text))
+    .filter((text, i) => !isInExplanation(i + 1) && !isInExample(i + 1) && !(text === '' && isInExample(i)))
     .join('\n');
 }
 
+/** The sections of a lab as its handout has them. */
+export function listHandoutSections(lab: Pick<Lab, 'sections'>): readonly Section[] {
+  const explained = listPlainExplanations(lab);
+  return lab.sections
+    .filter((one) => !explained.includes(one))
+    .map((one) => ({ ...one, parts: one.parts.map(untick) }));
+}
+
+function untick(part: LabPart): LabPart {
+  if (part.kind !== 'question' || part.question.isPlain !== true) return part;
+  const answers = part.question.answers.map((answer) => ({ ...answer, expression: 'false' }));
+  return { ...part, question: { ...part.question, answers } };
+}
+
 /** Identifies the text of a lab. A lab and its handout have the same digest, whatever their empty lines and trailing spaces. */
-export function digestLab(lab: Pick<Lab, 'source' | 'tasks'>): string {
+export function digestLab(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>): string {
   return digestLines(
     writeHandout(lab)
       .split('\n')
@@ -22,7 +49,7 @@ export function digestLab(lab: Pick<Lab, 'source' | 'tasks'>): string {
 }
 
 /** In answer files from before 0.2.0, the digest includes trailing spaces. */
-export function isDigestOf(lab: Pick<Lab, 'source' | 'tasks'>, digest: string): boolean {
+export function isDigestOf(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>, digest: string): boolean {
   return digest === digestLab(lab) || digest === digestLines(writeHandout(lab).split('\n'));
 }
 

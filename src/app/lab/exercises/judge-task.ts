@@ -10,6 +10,7 @@ import { LabRun, type LabStep } from '../lab-run.ts';
 import { type RunDir, hideFolder } from '../run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
+import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 /** One attempt at a task. */
@@ -187,6 +188,7 @@ export function isRefusedStep({ document }: LabStep): boolean {
 interface Ending {
   readonly exit?: number;
   readonly error?: { readonly code: ErrorCode; readonly what: string };
+  readonly operands?: readonly { readonly text: string; readonly value: unknown }[];
   readonly document?: Ending | null;
 }
 
@@ -196,10 +198,27 @@ function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   if (isMachineFailure(ending) || isMachineFailure(inner))
     return cannotTell(describeFailure(step, runDir), step);
   const wanted = step.comment ?? `\`${step.text}\` succeeds.`;
+  if (step.verdict === 'mistake')
+    return cannotTell(`Line ${step.line} of the lab has a mistake: ${describeCause(step, runDir)}`, step);
   const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
   if (step.verdict !== 'failed' || isUndecided)
     return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
-  return { verdict: 'wrong', why: `The goal is not reached: ${wanted}`, step };
+  return {
+    verdict: 'wrong',
+    why: `Not true yet: ${/[.!?]"?$/.test(wanted) ? wanted : `${wanted}.`}${describeSeen(step, runDir)}`,
+    step,
+  };
+}
+
+/** The values that a check has compared, or else what its command has printed. */
+function describeSeen(step: LabStep, runDir: RunDir): string {
+  const ending: Ending | null = step.document;
+  const values =
+    ending?.operands?.map(
+      ({ text, value }) => `${text} is ${shortenToCells(JSON.stringify(value ?? null), 60)}`,
+    ) ?? [];
+  const seen = escapeControls([...new Set(values)].join(', ')) || describeCause(step, runDir);
+  return seen === '' ? '' : ` Seen: ${seen.replace(/\.?$/, '.')}`;
 }
 
 function isMachineFailure(document: Ending | null): boolean {

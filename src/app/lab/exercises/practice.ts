@@ -2,8 +2,8 @@ import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid } from '../aid.ts';
 import type { CourseSettings } from '../course.ts';
 import type { Lab } from '../lab.ts';
-import { describeCoursePlace, findCoursePlace } from '../place.ts';
-import { markLabDone } from '../progress.ts';
+import { findCoursePlace } from '../place.ts';
+import { finishLab } from '../standing.ts';
 import { Talk, type Talking } from './talk.ts';
 import { TaskSession } from './task-session.ts';
 
@@ -32,11 +32,8 @@ export function practiseTasks(
         yield talk.text(`The tasks of ${lab.name} stay open. To skip a task, type \`done\` in it.`);
         return;
       }
-      markLabDone(root, lab);
-      const place = findCoursePlace(root, lab);
-      if (place === null) return;
-      yield talk.output(['', ...describeCoursePlace(place, called)].join('\n'));
-      if (talk.isOver || place.next === null) return;
+      yield finishLab(root, lab, aid);
+      if (talk.isOver || !findCoursePlace(root, lab)?.next) return;
       yield talk.output('Press Enter to open it, or type `quit`.', 'dim');
       if ((await typed.next())?.trim() === '') onGoOn();
       signal.throwIfAborted();

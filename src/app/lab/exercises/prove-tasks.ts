@@ -36,13 +36,14 @@ export async function proveTasks(
         verdict === 'passed'
           ? [`${subject} is ${expected}`]
           : [
-              `${subject}: ${answerWords[judged.verdict]}; expected ${expected}`,
+              `${subject}${lines.length > 0 && judged.step !== null ? ` in line ${line}` : ''}: ${answerWords[judged.verdict]}; expected ${expected}`,
               judged.why,
               judged.step?.said,
               judged.step?.busy,
             ];
       const ms = Math.round(performance.now() - began);
-      add({ ...step, line, verdict, ms, said: said.filter((one) => typeof one === 'string').join('\n') });
+      const at = verdict === 'passed' ? line : (judged.step?.line ?? line);
+      add({ ...step, line: at, verdict, ms, said: said.filter((one) => typeof one === 'string').join('\n') });
       if (verdict !== 'passed') return;
     }
     if (task.examples.some(({ mark }) => mark === 'solution')) continue;

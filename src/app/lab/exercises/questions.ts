@@ -1,6 +1,15 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { Course, type LabSettingsOf } from '../course.ts';
-import { chaptersOf, explanationsOf, hintsOf, type Chapter, type Lab, type Question } from '../lab.ts';
+import {
+  chaptersOf,
+  explanationsOf,
+  findTickedAnswer,
+  hintsOf,
+  withheldAnswerText,
+  type Chapter,
+  type Lab,
+  type Question,
+} from '../lab.ts';
 import type { LabStep } from '../lab-run.ts';
 import { saidWithBusy } from '../step-output.ts';
 import { blankOut } from '../placeholders.ts';
@@ -13,23 +22,38 @@ export function listQuestions(lab: Lab): readonly Question[] {
   return chaptersOf(lab).flatMap(({ question }) => (question === null ? [] : [question]));
 }
 
-/** `right`: the index of the answer that the run proved right; null if the run failed. */
-export function judgePrediction(answer: string | null, right: number | null): JudgedAnswer {
+/** `proved`: the index of the answer that the run proved right; null if the run failed. */
+export function judgePrediction(
+  question: Question,
+  answer: string | null,
+  proved: number | null,
+): JudgedAnswer {
   if (answer === null) return { verdict: 'missing', why: null };
+  const isPlain = question.isPlain === true;
+  const right = isPlain ? findTickedAnswer(question) : proved;
   if (right === null)
-    return { verdict: 'unknown', why: 'The commands of the lab did not run as it expects.' };
+    return {
+      verdict: 'unknown',
+      why: isPlain ? withheldAnswerText : 'The commands of the lab did not run as it expects.',
+    };
   if (answer === answerLetters[right]) return { verdict: 'right', why: null };
-  return { verdict: 'wrong', why: `The run gave ${answerLetters[right]}, not ${answer}.` };
+  return {
+    verdict: 'wrong',
+    why: `${isPlain ? 'The right answer is' : 'The run gave'} ${answerLetters[right]}, not ${answer}.`,
+  };
 }
 
 /** Runs the lab, and returns the index of the right answer to each question, up to the first chapter that fails. */
-export async function findRightAnswers(lab: Lab, settingsOf: LabSettingsOf): Promise<readonly number[]> {
+export async function findRightAnswers(
+  lab: Lab,
+  settingsOf: LabSettingsOf,
+): Promise<readonly (number | null)[]> {
   const course = openQuestions(lab, settingsOf);
-  const rights: number[] = [];
+  const rights: (number | null)[] = [];
   try {
     for (const i of listQuestions(lab).keys()) {
       const { right, verdict } = await course.play(i, () => {});
-      if (right === null || verdict !== 'passed') break;
+      if (verdict !== 'passed') break;
       rights.push(right);
     }
     return rights;
@@ -61,21 +85,33 @@ export async function* askQuestions(
       const playing = course.play(i, (step) => steps.push(step));
       const played = yield* talk.during('running the commands of the lab', playing);
       settingsOf().signal.throwIfAborted();
-      for (const step of steps) {
-        const { text, comment } = step;
-        yield talk.output(`${comment === null ? '' : `# ${comment}\n`}$ ${text}`, 'dim');
-        yield talk.output(saidWithBusy(step));
-      }
-      const judged = judgePrediction(answer, played.verdict === 'passed' ? played.right : null);
+      const judged = judgePrediction(
+        chapter.question,
+        answer,
+        played.verdict === 'passed' ? played.right : null,
+      );
       keep(i, { answer, verdict: judged.verdict });
+      yield judged.why === withheldAnswerText
+        ? talk.output(`Your answer is saved. ${judged.why}`)
+        : talk.verdict(judged);
+      if (steps.length > 0) yield* talk.pauseAfterVerdict('Press Enter to see why.');
+      if (talk.isOver) return;
+      for (const step of steps) yield* showStep(step, talk);
       for (const { heading, text } of played.after) yield talk.text(`${headingPage(heading)}\n\n${text}`);
-      // The verdict comes last, so that it is on the screen of a small terminal.
-      yield { json: null, text: () => '' };
-      yield talk.verdict(judged);
+      talk.holdScreen();
     }
   } finally {
     await course.close();
   }
+}
+
+/** Of a check that has passed, a student needs only the author's sentence. */
+function* showStep(step: LabStep, talk: Talk): Generator<ReturnType<Talk['output']>> {
+  const { text, comment, verdict } = step;
+  if (comment !== null) yield talk.output(`# ${comment}`, 'dim');
+  if (verdict === 'passed' && text.startsWith('expect ')) return;
+  yield talk.output(`$ ${text}`, 'dim');
+  yield talk.output(saidWithBusy(step));
 }
 
 function openQuestions(lab: Lab, settingsOf: LabSettingsOf): Course {
@@ -88,7 +124,7 @@ function openQuestions(lab: Lab, settingsOf: LabSettingsOf): Course {
 
 /** Prints a chapter up to its question, with the commands before the question. */
 function* showText(chapter: Chapter, talk: Talk): Generator<ReturnType<Talk['text']>> {
-  const after = chapter.question === null ? [] : explanationsOf(chapter).filter(isNotQuestion);
+  const after = chapter.question === null ? [] : explanationsOf(chapter);
   for (const section of chapter.sections) {
     if (section.kind === 'hints' || after.includes(section)) continue;
     if (section.heading !== null) yield talk.text(headingPage(section.heading));
@@ -98,10 +134,6 @@ function* showText(chapter: Chapter, talk: Talk): Generator<ReturnType<Talk['tex
       else yield talk.text(['```', ...part.block.commands.map(({ text }) => text), '```'].join('\n'));
     }
   }
-}
-
-function isNotQuestion({ kind }: Chapter['sections'][number]): boolean {
-  return kind !== 'predict';
 }
 
 async function* askLetter(

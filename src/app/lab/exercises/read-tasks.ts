@@ -62,9 +62,9 @@ function readTask(file: string, engine: string, { heading, line, parts }: Sectio
   const labelled = (label: string): readonly Fence[] => fences.filter((fence) => fence.label === label);
   const setUp = labelled('replab').flatMap((fence) => read(fence).map((one) => putOnEngine(one, engine)));
   if (setUp[0]?.words[0] !== 'up')
-    throw mistake(file, line, 'A task needs a ` ```replab ` block that begins with `up`.');
+    throw mistake(file, setUp[0]?.line ?? line, 'A task needs a ` ```replab ` block that begins with `up`.');
   const goal = labelled('replab goal').flatMap(read);
-  checkGoal(file, line, goal);
+  checkGoal(file, labelled('replab goal')[0]?.line ?? line, goal);
   const [given, second] = labelled('yaml limits');
   if (second !== undefined) throw mistake(file, second.line, 'A task has one block of limits.');
   const limits = given === undefined ? defaultTaskLimits : readLimits(file, given);
@@ -85,8 +85,9 @@ function readFence(file: string, { markdown, line }: Extract<LabPart, { kind: 't
   const [token] = marked.lexer(markdown);
   if (token?.type !== 'code') {
     // A solution in a list or a quotation would count as text, and be shown to the student.
-    if (/^[\s>*+\d.-]*(```|~~~)+ *replab/m.test(markdown))
-      throw mistake(file, line, 'The blocks of a task cannot stand in a list or a quotation.');
+    const at = markdown.split('\n').findIndex((one) => /^[\s>*+\d.-]*(```|~~~)+ *replab/.test(one));
+    if (at >= 0)
+      throw mistake(file, line + at, 'The blocks of a task cannot stand in a list or a quotation.');
     return null;
   }
   const { lang = '', text } = token as Tokens.Code;
@@ -108,24 +109,32 @@ function checkGoal(file: string, line: number, goal: readonly CommandLine[]): vo
 }
 
 function readLimits(file: string, { line, text }: Fence): TaskLimits {
-  const wrong = (expected: string): Error => mistake(file, line, expected);
+  const wrong = (field: string, expected: string): Error =>
+    mistake(
+      file,
+      line + 1 + text.split('\n').findIndex((one) => one.split(':')[0]!.trim() === field),
+      expected,
+    );
   checkYamlDepth(file, line + 1, text);
-  const { allow, forbid, commands, seconds, ...others } = parseLimits(text, wrong);
+  const { allow, forbid, commands, seconds, ...others } = parseLimits(file, line + 1, text);
   const [other] = Object.keys(others);
   if (other !== undefined)
-    throw wrong(`There is no limit ${other}; expected allow, forbid, commands, seconds.`);
+    throw wrong(other, `There is no limit ${other}; expected allow, forbid, commands, seconds.`);
   const names = (field: string, value: unknown): readonly string[] | null => {
     if (value === undefined) return null;
     const known = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
     const found = Array.isArray(value) ? value.map((name) => findSpelled(String(name), known)) : [null];
     if (found.every((name) => name !== null)) return found;
     const more = field === 'forbid' ? ' A command can have one option, as in `kill --wipe`.' : '';
-    throw wrong(`\`${field}\` is a list of some of these commands: ${limitableCommands.join(', ')}.${more}`);
+    throw wrong(
+      field,
+      `\`${field}\` is a list of some of these commands: ${limitableCommands.join(', ')}.${more}`,
+    );
   };
   const number = (field: string, value: unknown, most: number): number | null => {
     if (value === undefined) return null;
     if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= most) return value;
-    throw wrong(`\`${field}\` is a whole number from 1 to ${most}.`);
+    throw wrong(field, `\`${field}\` is a whole number from 1 to ${most}.`);
   };
   return {
     allow: names('allow', allow),
@@ -135,14 +144,15 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
   };
 }
 
-function parseLimits(text: string, wrong: (expected: string) => Error): Readonly<Record<string, unknown>> {
+function parseLimits(file: string, line: number, text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = parse(text, { prettyErrors: false });
     if (v.is(jsonObject, value)) return value;
   } catch (error) {
     // An alias without an anchor, or too many aliases, give a ReferenceError.
     if (!(error instanceof YAMLParseError || error instanceof ReferenceError)) throw error;
-    throw wrong(`The limits are no YAML: ${error.message}.`);
+    const before = text.slice(0, error instanceof YAMLParseError ? error.pos[0] : 0);
+    throw mistake(file, line + before.split('\n').length - 1, `The limits are no YAML: ${error.message}.`);
   }
-  throw wrong('Expected limits such as `commands: 5`, one on each line.');
+  throw mistake(file, line, 'Expected limits such as `commands: 5`, one on each line.');
 }

@@ -4,12 +4,14 @@ import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { readText } from '../../commands/shared/input.ts';
+import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { table } from '../../commands/shared/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
+import { finishLab } from '../standing.ts';
 import { warnOfUnreadAnswers } from '../skipped.ts';
 import {
   answerSchema,
@@ -34,14 +36,15 @@ export async function solveLab(
   aid: LabAid,
   settingsOf: LabSettingsOf,
 ): Promise<CommandResult> {
-  const empty = makeEmptyAnswers(lab, nameStudent(asked), context.chance.seed);
-  if (empty.questions.length + empty.tasks.length === 0)
+  if (listQuestions(lab).length + lab.tasks.length === 0)
     throw usageError('lab', `${lab.name} has no questions and no tasks.`);
-  const path =
-    asked.out ?? `${lab.name}.${empty.student.toLowerCase().replaceAll(/[^\p{L}\d]+/gu, '-')}.json`;
+  const student = checkStudentName(asked.student ?? (await askStudentName(lab, asked, aid, context.signal)));
+  const empty = makeEmptyAnswers(lab, student, context.chance.seed);
+  const path = asked.out ?? nameAnswerFile(lab, student);
   const earlier = readEarlierAnswers(path, empty);
   const script = asked.from === null ? null : await readScript(context, asked.from);
   let answers = empty;
+  let isThrough = false;
   const keep = (changed: Partial<AnswerFile>): void => {
     answers = { ...answers, ...changed };
     writeAnswerFile(path, answers);
@@ -51,7 +54,8 @@ export async function solveLab(
     const talk = new Talk(aid, typed, context.signal);
     // The lines of a script answer everything in order, so a script always begins at the start.
     if (typed.isTerminal && earlier !== null) {
-      if (!isDigestOf(lab, earlier.digest) || !hasSameParts(earlier, empty))
+      // A new release may reword its own labs, and students keep their answers.
+      if (!(isOwnLab(lab.file) || isDigestOf(lab, earlier.digest)) || !hasSameParts(earlier, empty))
         throw new ReplabError('answers-exist', { path, lab: lab.name });
       keep({ ...earlier, version: empty.version });
       yield talk.text(`You continue with your answers in \`${path}\`.`);
@@ -69,7 +73,8 @@ export async function solveLab(
         commands,
       ).solve();
     }
-    if (!talk.isOver) await warnOfUnreadAnswers(typed, aid);
+    isThrough = !talk.isOver;
+    if (isThrough) await warnOfUnreadAnswers(typed, aid);
   }
   async function* items(): Talking {
     const typed = script ?? aid.typed('> ');
@@ -81,12 +86,34 @@ export async function solveLab(
         yield { json: null, text: () => `\nYour answers so far are in ${path}` };
     }
     yield sumUpAnswers(lab, answers, answers === empty ? null : path);
+    if (isThrough || findAnswersExit(answers) === exitCodes.ok) yield finishLab(context.root, lab, aid);
   }
   return { kind: 'stream', items: items(), exit: () => findAnswersExit(answers) };
 }
 
-function nameStudent({ student }: LabAsked): string {
-  const name = (student ?? findLoginName()).trim();
+function nameAnswerFile(lab: Lab, student: string): string {
+  return `${lab.name}.${student.toLowerCase().replaceAll(/[^\p{L}\d]+/gu, '-')}.json`;
+}
+
+/** A script is not asked, and neither is a student who has begun under the login name. */
+async function askStudentName(
+  lab: Lab,
+  { from }: LabAsked,
+  aid: LabAid,
+  signal: AbortSignal,
+): Promise<string> {
+  const login = findLoginName();
+  if (!aid.isInteractive || from !== null || existsSync(nameAnswerFile(lab, login))) return login;
+  const typed = aid.typed(
+    `Your name, for the file to hand in${login === '' ? '' : ` (Enter: ${makePrintable(login)})`}: `,
+  );
+  const name = await typed.next().finally(() => typed.close());
+  signal.throwIfAborted();
+  return name?.trim() || login;
+}
+
+function checkStudentName(given: string): string {
+  const name = given.trim();
   if (name !== '' && name.length <= longestStudentName && name === makePrintable(name)) return name;
   throw usageError('lab', `Give your name with --student, in at most ${longestStudentName} characters.`);
 }
@@ -140,14 +167,22 @@ function sumUpAnswers(lab: Lab, answers: AnswerFile, file: string | null): Strea
     ...answers.tasks.map(({ verdict }, i) => ({ part: `task ${i + 1}: ${lab.tasks[i]!.title}`, verdict })),
   ];
   const right = rows.filter(({ verdict }) => verdict === 'right').length;
-  const cells = rows.map(({ part, verdict }) => [
+  const isWithheld = listQuestions(lab).map(
+    (one, i) => one.isPlain === true && answers.questions[i]!.verdict === 'unknown',
+  );
+  const cells = rows.map(({ part, verdict }, i) => [
     part,
-    { text: answerWords[verdict], paint: answerPaints[verdict] },
+    {
+      text: isWithheld[i] === true ? 'your teacher grades it' : answerWords[verdict],
+      paint: answerPaints[verdict],
+    },
   ]);
   const end = [
     `${right} of ${rows.length} right.`,
     file === null ? 'Your earlier file is unchanged.' : `Hand in ${file}`,
-    ...(exit === exitCodes.ok ? [] : ['To go on with the tasks, run `lab solve` again in a terminal.']),
+    ...(answers.tasks.every(({ verdict }) => verdict === 'right')
+      ? []
+      : ['To go on with the tasks, run `lab solve` again in a terminal.']),
   ];
   return {
     json: { ...answers, file, exit, outcome: outcomeOf(exit) },

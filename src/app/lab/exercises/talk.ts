@@ -41,11 +41,16 @@ export class Talk {
   }
 
   /** In a terminal, waits for Enter, so that the next text does not push a verdict off the screen. */
-  async *pauseAfterVerdict(): Talking {
+  async *pauseAfterVerdict(prompt = 'Press Enter to go on.'): Talking {
     if (!this.#isVerdictNew || !this.isTerminal || this.isOver) return;
     this.#isVerdictNew = false;
-    yield this.output('Press Enter to go on.', 'dim');
-    this.#ahead = await this.#readLine();
+    yield this.output(prompt, 'dim');
+    this.#ahead = (await this.#readLine()) || null;
+  }
+
+  /** Makes the next pause wait as it does after a verdict. */
+  holdScreen(): void {
+    this.#isVerdictNew = true;
   }
 
   async #readLine(): Promise<string | null> {

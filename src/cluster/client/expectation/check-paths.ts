@@ -291,10 +291,15 @@ function checkComparison(
   rightNode: Node,
 ): void {
   if (!['=', '!=', '<', '<=', '>', '>=', 'in'].includes(operator)) return;
+  const isCount = [left, right].some((shape) => shape.kind === 'scalar' && shape.type === 'number');
   for (const shape of [left, right]) {
     if (shape.kind === 'object' || shape.kind === 'record') {
+      const fields =
+        shape.kind === 'object'
+          ? ` (${Object.keys(shape.fields).slice(0, 8).join(', ')}${Object.keys(shape.fields).length > 8 ? ', …' : ''})`
+          : '';
       throw new ExpressionError(
-        `"${operator}" compares values, but one side is an object: name one of its fields`,
+        `"${operator}" compares values, but one side is an object or a list: ${isCount ? 'count it with $count(…), or ' : ''}name one of its fields${fields}`,
       );
     }
   }

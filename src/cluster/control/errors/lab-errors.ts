@@ -15,11 +15,13 @@ export const labErrors = {
     notFound,
     (f) => `There is no lab called ${f.lab}.`,
     (f) =>
-      f.meant
-        ? `Did you mean ${f.meant}?`
-        : f.isOwn !== true
-          ? `No lab of that name is in ${f.dir}.`
-          : `No such lab comes with replab, and this folder has no file ${f.lab}.md.`,
+      f.detail
+        ? detail(f, '')
+        : f.meant
+          ? `Did you mean ${f.meant}?`
+          : f.isOwn !== true
+            ? `No lab of that name is in ${f.dir}.`
+            : `No such lab comes with replab, and this folder has no file ${f.lab}.md.`,
     '`replab lab list` lists them.',
   ),
   'no-labs': row<'dir'>(

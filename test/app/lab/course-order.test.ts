@@ -1,0 +1,106 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
+import { plain } from '../../../src/app/commands/style.ts';
+import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
+import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
+import { drawLabList } from '../../../src/app/lab/list-table.ts';
+import { findCoursePlace, findDoneLabs, findStanding } from '../../../src/app/lab/place.ts';
+import { areOnlyTasksLeft, markLabDone, noProgress, saveProgress } from '../../../src/app/lab/progress.ts';
+import { courseLabs, courseParts, findCoursePart, tourLabs } from '../../../src/app/lab/syllabus.ts';
+import { builtInEngine } from '../../../src/model/spec.ts';
+import { tempDir } from '../../support/until.ts';
+
+const { labs } = openAll(ownLabs());
+
+test('the course has each lab once, with one title, and needs no installed database', () => {
+  expect(courseLabs.toSorted()).toEqual(labNames(ownLabs()));
+  expect(labs.map(({ name }) => name)).toEqual(courseLabs);
+  expect(new Set(labs.map(engineOfLab))).toEqual(new Set([builtInEngine]));
+  for (const { source, front } of labs) expect(/^# (.*)$/m.exec(source)![1]).toBe(front.title);
+});
+
+/** The labs whose ideas or scenes a lab takes for granted. */
+const needs: Readonly<Record<string, readonly string[]>> = {
+  'exercise-why-replicate': ['why-availability', 'failover', 'failover-lost-writes'],
+  'exercise-single-leader': ['sync-async', 'failover-lost-writes', 'eventual-consistency'],
+  'exercise-multi-leader': ['conflict-detection', 'convergence-priority'],
+  'exercise-leaderless': ['read-repair', 'quorums', 'quorum-limits'],
+  'semi-sync-handover': ['sync-async'],
+  'failover-outside-world': ['failover-lost-writes'],
+  'failover-timeout': ['failover'],
+  'split-brain-both-down': ['split-brain'],
+  'log-logical': ['log-statement', 'log-wal'],
+  'quorum-limits': ['quorums'],
+  'hinted-handoff': ['sloppy-quorum'],
+  'version-vectors': ['happens-before'],
+  consensus: ['split-brain'],
+  'clock-skew': ['split-brain'],
+};
+
+test('no lab comes before one that it needs', () => {
+  for (const { name } of labs.filter(({ tasks }) => tasks.length > 0)) expect(needs).toHaveProperty(name);
+  for (const order of [courseLabs, tourLabs]) {
+    expect(order[0]).toBe('leader-follower');
+    for (const [i, name] of order.entries())
+      expect(order.slice(0, i), name).toEqual(expect.arrayContaining([...(needs[name] ?? [])]));
+  }
+});
+
+test('the tour shows all three modes in less than an hour', () => {
+  const tour = labs.filter(({ name }) => tourLabs.includes(name));
+  expect(tour.map(({ name }) => name)).toEqual(tourLabs);
+  expect(new Set(tour.map(({ front }) => front.modes[0])).size).toBe(3);
+  expect(tour.reduce((sum, { front }) => sum + front.minutes, 0)).toBeLessThan(60);
+});
+
+test('a number names a lab', () => {
+  expect(openLab(null, '3').name).toBe(courseLabs[2]);
+  for (const number of [0, courseLabs.length + 1])
+    expect(() => openLab(null, String(number))).toThrow(/no lab/);
+});
+
+test('the next lab is the first open one, but the end of a lab leads forward', () => {
+  const root = tempDir();
+  saveProgress(root, labs[2]!, { chapter: chaptersOf(labs[2]!).length, answers: [] });
+  // The reader opens it again, and leaves at once.
+  saveProgress(root, labs[2]!, noProgress);
+  expect(findStanding(root, false)).toMatchObject({ done: 1, next: { number: 1 } });
+  expect(findCoursePlace(root, labs[1]!)).toMatchObject({ number: 2, next: { number: 4 } });
+  expect(findCoursePlace(root, labs.at(-1)!)).toMatchObject({ next: { number: 1 } });
+  expect(findCoursePlace(root, labs[0]!, true)).toMatchObject({ next: { name: tourLabs[1] } });
+  expect(findCoursePlace(root, { name: 'failover', file: join(root, 'failover.md') })).toBeNull();
+});
+
+test('an exercise is done only after its tasks', () => {
+  const [root, lab] = [tempDir(), openLab(null, 'exercise-leaderless')];
+  saveProgress(root, lab, { chapter: 1, answers: [true] });
+  expect([findDoneLabs(root).size, areOnlyTasksLeft(root, lab)]).toEqual([0, true]);
+  markLabDone(root, lab);
+  expect([findDoneLabs(root).size, areOnlyTasksLeft(root, lab)]).toEqual([1, false]);
+});
+
+test.for([0, 1])('the progress of a release counts, with %i chapters left in each lab', (left) => {
+  const root = tempDir();
+  const stored = labs.map((lab) => [lab.name, { chapter: chaptersOf(lab).length - left, answers: [] }]);
+  writeFileSync(join(root, '.lab-progress.json'), JSON.stringify(Object.fromEntries(stored)));
+  expect(findStanding(root, false)).toMatchObject(
+    left === 0 ? { done: labs.length, next: null } : { done: 0 },
+  );
+});
+
+test.for(courseParts)('in the part $title, the list and its advice fit 80×24', (part) => {
+  const at = courseLabs.indexOf(part.labs[0]!);
+  const listed = labs.map((lab, i) => ({
+    lab,
+    number: i + 1,
+    part: findCoursePart(lab.name),
+    done: i < at,
+    progress: null,
+  }));
+  const text = drawLabList(listed, { columns: 80, rows: 24, hasParts: true, style: plain });
+  expect(text.split('\n').length).toBeLessThanOrEqual(21);
+  expect(text).not.toMatch(/.{81}/);
+  for (const word of [...part.labs, ...courseParts.map(({ title }) => title)]) expect(text).toContain(word);
+});
