@@ -48,10 +48,7 @@ export function addLabPage(
       .flatMap((scene) => trimScene(scene, timeline) ?? [])
       .map((scene, at) => (at === 0 ? includeOpening(scene, timeline) : scene))
       .map((scene) => ({ ...scene, ...timeline.tell(scene) }));
-    const title =
-      timelines.length === 1
-        ? 'The cluster'
-        : [`Cluster ${i + 1}`, ...scenes.slice(0, 1).map((one) => one.title)].join(': ');
+    const title = timelines.length === 1 ? 'The cluster' : (scenes[0]?.title ?? `Cluster ${i + 1}`);
     return { ...timeline, title, scenes: scenes.length > 1 ? scenes : timeline.scenes };
   });
   const { title, verdict, facts, again } = lab;
