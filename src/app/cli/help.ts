@@ -8,7 +8,7 @@ import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
-import { groupModeOptions, listModesFor } from './mode-help.ts';
+import { groupModeOptions, listModesFor } from '../commands/mode-help.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
 export interface HelpLayout {

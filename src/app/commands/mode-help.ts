@@ -1,4 +1,4 @@
-import type { CommandName } from '../commands/commands.ts';
+import type { CommandName } from './commands.ts';
 import { engines } from '../../engines/engines.ts';
 import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
@@ -17,7 +17,7 @@ const hasSetting =
 const hasOneLog: Ability = ({ leaderPer }) => leaderPer === 'shard';
 const hasFollowers: Ability = ({ leaderPer }) => leaderPer !== null;
 
-/** What a command or an option needs of a mode. `test/e2e/advice.test.ts` compares the commands with the refusals. */
+/** The ability that a command or an option needs. `test/e2e/advice.test.ts` compares the commands with the refusals. */
 const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
   log: hasOneLog,
   lost: hasOneLog,
