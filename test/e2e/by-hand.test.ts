@@ -82,6 +82,6 @@ test('what is done by hand is in the history, as whoever did it, and can be chec
   const all = await say(['check', 'manual']);
   expect(all.exit).toBe(1);
   expect(all.stdout).toContain('may return an old value');
-  const [, next = ''] = /^ {2}.*replab (check .*)$/m.exec(all.stderr) ?? [];
-  expect((await say(next.split(' '))).exit).toBe(0);
+  const [, next = ''] = /`(--as [^`]*)`/.exec(all.stdout) ?? [];
+  expect((await say(['check', 'manual', ...next.split(' ')])).exit).toBe(0);
 });

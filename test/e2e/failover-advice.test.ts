@@ -36,7 +36,7 @@ test('without a leader, commands say that failover is manual', async () => {
   const { ok, say } = await cluster('--nodes', '2');
   await ok('kill', 'n1');
   for (const line of ['put x 1', 'wait leader --timeout 1s'])
-    expect((await say(line.split(' '))).stderr).toMatch(/Failover is manual.*`replab failover/s);
+    expect((await say(line.split(' '))).stderr).toMatch(/Failover is manual.*`replab promote/s);
   expect(await ok('status')).toContain('failover is manual');
   await ok('failover');
   expect(await ok('wait', 'leader')).toMatch(/^n2 leads epoch 2@n2 after/);

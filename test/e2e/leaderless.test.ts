@@ -143,8 +143,8 @@ describe('a cluster without a leader', () => {
     const { ok, say } = await typing();
     await ok('put x 1 --as ann');
     const refusals: readonly (readonly [string, string])[] = [
-      ['incr x', 'because no node orders the writes of a key'],
-      ['cas x 1 2', 'because no node orders the writes of a key'],
+      ['incr x', 'In the mode leaderless, no node orders the writes of a key'],
+      ['cas x 1 2', 'In the mode leaderless, no node orders the writes of a key'],
       ['del x y', 'one key at a time'],
       ['put x 1 --w 4', 'cannot wait for 4 replicas, because the key has 3'],
       ['get x --read follower', '`--read follower` needs a leader'],

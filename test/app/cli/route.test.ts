@@ -36,7 +36,7 @@ describe('route', () => {
     ['sttus', /no command "sttus". Did you mean status\?/],
     ['pormote', /Did you mean promote\?/],
     ['delete', /Did you mean del\?/],
-    ['frobnicate', /no command "frobnicate"\. The usage/],
+    ['frobnicate', /no command "frobnicate"\.$/],
     ['run', /Did you mean lab run\?/],
     ['-v', /Did you mean --version\?/],
     ['--loud', /no option --loud before/],

@@ -98,7 +98,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'no-such-region': [{ up: oneNode, line: 'put x 1 --region mars' }],
   'selector-empty': [{ before: ['kill n1'], line: 'put x 1 --at @leader' }],
   'no-such-fault': [
-    { before: ['isolate n2'], line: 'heal f99', then: ['heal all', 'status'] },
+    { before: ['isolate n2'], line: 'heal f99', then: ['status', 'wait caught-up'] },
     { line: 'heal f99', then: ['status'] },
   ],
   'cluster-exists': [

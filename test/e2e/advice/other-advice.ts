@@ -68,7 +68,8 @@ export const loadAdvice: Readonly<Record<keyof typeof loadErrors, Advice>> = {
 
 async function damageSession(user: User): Promise<void> {
   await user.ok('put x 1 --as alice');
-  writeFileSync(join(paths.sessions(clusterDirIn(user.shell.env, 'c1')), 'alice.json'), '{');
+  for (const name of ['alice.json', 'alice.lock'])
+    writeFileSync(join(paths.sessions(clusterDirIn(user.shell.env, 'c1')), name), '{ scratched');
 }
 
 async function keepBusy(user: User): Promise<void> {

@@ -35,7 +35,7 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
     const section = `replab ${name}`;
     record.add(section, '.', 'command');
     for (const { title, rows } of readTables(pages[i]!)) {
-      if (title === 'Options') addOptions(record, section, rows);
+      if (/^Options( of --|$)/.test(title)) addOptions(record, section, rows);
       if (title !== 'Arguments') continue;
       for (const [place, { head }] of rows.entries()) addValues(record, section, `.${place + 1}`, head);
     }

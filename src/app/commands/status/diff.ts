@@ -4,6 +4,7 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
 import { integerOr } from '../params.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const diffCommand = defineCommand({
   name: 'diff',
@@ -29,12 +30,16 @@ export const diffCommand = defineCommand({
         ({ id }) => cluster.kind.access.adviseOnHalt?.(id, snapshot) ?? [],
       );
       const state = worstState(diffs.flatMap(({ nodes }) => nodes));
+      // A repair needs all nodes, and the links between them.
+      const isWhole = snapshot.faults.length === 0 && snapshot.nodes.every(({ role }) => role !== null);
+      const needsRepair = state === 'behind' && isWhole && cluster.kind.rules.needsRepair !== undefined;
       return {
         kind: 'document',
         json: { schema: 'replab.diff/1', cluster: cluster.name, ...diffsJson(diffs, limit) },
         exit: exits[state],
         note: () => (state === 'diverged' ? explainDivergence(cluster.spec.options) : halts.join('\n')),
         text: (style) => diffsText(diffs, limit, style),
+        next: needsRepair ? [advise('repair', cluster.name)] : [],
       };
     });
   },

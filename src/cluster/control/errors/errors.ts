@@ -90,7 +90,7 @@ export function describeError({ code, given }: { code: ErrorCode; given: ErrorFa
   return { code, definite, what: what(facts), why: why(facts), fix: fix(facts) };
 }
 
-/** What happened and why, for readers who typed no command line, and so have no use for its usage. */
+/** The error and its cause, for readers who typed no command line, and so have no use for its usage. */
 export function summarizeError(error: { code: ErrorCode; given: ErrorFacts }): string {
   const texts = errorTable[error.code];
   const [what, why] = [texts.what(error.given as AllFacts), texts.why(error.given as AllFacts)];

@@ -17,6 +17,14 @@ async function open(target: string, creates = true): Promise<SinkStore> {
   return store;
 }
 
+test.for([
+  ['json', 'json:NAME'],
+  ['redis', 'redis://HOST:PORT/DB'],
+  ['copy', './copy'],
+] as const)('%s is no store, but %s is', async ([word, meant]) => {
+  await expect(open(word)).rejects.toThrow(`Did you mean ${meant}?`);
+});
+
 const kinds = [
   { name: 'a folder', isThere: true, start: () => Promise.resolve(tempDir()) },
   { name: 'Redis', isThere: hasRedis, start: startRedis },
