@@ -27,7 +27,7 @@ export async function runLabOnScreen(
   const report = await openLabReport(asked.report, context, asked.scene);
   const course = await openCourse(asked, context, aid, report);
   const { lab } = course;
-  if (blocksOf(lab).length === 0) return null;
+  if (blocksOf(lab).length === 0 && course.chapters[0]!.question === null) return null;
   const place = findPlaceOnceDone(context.root, lab, asked.tour);
   let progress = readProgress(context.root)[labelOfLab(lab)] ?? noProgress;
   let predictions: readonly (number | null)[] = [];
@@ -71,7 +71,9 @@ export async function runLabOnScreen(
 
 function findPlaceOnceDone(root: string, lab: Lab, isTour: boolean): CoursePlace | null {
   const place = findCoursePlace(root, lab, isTour);
-  return place === null || findDoneLabs(root).has(lab.name) ? place : { ...place, done: place.done + 1 };
+  return place === null || lab.tasks.length > 0 || findDoneLabs(root).has(lab.name)
+    ? place
+    : { ...place, done: place.done + 1 };
 }
 
 function describeFailures({ lab, failures }: Course, width: number): readonly string[] {
@@ -94,6 +96,8 @@ function describeLeaving(
   const asked = answers.filter((one) => one !== null);
   const right = asked.filter((one) => one).length;
   const score = asked.length === 0 ? '' : ` Right predictions: ${right} of ${asked.length}.`;
+  if (chapter >= chapters.length && lab.tasks.length > 0)
+    return [`You finished the questions of ${lab.name}.${score} Its tasks come next.`];
   if (chapter >= chapters.length)
     return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePlace(place, called)];
   return [

@@ -28,7 +28,8 @@ export function labNameFault(name: string): string | null {
 
 /**
  * Opens a lab by its name in `dir`, or by the path of its file. Without `dir`, looks among the labs that come with
- * replab, then in the current folder, and then among the numbers of the course. Throws `no-such-lab`, `bad-lab`.
+ * replab, then in the current folder, and then among the numbers of the course.
+ * Throws `no-such-lab`, `bad-lab`.
  */
 export function openLab(dir: string | null, asked: string): Lab {
   if (/\.md$/i.test(asked)) return readFrom(resolve(asked), asked);

@@ -171,7 +171,7 @@ export class Course {
     if (question !== null) {
       const judged = await run.judge(question);
       if (judged.step.verdict !== 'passed') add(judged.step);
-      right = judged.step.verdict === 'passed' ? judged.right[0]! : null;
+      right = judged.step.verdict === 'passed' ? (judged.right[0] ?? null) : null;
     }
     const explanations = explanationsOf(chapter);
     const after: { heading: string; text: string }[] = [];

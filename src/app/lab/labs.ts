@@ -26,7 +26,7 @@ import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run-
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
-import { reportStanding } from './standing.ts';
+import { finishLab, reportStanding } from './standing.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -179,14 +179,20 @@ function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSe
 
 function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
   let exit: ExitCode = exitCodes.ok;
-  const items = stepLab(lab, {
+  const ending: StreamItem[] = [];
+  const steps = stepLab(lab, {
     ...settingsOf(asked, context, aid),
     keep: asked.keep,
     aid,
     again: `${aid.called} lab step ${wordFor(lab)}`,
     onExit: (code) => (exit = code),
+    onFinished: () => ending.push(finishLab(context.root, lab, aid, asked.tour)),
   });
-  return { kind: 'stream', items, exit: () => exit };
+  async function* items(): AsyncGenerator<StreamItem> {
+    yield* steps;
+    yield* ending;
+  }
+  return { kind: 'stream', items: items(), exit: () => exit };
 }
 
 function runResult(

@@ -161,13 +161,18 @@ class Steps {
       if (step.busy !== undefined) yield this.#text(step.busy);
       return;
     }
+    if (right.length === 0) {
+      yield this.#text(step.said);
+      return;
+    }
+    const lead = question.isPlain === true ? 'The right answer' : 'What happened';
     const guess =
       choice === null
         ? ''
         : choice === right[0]
           ? ' You were right.'
           : ` Your prediction was ${'abcd'[choice]}.`;
-    yield this.#text(`**What happened:** ${'abcd'[right[0]!]}) ${step.said}${guess}`);
+    yield this.#text(`**${lead}:** ${'abcd'[right[0]!]}) ${step.said}${guess}`);
   }
 
   async *#block(block: Block): StepItems {

@@ -78,6 +78,10 @@ function countAnswers(answers: readonly GradedAnswer[]) {
 /** A sentence for each answer that is not right or not as the file says, and the notes. */
 function listRemarks({ problem, answers, notes }: GradedFile): readonly string[] {
   const remarks = answers
+    // A handout cannot judge a plain question, so its file claims nothing.
+    .map((one) =>
+      one.kind === 'question' && one.claimed === 'unknown' ? { ...one, claimed: one.verdict } : one,
+    )
     .filter(({ verdict, claimed }) => verdict !== 'right' || claimed !== 'right')
     .map(({ kind, number, verdict, claimed, why }) => {
       const claim = claimed === verdict ? '' : `, but the file says "${answerWords[claimed]}"`;

@@ -198,8 +198,7 @@ function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   if (isMachineFailure(ending) || isMachineFailure(inner))
     return cannotTell(describeFailure(step, runDir), step);
   const wanted = step.comment ?? `\`${step.text}\` succeeds.`;
-  if (step.verdict === 'mistake')
-    return cannotTell(`Line ${step.line} of the lab has a mistake: ${describeCause(step, runDir)}`, step);
+  if (step.verdict === 'mistake') return cannotTell(`Line ${step.line} of the lab has a mistake.`, step);
   const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
   if (step.verdict !== 'failed' || isUndecided)
     return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
@@ -217,8 +216,16 @@ function describeSeen(step: LabStep, runDir: RunDir): string {
     ending?.operands?.map(
       ({ text, value }) => `${text} is ${shortenToCells(JSON.stringify(value ?? null), 60)}`,
     ) ?? [];
-  const seen = escapeControls([...new Set(values)].join(', ')) || describeCause(step, runDir);
+  const seen = escapeControls([...new Set(values)].join(', ')) || describeEnding(step, runDir);
   return seen === '' ? '' : ` Seen: ${seen.replace(/\.?$/, '.')}`;
+}
+
+/** A long output, such as that of `check`, ends with its verdict. */
+function describeEnding(step: LabStep, runDir: RunDir): string {
+  const ending: Ending | null = step.document;
+  if ((ending?.document?.error ?? ending?.error) !== undefined) return describeCause(step, runDir);
+  const last = step.said.split('\n\n').at(-1)!.split('\n').slice(-3);
+  return shortenToCells(last.map((line) => line.trim().replace(/\.$/, '')).join('; '), 200);
 }
 
 function isMachineFailure(document: Ending | null): boolean {
