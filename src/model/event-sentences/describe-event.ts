@@ -18,7 +18,7 @@ const sentences = new Map(
   ].flatMap((table) => Object.entries(table)),
 );
 
-/** What a template makes of a field that is absent. */
+/** An absent field leaves one of these words in a sentence. */
 const hole = /undefined|NaN/;
 
 /**

@@ -4,7 +4,7 @@ type Sentence = EventSentences[string];
 
 interface FaultWords {
   readonly noun: string;
-  /** What the fault did, from the words that follow its name in a command. */
+  /** The effect of the fault, from the words that follow its name in a command. */
   did(target: string, options: readonly string[]): string;
 }
 

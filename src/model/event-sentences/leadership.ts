@@ -1,7 +1,7 @@
 import { describeVotes } from '../../replication/single-leader/observer/wording.ts';
 import { sayCount, sayEpoch, sayIf, sayNames, sayOrigin, sayTime, type EventSentences } from './sentence.ts';
 
-/** Who leads and who follows: in a single-leader cluster, and within a region of a multi-leader one. */
+/** Changes of roles in a single-leader cluster, and within a region of a multi-leader one. */
 export const leadershipSentences: EventSentences = {
   promote: (who, { force, handover }) =>
     `replab promoted ${who}${force ? ' by force' : sayIf(handover === false, ' without a handover')}`,
