@@ -41,17 +41,19 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
       const file = join(tempDir(), 'out.html');
       await shell().ok('lab', 'run', 'split-brain', '--ci', '--report', file);
       for (const javaScriptEnabled of [true, false]) {
-        const { page, problems } = await openPage(browser, file, { javaScriptEnabled });
+        const viewport = { width: 1280, height: 720 };
+        const { page, problems } = await openPage(browser, file, { javaScriptEnabled, viewport });
+        expect(await page.locator('.result:visible').textContent()).toMatch(/Alice.*Bob/);
+        const { y, height } = (await page.locator('.diagram:visible').boundingBox())!;
+        expect(y + height).toBeLessThanOrEqual(viewport.height);
         const alarms = await page.locator('.diagram .band.alarms').allTextContents();
-        const [, rival] = /2 nodes lead: n1, (n[23])/.exec(alarms[0]!)!;
-        expect(await readLabels(page, rival!, '.write')).toContainEqual(
-          expect.stringMatching(/seat-12.Bob$/),
-        );
-        expect(await readLabels(page, 'n1', '.gone')).toEqual([
-          expect.stringMatching(/seat-12.Alice discarded by n1$/),
-          expect.stringMatching(/seat-12.Alice ./),
-          expect.stringMatching(/seat-13.Alice ./),
+        expect(alarms[0]).toMatch(/2 nodes lead: n1, n[23]/);
+        expect(await readLabels(page, 'bob', '.write')).toEqual([expect.stringMatching(/seat-12.Bob → ok/)]);
+        expect(await readLabels(page, 'alice', '.gone')).toEqual([
+          expect.stringMatching(/seat-12.Alice → ok, but lost/),
+          expect.stringMatching(/seat-13.Alice → ok, but lost/),
         ]);
+        expect(await page.locator('.lost-writes').textContent()).toContain('discarded by n1');
         expect(await page.locator('.lost-writes tbody tr').count()).toBe(3);
         expect(await page.locator('.diagram .message.held').count()).toBeGreaterThan(0);
         expect(await findOverlaps(page)).toEqual([]);
@@ -97,6 +99,7 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
     expect(await page.locator('figcaption').textContent()).toContain(
       `In view: ${countLines('invoke').toLocaleString('en')} operations, ${finals} final reads`,
     );
+    expect(await page.locator('.chart').first().isVisible()).toBe(true);
     expect(await page.locator('.diagram .band.down').count()).toBe(1);
     expect(problems).toEqual([]);
   });

@@ -26,6 +26,7 @@ export async function openPage(
   browser: Browser,
   file: string,
   options: BrowserContextOptions = {},
+  hash = '',
 ): Promise<OpenedPage> {
   const page = await browser.newPage({ viewport: windowSize, ...options });
   const url = pathToFileURL(file).href;
@@ -36,7 +37,7 @@ export async function openPage(
   page.on('request', (request) => {
     if (request.url() !== url) problems.push(`request: ${request.url()}`);
   });
-  await page.goto(url);
+  await page.goto(url + hash);
   if (options.javaScriptEnabled !== false) {
     await waitForDrawing(page).catch((error: unknown) => {
       throw new Error(`the page did not draw: ${problems.join('; ')}`, { cause: error });
@@ -50,9 +51,9 @@ export async function waitForDrawing(page: Page): Promise<void> {
   await page.locator('.still, [aria-busy=true]').first().waitFor({ state: 'detached' });
 }
 
-/** Returns the texts of the labels on a lane, or of those that also match a selector such as `.gone`. */
+/** Returns the texts of the visible labels on a lane, or of those that also match a selector such as `.gone`. */
 export async function readLabels(page: Page, lane: string, selector = ''): Promise<string[]> {
-  return (await page.locator(`[data-lane="${lane}"] .flag${selector}`).allTextContents()).toSorted();
+  return (await page.locator(`[data-lane="${lane}"] .flag${selector}:visible`).allTextContents()).toSorted();
 }
 
 /** Returns the pairs of labels whose texts overlap, as the browser really draws them. */

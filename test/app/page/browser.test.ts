@@ -1,11 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { PageData } from '../../../src/app/page/page-data.ts';
-import { renderPage } from '../../../src/app/page/render-page.ts';
+import { renderPage, renderSlide } from '../../../src/app/page/render-page.ts';
+import { inlineStyle } from '../../../src/app/page/slide/inline-style.ts';
 import {
   findOverlaps,
   hasBrowser,
@@ -35,7 +36,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
   /** A new window costs more than a second of processor time, so tests load their page into the same one. */
   let shared: OpenedPage | undefined;
 
-  async function loadInShared(file: string, { viewport, colorScheme = 'light' }: Options) {
+  async function loadInShared(file: string, { viewport, colorScheme = 'light' }: Options, hash: string) {
     shared ??= await openPage(browser, file);
     const { page } = shared;
     await page.mouse.move(0, 0);
@@ -43,18 +44,24 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     await page.emulateMedia({ media: null, colorScheme });
     await page.goto(pathToFileURL(file).href);
     await waitForDrawing(page);
+    if (hash !== '') await page.goto(pathToFileURL(file).href + hash);
+    await waitForDrawing(page);
     return shared;
   }
 
   /** Every test also fails if its page logs an error or makes a request. */
-  async function open(options: Options = {}, data: PageData = makePage(sampleTimeline)) {
+  async function open(
+    options: Options = {},
+    data: PageData = makePage(sampleTimeline),
+    hash = '#scenes-1-2',
+  ) {
     const file = join(folder, 'page.html');
     writeFileSync(file, await renderPage(data));
     const needsOwnWindow = 'javaScriptEnabled' in options || 'hasTouch' in options;
     const earlierProblems = needsOwnWindow ? 0 : (shared?.problems.length ?? 0);
     const { page, problems } = await (needsOwnWindow
-      ? openPage(browser, file, options)
-      : loadInShared(file, options));
+      ? openPage(browser, file, options, hash)
+      : loadInShared(file, options, hash));
     onTestFinished(async () => {
       if (needsOwnWindow) await page.close();
       expect(problems.slice(earlierProblems)).toEqual([]);
@@ -77,21 +84,30 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     ['with scripts', {}],
     ['without scripts', { javaScriptEnabled: false }],
     ['in a narrow window', { viewport: { width: 380, height: 700 } }],
-  ] as const)('has a label for every operation of a burst, %s', async ([, options]) => {
-    const page = await open(options);
-    expect(await readLabels(page, 'alice')).toEqual([
-      'get seat → at-5000 #1',
-      'put seat at-5000 lost',
-      'put seat at-5006 #1',
-      'put x at-1000',
-      'put y at-5018 refused',
-      'put y at-5024 unknown',
-      'put y at-9000',
-    ]);
+  ] as const)('opens on scene 1, has a URL for scene 2, and labels its burst, %s', async ([, options]) => {
+    const page = await open(options, undefined, '');
+    const first = ['put x at-1000 → ok'];
+    expect(await readLabels(page, 'alice')).toEqual(first);
+    await page.getByRole('link', { name: '2 after' }).click();
+    await expect
+      .poll(() => readLabels(page, 'alice'), { timeout: 20_000 })
+      .toEqual([
+        'get seat → at-5000 #1',
+        'put seat at-5000 → ok, but lost',
+        'put seat at-5006 → ok #1',
+        'put y at-5018 → refused',
+        'put y at-5024 → unknown',
+        'put y at-9000 → ok',
+      ]);
+    expect(page.url()).toMatch(/#scene-2$/);
     expect(await findOverlaps(page)).toEqual([]);
     expect(await page.locator('figcaption').first().textContent()).toContain('Time is not to scale');
     expect(await page.locator('.lost-writes').innerText()).toContain('ok, then lost: discarded by n1');
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+    await page.goBack();
+    await expect.poll(() => readLabels(page, 'alice'), { timeout: 20_000 }).toEqual(first);
+    await page.goForward();
+    await expect.poll(() => readLabels(page, 'alice'), { timeout: 20_000 }).toHaveLength(6);
   });
 
   test('keys zoom, move and follow, without a click before them', async () => {
@@ -101,10 +117,10 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
       return await read(page, selector);
     };
     const left = Array.from({ length: 10 }, () => 'ArrowLeft');
-    expect(await press('[data-lane=alice] .flag', '+', '+', ...left)).toBe('put x at-1000');
+    expect(await press('[data-lane=alice] .flag', '+', '+', ...left)).toBe('put x at-1000 → ok');
     expect(await press('figcaption', '0')).toContain('7 operations');
     expect(await press('.details', 'n', 'n', 'n')).toMatch(/position 2:2.*append 2:2 n2 → n3/);
-    expect(await read(page, '[data-lane=n2] .followed')).toBe('put seat at-5006');
+    expect(await read(page, '[data-lane=alice] .followed')).toBe('put seat at-5006 → ok #1');
     expect(await page.locator('.front .message.delivered').count()).toBeGreaterThan(0);
     expect(await press('.details', 'l')).toMatch(/discarded by n1.*held, arrived after 3.00 s.*: lost/);
     expect(await press('.details', 'c')).toContain('The read is stale.');
@@ -117,11 +133,13 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     const page = await open({ viewport: { width: 1280, height: 800 } });
     await page.mouse.click(...(await findCentre(page, '.diagram .message.delayed:not(.solid)')));
     expect(await read(page, '.details')).toContain('delayed, arrived after 299 ms');
-    await page.locator('[data-lane=n1] .flag.gone').click();
+    await page.locator('[data-lane=alice] .flag.gone').click();
     expect(await read(page, '.details b')).toBe('put seat at-5000');
     await page.getByRole('button', { name: 'Close' }).click();
     await waitForDrawing(page);
 
+    expect(await page.locator('.chart').isVisible()).toBe(false);
+    await page.getByRole('button', { name: 'Plots' }).click();
     const [x, y] = await findCentre(page, '.chart');
     await page.mouse.move(x, y);
     expect(await read(page, '.tip')).toContain('n3: 7 entries');
@@ -178,23 +196,50 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
   test('filters, scenes and links change the view', async () => {
     const page = await open();
     expect(await read(page, 'figcaption')).toContain('7 operations and 6 messages');
+    await page.getByRole('button', { name: 'Zoom and filter' }).click();
     await page.getByLabel('heartbeat').check();
     expect(await read(page, 'figcaption')).toContain('7 operations and 7 messages');
     await page.getByLabel('Filter by key').pressSequentially('seat');
     expect(await read(page, 'figcaption')).toContain('3 operations and 3 messages');
     await page.getByLabel('Filter by key').clear();
-    await page.getByRole('button', { name: 'before' }).click();
-    expect(await read(page, '[data-lane=alice] .flag')).toBe('put x at-1000');
+    await page.getByRole('link', { name: '1 before' }).click();
+    expect(await read(page, '[data-lane=alice] .flag')).toBe('put x at-1000 → ok');
     await page.getByRole('link', { name: '#1 violates' }).click();
     await waitForDrawing(page);
     expect(await readLabels(page, 'alice', '.followed')).toEqual([
       'get seat → at-5000 #1',
-      'put seat at-5006 #1',
+      'put seat at-5006 → ok #1',
     ]);
     await page.getByRole('link', { name: 'Kinds of messages' }).click();
     expect(await page.getByText('It carries writes.').isVisible()).toBe(true);
     await page.locator('.command a').click();
-    expect(await read(page, '[data-lane=alice] .flag')).toBe('put y at-9000');
+    expect(await read(page, '[data-lane=alice] .flag')).toBe('put y at-9000 → ok');
+  });
+
+  test('the button saves the slide that the command writes, in the looks of the page', async () => {
+    const page = await open({}, undefined, '#scene-2');
+    const saving = page.waitForEvent('download');
+    await page.getByRole('button', { name: 'Save as SVG' }).click();
+    const saved = await saving;
+    expect(saved.suggestedFilename()).toBe('page-scene-2.svg');
+    const svg = readFileSync(await saved.path(), 'utf8');
+    expect(svg).toBe(await renderSlide(makePage(sampleTimeline).runs[0]!, 0, 1));
+    expect(svg).not.toMatch(/var\(|color-mix|currentColor|undefined|NaN|class=|<style/i);
+
+    const paths = await page.evaluate<{ style: string; stroke: string; opacity: string }[]>(`
+      [...document.querySelectorAll('.back path:not(.solid)')].map((path) => {
+        const { stroke, opacity } = getComputedStyle(path);
+        return { style: path.getAttribute('class'), stroke, opacity };
+      })`);
+    const css = (await page.locator('style').textContent())!;
+    expect(paths.length).toBeGreaterThan(10);
+    for (const { style, stroke, opacity } of paths) {
+      const plain = inlineStyle(`<svg class="slide"><path class="${style}"/></svg>`, css);
+      expect(plain, style).toContain(
+        `stroke="#${Buffer.from(stroke.match(/\d+/g)!.map(Number)).toString('hex')}"`,
+      );
+      expect(Number(/ opacity="(.*?)"/.exec(plain)?.[1] ?? 1), style).toBe(Number(opacity));
+    }
   });
 
   test('follows the theme of the system until the switch is used, and prints on white', async () => {
@@ -239,5 +284,10 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await read(page, '.story')).toContain('<script>alert(1)</script>');
     expect(await findOverlaps(page)).toEqual([]);
     expect((await page.content()).length).toBeLessThan(1e6);
+
+    const svg = await renderSlide({ ...run!, title: `\uffff\0]]>&${attack}` }, 0, 1);
+    const names = await page.evaluate<string[]>(`[...new DOMParser()
+      .parseFromString(${JSON.stringify(svg)}, 'image/svg+xml').querySelectorAll('*')].map((one) => one.localName)`);
+    expect(new Set(names)).toEqual(new Set(['svg', 'title', 'rect', 'text', 'tspan', 'g', 'path', 'line']));
   });
 });

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { nameSlideFiles } from '../../../src/app/lab/lab-report.ts';
 import { drawFigure } from '../../../src/app/page/draw/figure.ts';
 import { PathText } from '../../../src/app/page/draw/path-text.ts';
-import { buildFirstView, type FigureView } from '../../../src/app/page/draw/view.ts';
+import { buildFirstView, buildViewport, type FigureView } from '../../../src/app/page/draw/view.ts';
 import { buildEvenAxis, buildStretchedAxis } from '../../../src/app/page/draw/time-axis.ts';
 import { packTimeline, unpackTimeline, type PackedTimeline } from '../../../src/app/page/packing.ts';
 import type { Timeline } from '../../../src/app/page/page-data.ts';
-import { renderPage } from '../../../src/app/page/render-page.ts';
+import { renderPage, renderSlide } from '../../../src/app/page/render-page.ts';
 import { makeLoad, makePage, sampleTimeline } from './sample-page.ts';
 
 const emptyTimeline: Timeline = { ...makeLoad(0), toMs: 0, lanes: [], plots: [] };
@@ -26,13 +27,77 @@ test('a page carries the licences of the code in it', async () => {
   expect(await renderPage(makePage(sampleTimeline))).toMatch(/d3-zoom \S+ \(ISC\)\s+Copyright/);
 });
 
-test('a page begins with the idea of its lab, and with links to its sections', async () => {
-  const html = await renderPage(makePage(sampleTimeline));
-  const top = html.slice(html.indexOf('<h1'), html.indexOf('<section'));
+test('a page begins with the result and the diagram, and then has the idea of its lab and links', async () => {
+  const result = { text: 'A write is lost.', tone: 'bad' } as const;
+  const html = await renderPage(makePage({ ...sampleTimeline, scenes: [], result }));
+  expect(html).toMatch(/<h1[^]*A write is lost[^]*class="diagram"[^]*class="idea"/);
+  const top = html.slice(html.indexOf('class="idea"'), html.indexOf('class="about"'));
   expect(top).toContain('<p>Two nodes <em>lead</em>. Both take writes.</p>');
   const targets = [...top.matchAll(/href="#(.*?)"/g)].map(([, id]) => id);
-  expect(targets).toHaveLength(5);
+  expect(targets).toHaveLength(4);
   for (const id of targets) expect(html).toContain(` id="${id}"`);
+});
+
+test('scenes are numbered through the clusters of a run, and each link has its target', async () => {
+  const html = await renderPage(makePage(sampleTimeline, { timelines: [sampleTimeline, emptyTimeline] }));
+  const find = (pattern: RegExp): string[] => [...html.matchAll(pattern)].map(([, id]) => id!);
+  const ids = find(/ id="(scene.*?)"/g);
+  expect(ids).toEqual(['scene-1', 'scene-2', 'scenes-1-2', 'scene-3']);
+  expect(new Set(find(/href="#(scene.*?)"/g))).toEqual(new Set(ids));
+});
+
+test('no label crosses into the next scene', () => {
+  const scenes = [
+    { title: 'a', fromMs: 0, toMs: 5010 },
+    { title: 'b', fromMs: 5010, toMs: 10_000 },
+  ];
+  const view = buildFirstView({ ...sampleTimeline, scenes }, buildEvenAxis(sampleTimeline), 1200);
+  const border = buildViewport(view).toX(5010);
+  const boxes = [
+    ...drawFigure(view).svg.markup.matchAll(/class="flag[^>]*><rect x="(\d+)" y="\d+" width="(\d+)"/g),
+  ];
+  expect(boxes).toHaveLength(8);
+  expect(
+    boxes.filter(([, x, width]) => Number(x) < border - 1 && Number(x) + Number(width) > border + 1),
+  ).toEqual([]);
+});
+
+describe('a slide', () => {
+  const draw = (timeline: Timeline, scene = -1): Promise<string> =>
+    renderSlide(makePage(timeline).runs[0]!, 0, scene);
+
+  test('explains only the signs of its scene', async () => {
+    const slides = [await draw(sampleTimeline, 0), await draw(sampleTimeline, 1)];
+    expect(slides.map((svg) => svg.match(/>(delayed|lost write)</g))).toEqual([
+      ['>delayed<'],
+      ['>lost write<'],
+    ]);
+  });
+
+  test('can show nothing, and a load on 50 nodes', async () => {
+    const slides = [await draw(emptyTimeline), await draw(makeLoad(2000, 50))];
+    expect(slides.join('')).not.toMatch(/NaN|Infinity/);
+    expect(slides[1]).toMatch(/>8 clients<[^]*>n50</);
+  });
+
+  test.for([
+    [['redis'], ['a.svg']],
+    [
+      ['redis', 'etcd'],
+      ['a-redis.svg', 'a-etcd.svg'],
+    ],
+    [
+      ['redis', 'redis'],
+      ['a-1.svg', 'a-2.svg'],
+    ],
+  ])('has a file for each run on %s', ([engines, files]) => {
+    expect(
+      nameSlideFiles(
+        'a.svg',
+        engines!.map((value) => ({ facts: [{ name: 'engine', value }] })),
+      ),
+    ).toEqual(files);
+  });
 });
 
 test('the scale of a plot of times names seconds', async () => {
@@ -49,7 +114,7 @@ test('the scale of a plot of times names seconds', async () => {
 test('a diagram with ten busy clients fits on a screen, and still has labels for each', () => {
   const load = makeLoad(1200, 3, 10);
   const { markup } = drawFigure(buildFirstView(load, buildEvenAxis({ fromMs: 0, toMs: 600_000 }), 1200)).svg;
-  expect(Number(/viewBox="0 0 1200 (\d+)"/.exec(markup)![1])).toBeLessThanOrEqual(560);
+  expect(Number(/viewBox="0 0 1200 (\d+)"/.exec(markup)![1])).toBeLessThanOrEqual(520);
   expect(markup.match(/data-lane="c\d+"><g class="flag/g)).toHaveLength(10);
 });
 
@@ -74,9 +139,13 @@ describe('the stretched axis', () => {
     }
   });
 
-  test('is even for a load', () => {
+  test('is even for a load, also if an outage leaves few operations', () => {
     const load = makeLoad(10_000);
     expect(buildStretchedAxis(load, load).isStretched).toBe(false);
+    const operations = load.operations.filter(
+      ({ fromMs }, i) => fromMs < 30_000 || fromMs > 40_000 || i % 21 === 0,
+    );
+    expect(buildStretchedAxis({ ...load, operations }, load).isStretched).toBe(false);
   });
 });
 

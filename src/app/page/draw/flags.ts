@@ -47,7 +47,7 @@ export function fitLabel(text: string, width: number): string {
   return start.length < 3 ? '' : `${start.toWellFormed()}…`;
 }
 
-/** Stacks the flags of one lane so that none overlaps another, and leaves out those without room. */
+/** Stacks the flags of one lane so that none overlaps another or leaves its scene, and leaves out those without room. */
 export function placeFlags(flags: readonly LaneFlag[], viewport: Viewport, rowsMax: number): PlacedFlag[] {
   // From right to left, a burst becomes a staircase that reads downwards, and whose poles cross no label.
   const byTime = flags.toSorted((a, b) => b.x - a.x);
@@ -57,13 +57,16 @@ export function placeFlags(flags: readonly LaneFlag[], viewport: Viewport, rowsM
   ];
   let rows: PlacedFlag[][] = [];
   const place = (flag: LaneFlag, limit: number): boolean => {
-    const width = measureLabel(flag.text + flag.remark) + 8;
-    const left = Math.max(0, Math.min(flag.x, viewport.right - width));
+    const [start, end] = viewport.findRoom(flag.x);
+    const text = fitLabel(flag.text, end - start - 8 - measureLabel(flag.remark));
+    if (text === '') return false;
+    const width = measureLabel(text + flag.remark) + 8;
+    const left = Math.max(start, Math.min(flag.x, end - width));
     for (let row = 0; row < limit; row += 1) {
       const others = (rows[row] ??= []);
       if (others.some((other) => left < other.left + other.width + 3 && other.left < left + width + 3))
         continue;
-      others.push({ ...flag, left, width, row });
+      others.push({ ...flag, text, left, width, row });
       return true;
     }
     return false;

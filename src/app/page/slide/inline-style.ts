@@ -105,12 +105,18 @@ function matchesSteps(steps: readonly string[], element: Styled, ancestors: read
 }
 
 function matchesCompound(compound: string, element: Styled): boolean {
+  // Most selectors are one class or name, and this runs for each pair of a rule and an element.
+  if (/^\.?[\w-]+$/.test(compound)) return matchesName(compound, element);
   return [...compound.matchAll(simpleSelector)].every(([part, kind, list]) => {
     if (list !== undefined)
       return list.split(',').some((one) => matchesCompound(one, element)) === (kind === 'is');
     if (part === ':first-child') return element.isFirst;
-    return part.startsWith('.') ? element.classes.includes(part.slice(1)) : part === element.name;
+    return matchesName(part, element);
   });
+}
+
+function matchesName(part: string, { name, classes }: Styled): boolean {
+  return part.startsWith('.') ? classes.includes(part.slice(1)) : part === name;
 }
 
 function mixColours(value: string): string {
