@@ -1,4 +1,5 @@
 import type { NodeId } from '../../replication/node-id.ts';
+import { findLastCommand } from '../observe/observation.ts';
 import type { Scene } from './scene.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 
@@ -26,14 +27,19 @@ function openLine(state: ViewState, words: readonly string[]): Pressed {
   return { state: { ...state, input: { kind: 'command', text, at: state.selected } } };
 }
 
-function listKeyWords({ state }: Scene): readonly string[] {
-  const key = state.used.key ?? 'color';
+function listKeyWords({ state, observed }: Scene): readonly string[] {
+  const key = state.used.key ?? (observed && findLastCommand(observed.now)?.key) ?? 'color';
   return key.startsWith('-') ? ['--', key] : [key];
 }
 
 /** Suggests a value that is new, because a stale read of an equal value would look right. */
 export function offerWrite(scene: Scene): Pressed {
-  const taken = new Set(scene.state.used.values);
+  const { operations = [], keys = [] } = scene.observed?.now ?? {};
+  const taken = new Set([
+    ...scene.state.used.values,
+    ...operations.map(({ input }) => input),
+    ...keys.flatMap(({ copies }) => Object.values(copies).flatMap((copy) => copy.values)),
+  ]);
   let index = 0;
   while (taken.has(pickWord(values, index))) index += 1;
   return openLine(scene.state, ['put', ...listKeyWords(scene), pickWord(values, index)]);

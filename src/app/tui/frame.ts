@@ -173,7 +173,7 @@ function saidLines(scene: Scene, columns: number): readonly Line[] {
   if (state.input.kind === 'ask') {
     const question: Line = [['alarm', ` ${safe(state.input.question, scene.ascii)} `]];
     const lines = wrapLine(question, columns - 7, mostSaid, glyphs.more);
-    return lines.with(-1, justify(lines.at(-1)!, ['y / n '], columns, glyphs.more));
+    return [...lines.slice(0, -1), justify(lines.at(-1)!, ['y / n '], columns, glyphs.more)];
   }
   const said = saidLine(scene, columns);
   if (state.input.kind !== 'keys' && state.input.kind !== 'help') return [said];

@@ -164,9 +164,14 @@ async function invoked(
     document,
     error: printed,
   } = await invoke([...globals, ...words], { unattended: true });
-  const { error, found } = (document ?? {}) as {
+  const {
+    error,
+    found,
+    values = [],
+  } = (document ?? {}) as {
     readonly error?: Extract<CommandEnd, { ok: false }>['error'];
     readonly found?: boolean;
+    readonly values?: readonly string[];
   };
   // The screen takes commands without the word replab.
   if (error !== undefined)
@@ -176,6 +181,8 @@ async function invoked(
     const [what = '', ...fix] = linesOf(`${printed.what}\n${printed.why}\n${printed.fix}`);
     return { ok: false, error: { code: 'usage', what, fix: fix.join('  ') } };
   }
+  if (found === true && values.length > 1)
+    return { ok: true, exit, text: `${values.length} siblings: ${values.join(' | ')}` };
   return {
     ok: true,
     exit,
@@ -184,7 +191,10 @@ async function invoked(
 }
 
 function linesOf(text: string): readonly string[] {
-  return text.split('\n').flatMap((line) => (line.trim() === '' ? [] : [line.trim()]));
+  // The screen shows no numbers of events.
+  return text
+    .split('\n')
+    .flatMap((line, i) => (line.trim() === '' || (i > 0 && /^event \d+$/.test(line)) ? [] : [line.trim()]));
 }
 
 /** The text for a command that has printed nothing visible, such as an empty value. */

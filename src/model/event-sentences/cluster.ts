@@ -13,8 +13,9 @@ export const clusterSentences: EventSentences = {
   'proxy-ended': (_, { reason }) => `The proxy failed: ${reason}`,
   'links-verified': (_, { links, direct }) =>
     `replab saw ${sayCount(links, 'link')} pass its proxy${sayIf(direct, `, and ${sayCount(direct, 'connection')} bypass it`)}`,
-  set: (who, { shard: _, ...settings }) =>
-    `${who} set ${Object.entries(settings)
+  set: (who, fields) =>
+    `${who} set ${Object.entries(fields)
+      .filter(([name]) => name !== 'shard')
       .map(([name, value]) => `${name} to ${value === '' ? 'nothing' : value}`)
       .join(', ')}`,
   'load-started': (_, { id, workload, clients }) =>

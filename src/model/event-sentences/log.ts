@@ -4,8 +4,8 @@ import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from './sente
 
 /** The log of a leader on its way to the followers. */
 export const logSentences: EventSentences = {
-  config: (who, { at: _, ...settings }) =>
-    `${who} logged the settings: ${describeConfig(settings)
+  config: (who, fields) =>
+    `${who} logged the settings: ${describeConfig({ ...fields, at: null })
       .replaceAll(/ (?=[\w-]+=)/g, ', ')
       .replaceAll('=', ' ')}`,
   subscribed: (who, { follower, from }) =>

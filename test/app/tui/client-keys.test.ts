@@ -4,7 +4,7 @@ import { healthy, told } from './story.ts';
 /** The words of the last command that these keys run. A string is typed, and a list names special keys. */
 function runKeys(...keys: readonly (string | readonly string[])[]): string {
   const model = told([healthy(12, 10, 0)], { view: 'map' });
-  const effect = keys.flatMap((some) => [...some].map((key) => model.press(key))).at(-1);
+  const effect = keys.flatMap((some) => Array.from(some, (key) => model.press(key))).at(-1);
   return effect?.kind === 'run' ? effect.words.join(' ') : 'nothing';
 }
 

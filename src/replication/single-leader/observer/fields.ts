@@ -145,9 +145,8 @@ function positionField(name: PositionName, title?: string): ReplicaField {
 /** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
 function indexColumn(name: PositionName): ScreenColumn {
   const cell: ScreenColumn['cell'] = (replica, leader) => {
-    const { epoch, lag, [name]: own } = replica as unknown as LogReplicaReport;
-    const isOfEpoch = ({ number, disk }: typeof own): boolean =>
-      epoch.number === number && epoch.disk === disk;
+    const { epoch: current, lag, [name]: own } = replica as unknown as LogReplicaReport;
+    const isOfEpoch = (at: typeof own): boolean => current.number === at.number && current.disk === at.disk;
     if (!isOfEpoch(own) && own.index > 0) return own.text;
     // A follower that answered a moment after the leader can report entries that the leader had not yet written.
     const end = (leader as unknown as LogReplicaReport | undefined)?.received;
