@@ -46,6 +46,14 @@ function go(own: Shell, dir: string, options = {}, flags = ''): Watching {
   return inTerminal(own, `lab run one --dir ${dir} ${flags}`, { env: { CI: '' }, rows: 60, ...options });
 }
 
+async function reachQuestion({ terminal }: Watching): Promise<void> {
+  await terminal.shows('Enter starts the cluster.');
+  terminal.type('\r');
+  await terminal.shows('$ replab put x 1  → ok');
+  terminal.type('\r');
+  await terminal.shows('Is it?');
+}
+
 function progress({ env }: Shell): unknown {
   return JSON.parse(readFileSync(join(env['XDG_STATE_HOME']!, 'replab', '.lab-progress.json'), 'utf8'));
 }
@@ -55,12 +63,18 @@ describe('lab run, in a terminal', () => {
     const own = shell();
     const dir = folderOf({ one: twice });
     const page = join(tempDir(), 'page.html');
-    const watching = go(own, dir, {}, `--report ${page}`);
+    const opened = join(tempDir(), 'opened.html');
+    const watching = go(
+      own,
+      dir,
+      { env: { CI: '', BROWSER: `/no/browser:cp %s ${opened}` } },
+      `--report ${page}`,
+    );
     const { terminal } = watching;
     // Typed before there is a screen, which begins at the left all the same.
     terminal.type('jj');
-    await terminal.shows('Is it?');
-    expect(terminal.lines()[0]).toMatch(/^ one {2}1\/2/);
+    await reachQuestion(watching);
+    expect(terminal.lines()[0]).toMatch(/^ A lab of a test +question 1 of 2/);
     await terminal.shows('Answer with a letter');
     terminal.type('\r');
     await terminal.shows('Enter run, once answered');
@@ -70,13 +84,15 @@ describe('lab run, in a terminal', () => {
     await terminal.shows(/^ +›b\) No\./);
     await terminal.shows('Enter lock and run');
     terminal.type('\r');
-    await terminal.shows('These commands solve it');
-    await terminal.shows('Everything ran as expected');
-    terminal.type('\r');
-    await terminal.shows('WHAT HAPPENED');
-    await terminal.shows('a) Yes.');
-    await terminal.shows('Your answer b: ✕ not what happened');
-    await terminal.shows('Right predictions: 0 of 1');
+    await terminal.shows('◆ You predicted b. The answer is a) Yes.');
+    await terminal.shows(/n1.*leader/);
+    expect(terminal.lines().join('\n')).not.toMatch(/--save|expect|event \d/);
+    terminal.type('o');
+    await terminal.shows(/^ The page is in/);
+    expect(readFileSync(opened, 'utf8')).toContain('It was 1@n1/4');
+    terminal.type('d');
+    await terminal.shows('put x 2 --save w2');
+    await terminal.shows(/lab-one-[0-9a-f]{4}$/);
     // The path of this terminal has the clone's `bin`, and that of another one may not. A long line is broken.
     const hint = /in another terminal:\s+([^]*?lab-\S+-[0-9a-f]{4})\b/.exec(terminal.lines().join('\n'))![1]!;
     const [program, cluster] = hint.replaceAll(/[\s\\]/g, '').split('watch-c');
@@ -84,21 +100,19 @@ describe('lab run, in a terminal', () => {
     expect(await own.ok('status', '-c', cluster!)).toContain('n1 leads');
     const named = await own.run(['status'], { env: { REPLAB_CLUSTER: cluster! } });
     expect(named.stdout).toContain('n1 leads');
-    terminal.type('\r');
+    terminal.type('d\r');
     await terminal.shows('It was 1@n1/4, event 2.');
-    terminal.type('b');
-    await terminal.shows('WHAT HAPPENED');
     terminal.type('bb');
     await terminal.shows('No. LOCKED');
     terminal.type('r');
-    await terminal.shows('Everything ran as expected');
-    terminal.type('\r\r\r');
+    await terminal.shows('The answer is a) Yes.');
+    terminal.type('\r\r');
     await terminal.shows('And now?');
     terminal.type('q');
     await expectEnd(watching, 0, /left the lab one at question 2 of 2. Right predictions: 0 of 1/);
     expect(progress(own)).toEqual({
       $schema: 'replab.lab-progress/1',
-      one: { chapter: 1, answers: [false] },
+      one: { chapter: 1, answers: [false], done: false },
     });
     const story =
       /Yes\.<\/p>\s*<span[^>]*>. this happened.*?No\.<\/p>\s*<span[^>]*>your prediction.*?It was 1@n1\/4/s;
@@ -107,11 +121,11 @@ describe('lab run, in a terminal', () => {
     const again = go(own, dir);
     await again.terminal.shows('And now?');
     again.terminal.type('b\r');
-    await again.terminal.shows('Everything ran as expected');
+    await again.terminal.shows('You were right: b) It is 4.');
     again.terminal.type('\r');
-    await again.terminal.shows('Your answer b: ● right');
+    await again.terminal.shows(/^ It is 4\./);
     again.terminal.type('\r');
-    await again.terminal.shows('It is 4.');
+    await again.terminal.shows('You have finished');
     again.terminal.type('\r');
     await expectEnd(again, 0, /finished the lab one. Right predictions: 1 of 2/);
     expect(kept(own)).toEqual([]);
@@ -121,7 +135,7 @@ describe('lab run, in a terminal', () => {
     const own = shell();
     const watching = go(own, folderOf({ one: labOf({ weak: 'wait no-leader --timeout 10m' }) }));
     const { terminal } = watching;
-    await terminal.shows('Is it?');
+    await reachQuestion(watching);
     terminal.type('s');
     await terminal.shows('› wait no-leader');
     terminal.type('q');
@@ -137,12 +151,12 @@ describe('lab run, in a terminal', () => {
     const own = shell();
     const watching = go(own, folderOf({ one: labOf({ weak: 'wait no-leader --timeout 10m' }) }));
     const { terminal } = watching;
-    await terminal.shows('Is it?');
+    await reachQuestion(watching);
     terminal.type('s');
     await terminal.shows('› wait no-leader');
     if (signal === null) terminal.type('\u0003');
     else process.kill(watching.pid(), signal);
-    await expectEnd(watching, code, 'replab: ');
+    await expectEnd(watching, code, signal === null ? /lab run \S+\s+shell again/ : 'replab: ');
     expect(kept(own)).toEqual([]);
   });
 
@@ -151,7 +165,7 @@ describe('lab run, in a terminal', () => {
     const dir = folderOf({ one: labOf({ weak, after: 'expect \'nodes[id="n2"].lag.entries = 9\'' }) });
     const watching = go(own, dir);
     const { terminal } = watching;
-    await terminal.shows('Is it?');
+    await reachQuestion(watching);
     terminal.type('a\r');
     await terminal.shows('nodes[id="n2"].lag.entries = 0');
     await terminal.shows('Something did not go as expected. r runs it again');

@@ -1,91 +1,64 @@
-import { describe, expect, test } from 'vitest';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
 import { readCommandLines } from '../../../src/app/lab/command-lines.ts';
-import { chaptersOf } from '../../../src/app/lab/lab.ts';
-import type { LabStep } from '../../../src/app/lab/lab-run.ts';
+import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
 import { mistake } from '../../../src/app/lab/mistake.ts';
-import { errorStep } from '../../../src/app/lab/other-steps.ts';
+import { errorStep, noStep } from '../../../src/app/lab/other-steps.ts';
+import { plainAnswerLines } from '../../../src/app/lab/plain-command.ts';
+import { findShownKeys, planLab } from '../../../src/app/lab/plan-slides.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
 import { hideFolder } from '../../../src/app/lab/run-dir.ts';
-import { skeleton } from '../../../src/app/lab/skeleton.ts';
+import { commandsOfSlide } from '../../../src/app/lab/slide.ts';
 import { commandLines, outputLines } from '../../../src/app/tui/lab/command-lines.ts';
 import { labLines } from '../../../src/app/tui/lab/frame.ts';
 import { keyFor, labKeys } from '../../../src/app/tui/lab/keys.ts';
-import { LabModel, type LabKeyEffect } from '../../../src/app/tui/lab/model.ts';
-import { observePage } from '../../../src/app/tui/lab/pages.ts';
+import { LabModel, type LabKeyEffect, type LabModelOptions } from '../../../src/app/tui/lab/model.ts';
 import { proseLines } from '../../../src/app/tui/lab/prose.ts';
 import { shellLines } from '../../../src/lib/shell-lines.ts';
 import { plainPainter, lineText, widthOf } from '../../../src/app/tui/line.ts';
-import { sample } from '../../cluster/client/sample.ts';
+import { root } from '../../support/root.ts';
+import { drawFake, fakeCourse, markedLab } from './played-lab.ts';
 
-const lab = readLab('one', 'one.md', skeleton);
+const lab = readLab('one', 'one.md', markedLab);
 
-function modelOf(columns = 80, rows = 24, ascii = false, of = lab): LabModel {
-  const progress = { chapter: 0, answers: [] };
-  const course = { lab: of, chapters: chaptersOf(of) };
-  return new LabModel({ course, progress, ascii, called: 'replab', size: { columns, rows } });
-}
-
-const screen = (model: LabModel): readonly string[] => labLines(model, plainPainter);
-
-function press(model: LabModel, name: string): LabKeyEffect | null {
-  return keyFor(model, name)?.press(model) ?? null;
-}
-
-function steps(): readonly LabStep[] {
-  return chaptersOf(lab)[0]!
-    .sections.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'block' ? [part.block] : [])))
-    .flatMap(({ mark, commands }) =>
-      commands.map(({ line, text, comment }, i) => ({
-        kind: 'command',
-        line,
-        text,
-        comment,
-        mark,
-        verdict: 'passed',
-        exit: 0,
-        event: i === 0 ? line : null,
-        ms: 12,
-        said: text.startsWith('get') ? (text.includes('stale') ? 'old' : 'new') : 'ok 1@n1/3, on 1 of 3',
-        document: null,
-      })),
-    );
-}
-
-/** Every page, as its reader comes by them. */
-function gallery(model: LabModel): string {
-  const shots: string[] = [];
-  const shoot = (): number => shots.push(screen(model).join('\n'));
-  shoot();
-  press(model, 'h');
-  press(model, 'b');
-  shoot();
-  expect(press(model, 'enter')).toBe('play');
-  model.began();
-  for (const step of steps().slice(0, 4)) model.stepped(step);
-  shoot();
-  for (const step of steps().slice(4)) model.stepped(step);
-  model.ended({
-    verdict: 'passed',
-    right: 1,
-    after: [
-      {
-        heading: 'Explain',
-        text: 'n3 was **cut off** (event 21).\n\n- a list\n- of `two`\n\n```\ncode\n```',
-      },
-    ],
-    snapshot: sample(),
+function modelOf(columns = 80, rows = 24, options: Partial<LabModelOptions> = {}): LabModel {
+  return new LabModel({
+    course: fakeCourse(lab),
+    place: {
+      track: 'course',
+      number: 14,
+      total: 57,
+      done: 14,
+      part: 'Lag',
+      next: { name: 'two', number: 15 },
+    },
+    progress: { chapter: 0, answers: [] },
+    ascii: false,
+    called: 'replab',
+    size: { columns, rows },
+    draw: drawFake,
+    ...options,
   });
-  for (const page of ['run', 'observe', 'explain']) {
-    expect(model).toMatchObject({ phase: page, scroll: 0 });
-    shoot();
-    while (model.isMoreBelow) {
-      press(model, 'enter');
-      shoot();
-    }
-    if (page !== 'explain') press(model, 'enter');
+}
+
+const screen = (model: LabModel): string => labLines(model, plainPainter).join('\n');
+
+async function press(model: LabModel, ...names: readonly string[]): Promise<LabKeyEffect | null> {
+  let effect: LabKeyEffect | null = null;
+  for (const name of names) {
+    effect = keyFor(model, name)?.press(model) ?? null;
+    if (effect === 'play') await model.play(() => {});
   }
-  const { columns } = model.size;
-  return shots.map((shot) => `${'='.repeat(columns)}\n${shot}\n`).join('');
+  return effect;
+}
+
+/** Every screen, as a reader comes by it who always answers a. */
+async function* walk(model: LabModel): AsyncGenerator<string> {
+  do {
+    yield screen(model);
+    if (!model.isMoreBelow) await press(model, 'a');
+  } while ((await press(model, 'enter')) !== 'go-on');
 }
 
 describe('golden frames of a lab', () => {
@@ -94,79 +67,145 @@ describe('golden frames of a lab', () => {
     [60, 15, true],
     [120, 40, false],
   ] as const)('%ix%i, ascii %s', async ([columns, rows, ascii]) => {
-    const shown = gallery(modelOf(columns, rows, ascii));
+    let shown = '';
+    for await (const shot of walk(modelOf(columns, rows, { ascii })))
+      shown += `${'='.repeat(columns)}\n${shot}\n`;
     await expect(shown).toMatchFileSnapshot(`golden/lab-${columns}x${rows}${ascii ? '-ascii' : ''}.txt`);
   });
 
-  test('fits, whatever the size', () => {
-    for (const [columns, rows] of [
-      [80, 24],
-      [40, 10],
-      [20, 6],
-      [12, 3],
-      [200, 60],
-    ] as const) {
-      for (const shot of gallery(modelOf(columns, rows)).split(`${'='.repeat(columns)}\n`)) {
-        const lines = shot.replace(/\n$/, '').split('\n');
-        expect(lines.length).toBeLessThanOrEqual(rows);
-        for (const line of lines) expect(widthOf(line)).toBeLessThanOrEqual(columns);
-      }
+  test.for([
+    [40, 10],
+    [20, 6],
+    [12, 3],
+    [200, 60],
+  ] as const)('fits %ix%i', async ([columns, rows]) => {
+    for await (const shot of walk(modelOf(columns, rows))) {
+      expect(shot.split('\n').length).toBeLessThanOrEqual(rows);
+      expect(shot.split('\n').filter((line) => widthOf(line) > columns)).toEqual([]);
     }
+  });
+});
+
+test('shipped labs: the answer is within three screens at 80x24, and no command or prose is lost', async () => {
+  const files = globSync('labs/**/*.md', { cwd: root, exclude: ['**/README.md', 'labs/notes.md'] });
+  expect(files.length).toBeGreaterThanOrEqual(57);
+  for (const file of files) {
+    const own = readLab('one', file, readFileSync(join(root, file), 'utf8'));
+    if (blocksOf(own).length === 0) continue;
+    const plans = planLab(own);
+    const slides = plans.flatMap((plan) => [...plan.opening, ...plan.slides]);
+    expect(slides.flatMap(commandsOfSlide)).toEqual(blocksOf(own).flatMap(({ commands }) => commands));
+    const shown = [
+      ...plans.flatMap(({ intro, lead }) => [...intro, ...lead]),
+      ...slides.flatMap(({ items }) => items),
+    ];
+    const lost = own.sections
+      .flatMap(({ parts }) => (parts.some(({ kind }) => kind === 'block') ? parts : []))
+      .filter((part) => part.kind === 'text' && !part.markdown.startsWith('# '))
+      .filter(({ line }) => !shown.some((item) => item.kind === 'text' && item.line === line));
+    expect(lost, file).toEqual([]);
+    const model = modelOf(80, 24, { course: fakeCourse(own) });
+    const distances: number[] = [];
+    let since = 0;
+    for await (const shot of walk(model)) {
+      since = model.page === 'question' ? 0 : since + 1;
+      if (shot.includes('You predicted a. The answer is b)')) distances[model.at] ??= since;
+    }
+    const questions = chaptersOf(own).filter(({ question }) => question !== null);
+    expect(
+      distances.filter((one) => one <= 3),
+      file,
+    ).toHaveLength(questions.length);
+  }
+});
+
+describe('marks', () => {
+  test('a comment keeps its sentences without the marks, and keys hold from their line on', () => {
+    const commands = blocksOf(lab)[1]!.commands;
+    expect([commands[0]!.comment, commands[4]!.comment]).toEqual([
+      'n3 is cut off.',
+      'n3 still answers with the old value.',
+    ]);
+    expect([findShownKeys(lab, commands[0]!.line - 1), findShownKeys(lab, 1000)]).toEqual([undefined, ['x']]);
+  });
+
+  test('without a point, the saved result decides, and the steps before it are merged', () => {
+    const text = markedLab
+      .replace('point:', '')
+      .replace('# Another', `${'# One more.\nput y 1\n'.repeat(9)}# Another`);
+    const { slides } = planLab(readLab('one', 'one.md', text))[0]!;
+    expect(slides.findIndex(({ isAnswer }) => isAnswer)).toBe(2);
+    expect(commandsOfSlide(slides[2]!)[0]!.text).toBe('get x --read n3 --save stale');
+  });
+
+  test.for([
+    [
+      'status',
+      'up 1s · event 7\ncluster address 127.0.0.1:1\nNODE  KEYS  PORT\nn1  4  35489',
+      undefined,
+      ['up 1s', 'NODE  KEYS', 'n1  4'],
+    ],
+    ['get', 'event 13', undefined, ['event 13']],
+    ['load', 'reads 1\nwrites 2', ['writes'], ['writes 2']],
+    ['load', 'reads 1\nwrites 2', ['other'], ['reads 1', 'writes 2']],
+  ] as const)('the answer of %s: %j', ([name, said, wanted, lines]) => {
+    expect(plainAnswerLines({ words: [name] }, { ...noStep, said }, wanted)).toEqual(lines);
   });
 });
 
 describe('keys of a lab', () => {
-  test('no key means two things at once', () => {
+  test('no key means two things at once', async () => {
     const model = modelOf();
-    for (const at of ['predict', 'run', 'observe', 'explain'] as const) {
-      model.phase = at;
+    for await (const _ of walk(model)) {
       const names = labKeys.filter((key) => key.applies(model)).flatMap((key) => key.keys);
-      const twice = names.filter((name, i) => names.indexOf(name) !== i);
       // `b` answers while a question is open, and goes back elsewhere.
-      expect(twice.filter((name) => name !== 'b')).toEqual([]);
+      expect(names.filter((name, i) => names.indexOf(name) !== i && name !== 'b')).toEqual([]);
     }
   });
 
-  test('nothing runs before a prediction is made or skipped', () => {
+  test('nothing after a question runs before a prediction is made or skipped', async () => {
     const model = modelOf();
-    expect(press(model, 'enter')).toBeNull();
-    expect(model.phase).toBe('predict');
-    expect(press(model, 's')).toBe('play');
+    expect(await press(model, 'enter', 'enter', 'enter')).toBeNull();
+    expect(model.page).toBe('question');
+    expect(model.state.steps).toHaveLength(3);
+    expect(await press(model, 's')).toBe('play');
   });
 
-  test('later pages are hidden until they are reached', () => {
+  test('a step waits for the run', async () => {
     const model = modelOf();
-    press(model, 'a');
-    model.began();
-    expect(press(model, 'enter')).toBeNull();
-    expect(model.phase).toBe('run');
-    expect(screen(model).join('\n')).not.toContain('OBSERVED');
+    const playing = model.play(() => {});
+    expect(keyFor(model, 'enter')).toBeNull();
+    expect(screen(model)).toContain('0 of 3 commands have run');
+    await playing;
+  });
+
+  test('back and forward run nothing again, and d shows what is folded', async () => {
+    const course = fakeCourse(lab);
+    const model = modelOf(80, 24, { course });
+    await press(model, 'enter', 'enter', 's', 'enter');
+    const [point, play] = [screen(model), vi.spyOn(course, 'play')];
+    await press(model, ...Array<string>(4).fill('left'), ...Array<string>(4).fill('right'));
+    expect(screen(model)).toBe(point);
+    expect(play).not.toHaveBeenCalled();
+    await press(model, 'd');
+    expect(screen(model)).toMatch(/--save stale.*expect 'stale.value = "old"'\s+true/s);
   });
 });
 
-test('a reader who comes back finds the answer and the score again, and the first answer counts', () => {
+test('a reader who comes back finds the answer and the score again, and the first answer counts', async () => {
   const model = modelOf();
-  press(model, 'a');
-  model.began();
-  model.ended({ verdict: 'passed', right: 1, after: [], snapshot: null });
-  const left = model.progress;
-  const { course, size } = model;
-  const again = new LabModel({ course, progress: left, ascii: false, called: 'replab', size });
+  await press(model, 'enter', 'enter', 'a', 'enter');
+  const again = modelOf(80, 24, { progress: model.progress });
   expect(again).toMatchObject({ at: 0, state: { choice: 0 }, score: { right: 0, asked: 1 } });
-  press(again, 'b');
-  again.began();
-  again.ended({ verdict: 'passed', right: 1, after: [], snapshot: null });
+  expect(await press(again, 'enter', 'enter', 'b', 'enter')).toBe('play');
   expect(again.score).toEqual({ right: 0, asked: 1 });
 });
 
-test('a mistake that shows only as the lab runs is told with its line', () => {
-  const model = modelOf();
-  model.began();
-  model.stepped(errorStep(mistake('one.md', 23, 'There is no field "valeu" here.')));
-  model.ended({ verdict: 'mistake', right: null, after: [], snapshot: null });
-  const shown = screen(model).join('\n');
-  expect(shown).toContain('one.md:23  There is no field "valeu" here.');
-  expect(shown).toContain('Correct the file');
+test('a mistake that shows only as the lab runs is told with its line', async () => {
+  const course = fakeCourse(lab, () => errorStep(mistake('one.md', 23, 'There is no field "valeu" here.')));
+  const model = modelOf(80, 24, { course });
+  await press(model, 'enter');
+  expect(screen(model)).toMatch(/Correct the file.*one.md:23\s+There is no field "valeu" here./s);
 });
 
 test('prose: paragraphs are filled, lists hang, links are their text, control characters are shown', () => {
@@ -195,7 +234,7 @@ test('prose: paragraphs are filled, lists hang, links are their text, control ch
 });
 
 test('prose: names, products and code keep the signs that Markdown takes for emphasis', () => {
-  const text = '__proto__ 2*3*4 `a**b` <x> &amp;';
+  const text = '__proto__ 2*3*4 `a**b` <x> `&amp;` &constructor;';
   expect(proseLines(text, 40, false).map(lineText)).toEqual([text]);
 });
 
@@ -204,6 +243,11 @@ test.for([
     'a fence below a tag',
     '<summary>Hint</summary>\n```\na\nb\n```',
     ['<summary>Hint</summary>', '', '  a', '  b'],
+  ],
+  [
+    'a nested list',
+    '1. a\n   - b &lt; &#99;\n   - [x] d\n2. e',
+    ['1. a', '   - b < c', '   - [x] d', '2. e'],
   ],
   ['a list below a tag', '<div>\n- a\n- b', ['<div>', '', '- a', '- b']],
   ['a table with a short rule', '| a | b |\n|---|\n| 1 | 2 |', ['a  b', '1  2']],
@@ -263,7 +307,7 @@ test('the screen cuts off no part of a command, of JSON or of code', () => {
   const json = JSON.stringify({ op: 'insert', table: 'guests', old: null, new: { name: 'A'.repeat(50) } });
   for (const lines of [
     commandLines(model, json),
-    outputLines(model, { ...steps()[0]!, said: json }),
+    outputLines(model, { ...noStep, text: '', verdict: 'passed', said: json }),
     proseLines(`\`\`\`\n${json}\n\`\`\``, 40, false),
   ].map((shown) => shown.map(lineText))) {
     expect(lines.filter((line) => line.length > 40)).toEqual([]);
@@ -271,37 +315,20 @@ test('the screen cuts off no part of a command, of JSON or of code', () => {
   }
 });
 
-test('the cluster after a run: a halted node is no follower, and keys are counted only if there are some', () => {
-  const model = modelOf();
-  const snapshot = sample();
-  const nodes = snapshot.nodes.map((node, i) => ({
-    ...node,
-    keys: 0,
-    stopped: i === 1 ? 'halted at 1' : null,
-  }));
-  model.began();
-  model.ended({ verdict: 'passed', right: null, after: [], snapshot: { ...snapshot, nodes } });
-  const shown = observePage(model).map(lineText).join('\n');
-  expect(shown).toContain(`${model.glyphs.down} n2  halted`);
-  expect(shown).not.toContain('keys');
-});
-
 test('output keeps a row with a path in the folder of the run, but not a line that has only the path', () => {
   const said = 'up\n  state  /a run/replab/c\nn1  4096  /a run/replab/c/n1/disk-1/pages.db';
   expect(hideFolder(said, '/a run')).toBe('up\nn1  4096  …/n1/disk-1/pages.db');
 });
 
-test('a question that is explained later has no page for it', () => {
-  const text = skeleton.replace(
+test('a question without commands has a page for its answer, and none for an explanation', async () => {
+  const text = markedLab.replace(
     '## Hints',
     '## Predict more\n\nWhat?\n\n- A. <!-- true -->\n- B. <!-- false -->\n\n## Hints',
   );
-  const own = readLab('one', 'one.md', text);
-  const model = modelOf(80, 24, false, own);
-  expect(model.pages).toEqual(['predict', 'run', 'observe']);
-  model.show('observe');
+  const model = modelOf(80, 24, { course: fakeCourse(readLab('one', 'one.md', text)) });
+  await press(model, 'enter', 'enter', 'b', 'enter');
+  expect(screen(model)).toContain('You were right: b) The old value.');
   expect(model.progress.chapter).toBe(1);
-  screen(model);
-  press(model, 'enter');
-  expect(model).toMatchObject({ at: 1, phase: 'predict' });
+  await press(model, 'enter');
+  expect(model).toMatchObject({ at: 1, page: 'question' });
 });

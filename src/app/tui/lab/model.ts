@@ -6,6 +6,7 @@ import { commandsOfSlide, dependsOnRun, type Slide } from '../../lab/slide.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { noProgress, type LabProgress } from '../../lab/progress.ts';
+import { drawPicture } from '../picture/picture.ts';
 import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 
@@ -53,12 +54,14 @@ export interface LabModelOptions {
   /** The beginning of a command line that the user types in another terminal. */
   readonly called: string;
   readonly size: Size;
+  readonly draw?: typeof drawPicture;
 }
 
 /** The state of a lab on the screen, and the changes that keys make to it. */
 export class LabModel {
   readonly course: LabModelOptions['course'];
   readonly glyphs: Glyphs;
+  readonly draw: typeof drawPicture;
   readonly ascii: boolean;
   readonly called: string;
   readonly place: CoursePlace | null;
@@ -79,8 +82,9 @@ export class LabModel {
   /** The largest value of `scroll` for the page as it was last drawn. */
   scrollMax = 0;
 
-  constructor({ course, place, progress, ascii, called, size }: LabModelOptions) {
+  constructor({ course, place, progress, ascii, called, size, draw = drawPicture }: LabModelOptions) {
     this.course = course;
+    this.draw = draw;
     this.place = place;
     this.#plans = planLab(course.lab);
     this.ascii = ascii;
@@ -203,7 +207,12 @@ export class LabModel {
     this.page = page;
     this.scroll = 0;
     if (this.view === 'picture') this.view = 'step';
-    if (page === 'explain' || (page !== 'failure' && page === this.pages.findLast((one) => one !== 'end')))
+    this.#noteIfRead();
+  }
+
+  #noteIfRead(): void {
+    const { page } = this;
+    if (page !== 'failure' && page === this.pages.findLast((one) => one !== 'end'))
       this.change({ read: true });
   }
 
@@ -235,6 +244,7 @@ export class LabModel {
   #end(seen: ChapterResult): void {
     this.change({ seen });
     if (seen.verdict !== 'passed') this.show('failure');
+    else this.#noteIfRead();
     const { choice } = this.state;
     if (seen.verdict !== 'passed' || this.#answers[this.at] !== undefined) return;
     const answers = Array.from({ length: this.at + 1 }, (_, i) => this.#answers[i] ?? null);

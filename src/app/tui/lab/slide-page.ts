@@ -1,7 +1,6 @@
 import { nameOfCommand } from '../../lab/plain-command.ts';
 import { commandsOfSlide, type Slide } from '../../lab/slide.ts';
 import type { Line } from '../line.ts';
-import { drawPicture } from '../picture/picture.ts';
 import { commandLines, ranLines } from './command-lines.ts';
 import { prose, spaced, title } from './layout.ts';
 import type { LabModel } from './model.ts';
@@ -66,7 +65,7 @@ function pictureLines(model: LabModel, slide: Slide, rows: number): readonly Lin
   const isNew = commandsOfSlide(drawn ?? slide).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
   const before = isNew ? null : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
   const size = { columns: model.size.columns, rows };
-  return drawPicture(now, { size, ascii: model.ascii, before: before ?? undefined });
+  return model.draw(now, { size, ascii: model.ascii, before: before ?? undefined });
 }
 
 function detailLines(model: LabModel, slide: Slide): readonly Line[] {
