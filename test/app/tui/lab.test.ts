@@ -235,7 +235,7 @@ test('prose: paragraphs are filled, lists hang, links are their text, control ch
 
 test('prose: names, products and code keep the signs that Markdown takes for emphasis', () => {
   const text = '__proto__ 2*3*4 `a**b` <x> `&amp;` &constructor;';
-  expect(proseLines(text, 40, false).map(lineText)).toEqual([text]);
+  expect(proseLines(text, 60, false).map(lineText)).toEqual([text]);
 });
 
 test.for([

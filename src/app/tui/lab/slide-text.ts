@@ -1,4 +1,5 @@
 import { count } from '../../../lib/text.ts';
+import { withheldAnswerText } from '../../lab/lab.ts';
 import { isReporting, nameOfCommand, plainAnswerLines, plainCommandText } from '../../lab/plain-command.ts';
 import type { CommandItem, Slide, SlideItem } from '../../lab/slide.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
@@ -100,7 +101,10 @@ function pointLines(model: LabModel, { point, isAnswer }: Slide): readonly Line[
   const mark = ['point', glyphs.point] as const;
   const told = point ? sentenceLines(model, point, mark, 'point') : [];
   const right = isAnswer ? (state.seen?.right ?? null) : null;
-  if (right === null) return told;
+  if (right === null)
+    return isAnswer && state.seen?.verdict === 'passed'
+      ? [...told, ...prose(model, withheldAnswerText)]
+      : told;
   const answer = `${'abcd'[right]!}) ${chapter.question!.answers[right]!.text}`;
   const missed = state.choice === null ? '' : `You predicted ${'abcd'[state.choice]!}. `;
   const text =
