@@ -6,7 +6,7 @@ import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
 import type { TimedOperation } from './operations.ts';
 import type { RunEvidence } from './result.ts';
-import { listOutages, listSplitBrains, type NodeSpan } from './spans.ts';
+import { listOutages, listSplitBrains, type NamedRange, type NodeSpan } from './spans.ts';
 
 /** All that happened in the time of a page, also what its diagram leaves out. */
 export interface TimelineContents {
@@ -29,7 +29,10 @@ export function gatherEvidence(
     operations,
     settled: new Set([...judged].flatMap(([index, one]) => (knowsAllLosses(one) ? index : []))),
     telling: [...findTellingMessages(operations, messages)],
-    splitBrains: mode.hasOneLead === true ? listSplitBrains(spans, spec.shards) : [],
+    splitBrains:
+      mode.hasOneLead === true
+        ? listSplitBrains(spans, spec.shards).map((one) => noteRefusals(one, operations))
+        : [],
     outages: mode.hasOneLead === true ? listOutages(spans, recording, spec.shards) : [],
     violations: [...judged].flatMap(([index, one]) =>
       listWitnessed(one).map(({ lines, why, isPromised }) => ({
@@ -42,4 +45,17 @@ export function gatherEvidence(
       .map(({ tMs }, i) => ({ atMs: tMs, more: lost[i]! - (lost[i - 1] ?? 0) }))
       .filter(({ more }) => more > 0),
   };
+}
+
+/** Two leaders do less harm if only one of them confirms writes, so the alarm says that. */
+function noteRefusals(split: NamedRange, operations: readonly TimedOperation[]): NamedRange {
+  const writes = operations
+    .filter(
+      ({ kind, fromMs, toMs }) =>
+        kind === 'write' && fromMs <= split.toMs && (toMs ?? fromMs) >= split.fromMs,
+    )
+    .map(({ operation }) => operation);
+  const [only, ...others] = new Set(writes.filter(({ outcome }) => outcome === 'ok').map(({ node }) => node));
+  if (!only || others.length > 0 || writes.every(({ node }) => (node ?? only) === only)) return split;
+  return { ...split, text: `${split.text}; only ${only} says ok` };
 }

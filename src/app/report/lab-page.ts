@@ -46,6 +46,7 @@ export function addLabPage(
     );
     const scenes = own
       .flatMap((scene) => trimScene(scene, timeline) ?? [])
+      .flatMap((scene) => splitAtLoad(scene, timeline))
       .map((scene, at) => (at === 0 ? includeOpening(scene, timeline) : scene))
       .map((scene) => ({ ...scene, ...timeline.tell(scene) }));
     const title = timelines.length === 1 ? 'The cluster' : (scenes[0]?.title ?? `Cluster ${i + 1}`);
@@ -71,4 +72,18 @@ function includeOpening(scene: LabScene, { operations: [first], events }: Timeli
   if (first === undefined || first.fromMs >= scene.fromMs) return scene;
   const isReset = events.some(({ name, atMs }) => name === 'reset' && atMs <= scene.fromMs);
   return isReset ? scene : { ...scene, fromMs: first.fromMs - 1 };
+}
+
+/** A section may show an anomaly with a few commands, and then count it with a load, which would hide them. */
+function splitAtLoad(scene: LabScene, { operations, events }: Timeline): readonly LabScene[] {
+  const load = events.find(
+    ({ name, atMs }) => name === 'load-started' && atMs > scene.fromMs && atMs < scene.toMs,
+  );
+  if (load === undefined) return [scene];
+  const before = operations.filter(({ fromMs }) => fromMs >= scene.fromMs && fromMs < load.atMs);
+  if (before.length < 2 || before.every(({ kind }) => kind === 'write')) return [scene];
+  return [
+    { ...scene, toMs: load.atMs },
+    { ...scene, title: `${scene.title}, under load`, fromMs: load.atMs },
+  ];
 }

@@ -112,7 +112,7 @@ function findArrival(copies: readonly RecordedMessage[]): number {
   return Math.min(...copies.map(({ arrivedMs }) => arrivedMs ?? Infinity));
 }
 
-/** The copy that a node lacked when it gave a stale answer. */
+/** The copy that a node lacked when it gave a stale answer, or that is lost for good. */
 function labelMissing(
   { operation }: TimedOperation,
   own: readonly RecordedMessage[],
@@ -121,11 +121,18 @@ function labelMissing(
   const reads = typed.filter(({ stale }) => stale?.missed === operation);
   return [...groupCopies(own)].flatMap(([to, copies]): Told[] => {
     const [first, arrivedMs] = [copies[0]!, findArrival(copies)];
-    const wasMissed = reads.some((read) => read.operation.node === to && read.fromMs < arrivedMs);
-    if (!wasMissed || first.fate === 'unknown') return [];
-    const how =
-      arrivedMs === Infinity ? 'does not reach' : `takes ${sayElapsed(arrivedMs - first.sentMs)} to`;
-    return [[first, { label: { text: `${sayKey(operation)} ${how} ${to}`, tone: 'warn', at: 'start' } }]];
+    const read = reads.find((one) => one.operation.node === to && one.fromMs < arrivedMs);
+    const tell = (text: string, tone: MessageLabel['tone'], at: MessageLabel['at'] = 'start'): Told[] => [
+      [first, { label: { text: `${sayKey(operation)} ${text}`, tone, at } }],
+    ];
+    // A log sends a lost copy again, but a coordinator does not.
+    if (copies.every((one) => one.class === 'store' && one.fate === 'lost'))
+      return tell(`does not reach ${to}`, 'bad');
+    if (read === undefined || first.fate === 'unknown') return [];
+    if (arrivedMs === Infinity) return tell(`does not reach ${to}`, 'warn');
+    if (first.sentMs < read.fromMs)
+      return tell(`takes ${sayElapsed(arrivedMs - first.sentMs)} to reach ${to}`, 'warn');
+    return first.arrivedMs === arrivedMs ? tell('arrives now', 'plain', 'end') : [];
   });
 }
 

@@ -72,12 +72,17 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   if (loss !== null) return worst;
   const failures = tellFailures(part);
   const hadTrouble = part.outages.length > 0 || failures !== null;
+  const staleMs = part.operations.find((one) => one.stale !== null)?.fromMs ?? -Infinity;
+  const isRepairFirst = part.telling.some(
+    ([{ sentMs }, { news }]) => news?.topic === 'read repair' && sentMs < staleMs,
+  );
   const findings = [
     ...worst,
     hadTrouble ? tellSafety(part) : null,
     failures ?? tellSplitBrains(part),
     tellMessages(part, 'overtaking', 'warn'),
     tellConflict(part) ?? tellOverwritten(part),
+    isRepairFirst ? tellMessages(part, 'read repair', 'good') : null,
     tellMessages(part, 'waiting', 'plain') ?? stale ?? tellViolation(part, false),
     tellMessages(part, 'hint', 'plain'),
     ...(['read repair', 'hinted handoff', 'anti-entropy'] as const).map((topic) =>

@@ -61,7 +61,8 @@ export function createStaleSorter(
 export function sayStaleRead({ kind, read, missed, before }: StaleRead): string {
   const later = sayGap(before ?? missed, read);
   const isWhole = read.f === 'read' && !isList(read.output);
-  const value = sayValue(read.output);
+  // Without quotes, a value such as `old` would read as a word of the sentence.
+  const value = sayValue(read.output).replace(/^(?!nothing$)\p{Ll}+$/u, '"$&"');
   if (before === undefined) {
     const reader = kind === 'own' ? sayRead(read).replace("'s read", "'s own read") : sayRead(read);
     return `${sayWrite(missed)} was confirmed; ${later} ${reader} still ${isWhole ? `returned ${value}` : 'lacked it'}`;
