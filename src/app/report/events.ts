@@ -51,7 +51,10 @@ export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> 
 }
 
 /** The times between resets; none if there was no reset. */
-export function listScenes(events: readonly ClusterEvent[], { fromMs, toMs }: TimeRange): Timeline['scenes'] {
+export function listResetScenes(
+  events: readonly ClusterEvent[],
+  { fromMs, toMs }: TimeRange,
+): Timeline['scenes'] {
   const resets = events.filter(({ name }) => name === 'reset').map(({ tMs }) => tMs);
   if (resets.length === 0) return [];
   return [fromMs, ...resets].map((beganMs, i) => ({

@@ -19,7 +19,7 @@ import {
   sayWrite,
 } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
-import { sayStaleRead, showsWrite, staleLabels } from './stale-reads.ts';
+import { sayStaleRead, showsWrite, staleLabels, type StaleRead } from './stale-reads.ts';
 
 /** All that a result can speak of. */
 export interface RunEvidence {
@@ -225,7 +225,7 @@ function tellStaleReads({ operations }: RunEvidence): News {
   );
   if (worst === undefined) return null;
   const tone = worst.kind === 'plain' ? 'warn' : 'bad';
-  if (all.every(isTyped)) return [tone, sayStaleRead(worst)];
+  if (all.every(isTyped)) return [tone, sayStaleRead(worst) + sayOwnReads(operations, worst)];
   const [loads, affected] = [operations, all].map(
     (list) => new Set(list.filter((one) => !isTyped(one)).map(({ history }) => history)).size,
   );
@@ -235,6 +235,18 @@ function tellStaleReads({ operations }: RunEvidence): News {
   const reads = operations.filter(({ kind, operation }) => kind === 'read' && operation.outcome === 'ok');
   const share = `${printAmount(all.length)} of ${printCount(reads.length, 'read')}`;
   return [tone, `${sayStaleRead(worst)}. The check found ${share} stale`];
+}
+
+/** Empty unless the author of the missed write saw it in each later read. */
+function sayOwnReads(operations: readonly TimedOperation[], { missed, read }: StaleRead): string {
+  const { history } = operations.find(({ operation }) => operation === read)!;
+  const own = operations
+    .filter((one) => one.history === history && one.kind === 'read')
+    .map(({ operation }) => operation)
+    .filter((one) => one.session === missed.session && one.key === missed.key && precedes(missed, one));
+  const person = namePerson(missed);
+  if (person === null || own.length < 2 || !own.every((one) => showsWrite(one, missed))) return '';
+  return `. ${person} saw the write in all ${own.length} reads`;
 }
 
 function tellFailures(part: RunEvidence): News {

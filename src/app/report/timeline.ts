@@ -5,7 +5,7 @@ import { messageClasses } from '../../replication/message-class.ts';
 import type { PageEvent, PageResult, TimeRange, Timeline } from '../page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed } from './contradictions.ts';
-import { describePageEvent, listScenes } from './events.ts';
+import { describePageEvent, listResetScenes } from './events.ts';
 import { gatherEvidence, type TimelineContents } from './evidence.ts';
 import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
@@ -117,7 +117,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       ...clients.names.map((name) => ({ name, kind: 'client' as const })),
       ...nodes.map((name) => ({ name, kind: 'node' as const })),
     ],
-    scenes: listScenes(events, request),
+    scenes: listResetScenes(events, request),
     states: clip(contents.spans, request).map(({ node, kind, text, ...span }) => ({
       lane: findNodeLane(node)!,
       kind,

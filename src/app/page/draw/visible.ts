@@ -1,4 +1,4 @@
-import type { PageOperation } from '../page-data.ts';
+import type { PageMessage, PageOperation } from '../page-data.ts';
 import { findHighlightedOperations, type FigureView, type Viewport } from './view.ts';
 
 /** The things in view, as indexes. `single` things are drawn one by one, `crowd` things as counts over time. */
@@ -51,7 +51,7 @@ export function chooseVisible(
         ? selected.index === i
         : followedOperations.size > 0 && message.operations.some((one) => followedOperations.has(one));
     if (isFollowed) followedMessages.add(i);
-    else if (hiddenClasses.has(message.class)) return false;
+    else if (hiddenClasses.has(message.class) || isHeldThroughout(message, viewport)) return false;
     return isFollowed || keys === null || message.operations.some((one) => hasKey(timeline.operations[one]!));
   });
   const events = findIndexes(
@@ -80,6 +80,13 @@ export function chooseVisible(
     isOnQuietLane,
     contradicting,
   };
+}
+
+/** Such messages would be level lines without a start or an end. The band of their fault says the same. */
+function isHeldThroughout({ fate, label, sentMs, arrivedMs }: PageMessage, viewport: Viewport): boolean {
+  return (
+    fate === 'held' && !label && !viewport.shows(sentMs, null) && !viewport.shows(arrivedMs ?? sentMs, null)
+  );
 }
 
 function findIndexes<Item>(items: readonly Item[], test: (item: Item, i: number) => boolean): number[] {
