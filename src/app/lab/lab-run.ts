@@ -319,10 +319,10 @@ export class LabRun {
       makePrivateDir(copy);
       if (existsSync(formers)) cpSync(formers, join(copy, 'clusters'), { recursive: true });
       this.runDir.collect(copy);
-      this.runDir.write(
-        join('so-far', labPageFile),
-        JSON.stringify(this.#transcript.describe(ending, seed, again)),
-      );
+      const page = this.#transcript.describe(ending, seed, again);
+      const verdict =
+        ending.verdict === 'interrupted' ? { text: 'not finished yet', tone: 'plain' } : page.verdict;
+      this.runDir.write(join('so-far', labPageFile), JSON.stringify({ ...page, verdict }));
       await use(copy);
     } finally {
       removeTree(copy);

@@ -60,10 +60,26 @@ export function plainAnswerLines(
   const lines = !isError && (name === 'get' || name === 'sql') ? all : dropPlumbing(all);
   const chosen = lines.filter((line) => wanted?.some((text) => line.includes(text)));
   if (chosen.length > 0) return chosen;
-  const { seen = exit } = (document ?? {}) as { readonly seen?: unknown };
+  const { seen = exit, found } = (document ?? {}) as Readonly<Record<string, unknown>>;
   if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
   if (silent.has(name)) return [];
-  return name === 'get' ? lines : lines.map((line) => line.replace(/^ok \d+@\S+,/, 'ok,'));
+  if (name === 'sql') return lines.map(shortenConfirmation);
+  if (name === 'get') return found === false ? lines.flatMap(shortenMissing) : lines;
+  const ended = lines.filter((line) => line.startsWith('ended '));
+  const rest = lines.filter((line) => !ended.includes(line)).map(shortenConfirmation);
+  return ended.length === 0 ? rest : [ended.join(', '), ...rest];
+}
+
+function shortenConfirmation(line: string): string {
+  return line
+    .replace(/^ok \d+@\S+,/, 'ok,')
+    .replace(/^ok, confirmed by \d+ of \d+ replicas \(([^()]*)\)$/, 'ok, on $1');
+}
+
+/** The picture calls a missing value "nothing" too. */
+function shortenMissing(line: string): readonly string[] {
+  const note = /^.* does not exist;? ?(.*)$/.exec(line)?.[1];
+  return note === undefined ? [line] : ['nothing', note].filter((one) => one !== '');
 }
 
 function dropPlumbing(lines: readonly string[]): readonly string[] {
