@@ -14,7 +14,7 @@ export interface Connectivity {
   losesHeartbeats(from: NodeId, to: NodeId): boolean;
   /** Ids of the faults that make the messages from `from` to `to` slow or lossy. */
   slowedBy(from: Place, to: NodeId): readonly string[];
-  /** What each of these faults does to the messages. */
+  /** The effect of each of these faults. */
   shapeOf(from: Place, to: NodeId): readonly ShapePart[];
   /**
    * Groups of nodes that reach each other in both directions, directly or through other nodes. The largest comes first.

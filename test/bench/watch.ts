@@ -67,7 +67,7 @@ async function openScreen(bench: Bench, name: string): Promise<Screen> {
     bytes += data.length;
     if (text.length < 100_000) text += data.toString();
   });
-  while (!text.includes('[1 overview]')) await once(child.stdout, 'data');
+  while (!text.includes('[1 map]')) await once(child.stdout, 'data');
   const pid = Number(/pid=(\d+)/.exec(text)![1]);
   return {
     async rest() {

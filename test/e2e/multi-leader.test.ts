@@ -150,9 +150,7 @@ test('settings from concurrent commands all count, and outlive the supervisor un
   });
   expect(await json('online', 'n3')).toMatchObject({ changed: true, backlog: { toSend: 1, toReceive: 0 } });
   await type('online n2', 'wait converged');
-  expect(
-    (await run(wordsOf('watch --once --view map'))).stdout.match(/(?<=[ ·])[<>^v](?=[ ·]|$)/gm),
-  ).toHaveLength(3);
+  expect((await run(wordsOf('watch --once --view map'))).stdout.match(/[◄►]/g)).toEqual(['►', '►', '◄']);
   await type('reset');
   expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
 });

@@ -27,7 +27,9 @@ test('watch --replay plays a cluster that has ended: on a terminal, as lines, an
   expect(JSON.parse(await replay('--once', '--json', '--at', at))).toEqual(lagging);
   const once = own.start(['watch', '--replay', 'c1', '--once', '--at', at]);
   expect(await once.ended).toMatchObject({ exit: 0 });
-  expect(once.seen.stdout).toMatch(/n3 is 1 entry behind[^]*REPLAY ‖ paused/);
+  expect(once.seen.stdout).toMatch(
+    /n3 is 1 entry behind[^]*put seat Alice → ok[^]*seat +\(Alice\).*seat +\?[^]*REPLAY ‖ paused/,
+  );
   expect(await own.say(['watch', '--replay', 'c1', '--at', '1h'])).toMatchObject({
     exit: exitCodes.usage,
     stderr: expect.stringContaining('this run is recorded from') as string,
@@ -37,7 +39,7 @@ test('watch --replay plays a cluster that has ended: on a terminal, as lines, an
   const { terminal } = watching;
   await terminal.shows('n3 is 1 entry behind');
   expect(terminal.isAlternate()).toBe(true);
-  terminal.type('x3 ');
+  terminal.type('x4 ');
   await terminal.shows('REPLAY ‖ end');
   await terminal.shows(/ok +write +seat +Alice/);
   terminal.type('+++b');

@@ -17,20 +17,20 @@ describe('watch, in a terminal', () => {
     terminal.type('jji');
     await terminal.shows(`$ replab isolate n3`);
     await terminal.shows('cut into {n1 n2}, {n3}');
-    terminal.type('2');
-    await terminal.shows('[2 links]');
+    terminal.type('3');
+    await terminal.shows('[3 links]');
     await terminal.shows(/^›n3 +✕ .* +✕ /);
     terminal.type(':put x "one two"\r');
     await terminal.shows(`$ replab put x 'one two'  ok 1@n1/`);
     await terminal.shows('n3 is 1 entry behind');
-    terminal.type('3');
+    terminal.type('4');
     await terminal.shows(/^x +one two +\(none\) +behind/);
     terminal.type('h');
     await terminal.shows(`$ replab heal  healed f1 (isolate n3)`);
     await terminal.shows('no key differs');
     await terminal.shows('equal on n1 n2 n3');
     await terminal.shows(/^x +one two *$/);
-    terminal.type('4/isol');
+    terminal.type('5/isol');
     await terminal.shows(' / isol');
     await until('only what passes', () => !terminal.lines().some((line) => line.includes('f1 ended')));
     terminal.type('\r');
@@ -40,7 +40,7 @@ describe('watch, in a terminal', () => {
     terminal.type('?');
     await terminal.shows('keys of this screen');
     terminal.type('q1');
-    await terminal.shows('[1 overview]');
+    await terminal.shows('[1 map]');
     terminal.type('q');
     await expectEnd(watching, 0, /The cluster c1 goes on[^]* status -c c1`[^]* down -c c1`/);
     expect(await own.ok('get', 'x')).toBe('one two\n');
@@ -60,11 +60,16 @@ describe('watch, in a terminal', () => {
     await press('i', 'cut into');
     await press('w\r', 'put color blue --at n1 --as alice  ok');
     await press('jv', 'get color --at n2 --as bob  red');
+    await terminal.shows('bob: get color → red  ! STALE');
     await press('m', 'y / n');
     await press('y', '2 leaders');
     await press('w\r', 'put color green --at n2 --as bob  ok');
+    await terminal.shows('alice: put color blue → ok  ✕ LOST');
+    expect((await own.run(['watch', '--once'])).stdout).toMatch(
+      /alice: put color blue → ok[^]*bob: put color green → ok[^]*color +blue ≠.*color +green ≠/,
+    );
     await press('kv', 'get color --at n1 --as alice  blue');
-    await press('h4', 'n1 discarded an acknowledged write of color');
+    await press('h5', 'n1 discarded an acknowledged write of color');
     await terminal.shows(/^ . 1 acknowledged write is lost/);
     terminal.type('q');
     await expectEnd(watching, 0, /The cluster c1 goes on/);
@@ -123,7 +128,7 @@ describe('watch, in a terminal', () => {
     const own = await reused();
     const watching = watch(own);
     const { terminal } = watching;
-    await terminal.shows('[1 overview]');
+    await terminal.shows('[1 map]');
     for (const [columns, rows] of [
       [120, 40],
       [50, 10],
@@ -136,7 +141,7 @@ describe('watch, in a terminal', () => {
       const wanted = { verdict: 1, tabs: columns < 60 ? 0 : 1, keys: 1, isFoot: true };
       const now = (): typeof wanted => ({
         verdict: count('leads epoch'),
-        tabs: count('[1 overview]'),
+        tabs: count('[1 map]'),
         keys: count('q leave'),
         isFoot: /q leave ?$/.test(terminal.lines().at(-1) ?? ''),
       });
@@ -156,17 +161,17 @@ describe('watch, in a terminal', () => {
       ),
       { env: own.env },
     );
-    await terminal.shows('[1 overview]');
+    await terminal.shows('[1 map]');
     terminal.type('\u001A');
     await terminal.shows('stopped 148');
     expect([terminal.isAlternate(), terminal.isCursorShown()]).toEqual([false, true]);
     terminal.type('go on\r');
     await until(
       'the screen again',
-      () => terminal.isAlternate() && terminal.lines().some((line) => line.includes('[1 overview]')),
+      () => terminal.isAlternate() && terminal.lines().some((line) => line.includes('[1 map]')),
     );
-    terminal.type('2');
-    await terminal.shows('[2 links]');
+    terminal.type('3');
+    await terminal.shows('[3 links]');
     terminal.type('q');
     await terminal.shows('over 0');
     expect(terminal.isAlternate()).toBe(false);
@@ -178,7 +183,7 @@ describe('watch ends with the terminal as it was, and says why', () => {
     const own = await reused('--nodes', '1');
     const watching = watch(own);
     const { terminal } = watching;
-    await terminal.shows('[1 overview]');
+    await terminal.shows('[1 map]');
     const { clusters } = await own.json<{ clusters: readonly { pid: number }[] }>('ls');
     const { pid } = clusters[0]!;
     process.kill(pid, 'SIGSTOP');
@@ -196,7 +201,7 @@ describe('watch ends with the terminal as it was, and says why', () => {
     const own = await reused('--nodes', '1');
     const fixture = new URL('fixtures/throws-on-usr2.js', import.meta.url);
     const watching = watch(own, '', { node: `--import "${fixture.href}"` });
-    await watching.terminal.shows('[1 overview]');
+    await watching.terminal.shows('[1 map]');
     process.kill(watching.pid(), 'SIGUSR2');
     await expectEnd(watching, 70, /thrown on SIGUSR2/);
   });
@@ -213,7 +218,7 @@ describe('watch ends with the terminal as it was, and says why', () => {
   ] as const)('%s', async ([, exit, why, end]) => {
     const own = await reused('--nodes', '1');
     const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
+    await watching.terminal.shows('[1 map]');
     end(watching);
     await expectEnd(watching, exit, why);
   });
@@ -221,7 +226,7 @@ describe('watch ends with the terminal as it was, and says why', () => {
   test('the cluster is taken down elsewhere', async () => {
     const own = await reused('--nodes', '1');
     const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
+    await watching.terminal.shows('[1 map]');
     await own.ok('down');
     await expectEnd(watching, 0, /watch ended, because the cluster c1 has ended/);
   });
@@ -229,7 +234,7 @@ describe('watch ends with the terminal as it was, and says why', () => {
   test('its supervisor dies', async () => {
     const own = await reused('--nodes', '1');
     const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
+    await watching.terminal.shows('[1 map]');
     const { clusters } = await own.json<{ clusters: readonly { pid: number }[] }>('ls');
     process.kill(clusters[0]!.pid, 'SIGKILL');
     await expectEnd(watching, 4, /The supervisor of c1 does not run any more/);

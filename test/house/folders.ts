@@ -74,6 +74,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'app/observe': {
     from: [
       'app/commands',
+      'app/report',
       'cluster/recording',
       'cluster/client',
       'cluster/control',

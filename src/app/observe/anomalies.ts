@@ -18,10 +18,19 @@ export function isAcknowledgedWrite({ f, answer }: SeenOperation): boolean {
   return f !== 'read' && answer?.outcome === 'ok';
 }
 
-/** Marks the writes that `isLost` names, and the stale reads. Only single commands are judged. */
+/** Marks the writes that `isLost` or a conflict names as lost, and the stale reads. Only single commands are judged. */
 export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) => boolean): Observation {
+  const hasLostConflict = (write: SeenOperation): boolean =>
+    seen.conflicts.some(
+      ({ key, versions, result }) =>
+        key === write.key &&
+        // Nothing is lost if the winner has the same value.
+        versions.some(({ at, lost, value }) => lost && at === write.answer?.at && !result.includes(value!)),
+    );
   const withLosses = seen.operations.map((one): SeenOperation =>
-    one.load === null && isAcknowledgedWrite(one) && isLost(one) ? { ...one, isLost: true } : one,
+    one.load === null && isAcknowledgedWrite(one) && (isLost(one) || hasLostConflict(one))
+      ? { ...one, isLost: true }
+      : one,
   );
   const operations = withLosses.map((one) => {
     const missed = findMissed(one, withLosses);

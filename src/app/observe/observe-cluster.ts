@@ -68,11 +68,8 @@ export class ClusterObserver {
       values.map(({ key }) => key),
     );
     const lost = await this.#readLosses(snapshot, single);
-    const losers = conflicts.flatMap(({ key, versions }) =>
-      versions.flatMap((one) => (one.lost ? [{ ...one, key }] : [])),
-    );
     return markAnomalies({ kind: cluster.kind, snapshot, operations, keys, conflicts }, (write) =>
-      [...lost, ...losers].some((one) => isSameWrite(one, write)),
+      lost.some((one) => isSameWrite(one, write)),
     );
   }
 

@@ -1,9 +1,12 @@
+import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
-import { markAnomalies } from './anomalies.ts';
+import { listEventVersions } from '../report/conflicts.ts';
+import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { mostSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
 import { listUsedKeys } from './observe-cluster.ts';
@@ -48,8 +51,53 @@ export class RecordedObserver {
       .map((key) => ({ key, shard: shardOf(key, shardCount(snapshot)), copies: {} }));
     const findLoss = kind.face.fields.page.createLossFinder?.(past.slice(reset + 1));
     return markAnomalies(
-      { kind, snapshot, operations, keys, conflicts: [] },
+      { kind, snapshot, operations, keys, conflicts: listRecordedConflicts(past.slice(reset + 1), single) },
       ({ answer }) => answer?.at != null && findLoss?.(answer.at) != null,
     );
   }
+}
+
+/** The conflicts among these operations in which a write was discarded, the newest first. */
+function listRecordedConflicts(
+  events: readonly ClusterEvent[],
+  operations: readonly SeenOperation[],
+): readonly ListedConflict[] {
+  const writes = Map.groupBy(operations.filter(isAcknowledgedWrite), ({ key }) => key);
+  return events.toReversed().flatMap((event): readonly ListedConflict[] => {
+    const key = String(event.fields['key']);
+    const own = writes.get(key) ?? [];
+    const listed = own.length === 0 ? [] : listEventVersions(event);
+    const versions = listed.flatMap(({ at, timestamp, isDiscarded }) => {
+      const write = own.find(({ answer }) => answer!.at === at);
+      const value = write && findWritten(write);
+      if (value === undefined) return [];
+      const node = write!.answer!.node ?? '';
+      return [
+        {
+          at,
+          value,
+          edit: null,
+          node,
+          region: node,
+          user: write!.client,
+          time: timestamp ?? 0,
+          lost: isDiscarded,
+        },
+      ];
+    });
+    if (versions.length < listed.length || !versions.some(({ lost }) => lost)) return [];
+    const state = versions.some(({ at }) => at === own.at(-1)!.answer!.at) ? 'resolved' : 'replaced';
+    const result = versions.flatMap(({ value, lost }) => (lost ? [] : (value ?? [])));
+    return [
+      {
+        key,
+        state,
+        versions,
+        result,
+        resolution: String(event.fields['resolution']),
+        error: null,
+        seenBy: [],
+      },
+    ];
+  });
 }

@@ -16,7 +16,23 @@ export interface ConflictPart {
 /** Events have only the beginning of a long key. */
 const keyLetters = 100;
 
-/** By the line of the write. Events of older releases name no losers and no timestamps. */
+/** The versions of the event `conflict`; none for any other. Events of older releases name no losers and no timestamps. */
+export function listEventVersions({
+  name,
+  fields,
+}: Pick<ClusterEvent, 'name' | 'fields'>): readonly (Pick<ConflictPart, 'timestamp' | 'isDiscarded'> & {
+  readonly at: string;
+})[] {
+  if (name !== 'conflict') return [];
+  const split = (field: string): readonly string[] => fields[field]?.toString().split(' ') ?? [];
+  return split('versions').map((at, i) => ({
+    at,
+    timestamp: split('timestamps').map(Number)[i] ?? null,
+    isDiscarded: split('losers').includes(at),
+  }));
+}
+
+/** By the line of the write. */
 export function findConflictParts(
   events: readonly ClusterEvent[],
   operations: readonly Operation[],
@@ -24,12 +40,9 @@ export function findConflictParts(
   const writes = new Map(operations.map((one) => [`${one.at} ${one.key?.slice(0, keyLetters)}`, one]));
   const parts = new Map<number, ConflictPart>();
   for (const { name, fields } of events) {
-    if (name !== 'conflict') continue;
-    const split = (field: string): readonly string[] => fields[field]?.toString().split(' ') ?? [];
-    const versions = split('versions').map((at, i) => ({
+    const versions = listEventVersions({ name, fields }).map(({ at, ...own }) => ({
+      ...own,
       write: writes.get(`${at} ${fields['key']}`),
-      timestamp: split('timestamps').map(Number)[i] ?? null,
-      isDiscarded: split('losers').includes(at),
     }));
     for (const { write, ...own } of versions) {
       if (write === undefined || parts.get(write.line)?.isDiscarded === true) continue;

@@ -120,7 +120,7 @@ function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line 
         ['dim', '   Esc goes back'],
       ];
   // Keys also act on the selected node in views that do not list the nodes, so these views show its name here.
-  const isListed = state.zoomed || state.view === 'overview' || state.view === 'links';
+  const isListed = state.zoomed || ['map', 'overview', 'links'].includes(state.view);
   const right: Span[] = [
     ...(isView && !isListed ? [['bold', `${glyphs.selected}${state.selected}`] as const, '  '] : []),
     ...(state.filter === '' ? [] : [['caution', `/${state.filter}`] as const, '  ']),

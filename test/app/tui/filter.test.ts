@@ -43,13 +43,13 @@ describe('a filter and the selected node', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'links' });
     type(model, '/', '3', 'enter');
     expect(model.press('i')).toEqual({ kind: 'run', words: ['isolate', 'n3'] });
-    type(model, '4', 'left');
+    type(model, '5', 'left');
     expect(model.press('i')).toEqual({ kind: 'run', words: ['isolate', 'n2'] });
   });
 
   test('where nodes are not listed, the selected one is named', () => {
     const model = told([healthy(3, 10, 1000)]);
-    for (const key of ['3', '4', '5']) {
+    for (const key of ['4', '5']) {
       model.press(key);
       expect(model.frame()[2]).toContain('›n1');
     }

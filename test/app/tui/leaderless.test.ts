@@ -75,7 +75,7 @@ describe('a cluster without a leader', () => {
 
   test('overview, keys, a node and help', async () => {
     const screen = model();
-    const pages = ['1', '3', 'enter', '?'].map((key) => {
+    const pages = ['2', '4', 'enter', '?'].map((key) => {
       screen.press(key);
       return screen.frame().join('\n');
     });
@@ -86,7 +86,7 @@ describe('a cluster without a leader', () => {
     const screen = model();
     expect(screen.press('m')).toBeNull();
     screen.resize({ columns: 200, rows: 80 });
-    const pages = ['1', '2', '3', '5', 'enter', '?'].map((key) => {
+    const pages = ['1', '2', '3', '4', 'enter', '?'].map((key) => {
       screen.press(key);
       return screen.frame().join('\n');
     });

@@ -12,7 +12,7 @@ describe('frames of a replay', () => {
     { name: '120x40-ascii', size: { columns: 120, rows: 40 }, ascii: true },
   ])('golden: $name', async ({ name, size, ascii }) => {
     const { press, text } = openAt(story, 12_500, { size, ascii });
-    const pages = [['1'], ['b', '+', '3'], ['?'], ['end']].map((keys) => {
+    const pages = [['1'], ['b', '+', '4'], ['?'], ['end']].map((keys) => {
       press(...keys);
       return `${'='.repeat(size.columns)}\n${text()}\n`;
     });

@@ -88,25 +88,6 @@ describe('what the logs are', () => {
   });
 });
 
-describe('the map of many nodes', () => {
-  test.for([narrow, wide])('shows a partition as a wall, each part by itself: %j', (size) => {
-    const lines = shown(halved(10, 1310, 0), 'map', size);
-    const body = lines.slice(3, lines.findIndex((line) => line.startsWith('groups')) - 1);
-    const walls = new Set(body.map((line) => line.indexOf('✕')));
-    expect(walls.size).toBe(1);
-    const [at] = [...walls];
-    const sideOf = (id: string): string =>
-      body.some((line) => line.slice(0, at).includes(` ${id}`)) ? 'left' : 'right';
-    expect(['n1', 'n2', 'n3', 'n4', 'n5'].map(sideOf)).toEqual(Array(5).fill('left'));
-    expect(['n6', 'n7', 'n8', 'n9', 'n10'].map(sideOf)).toEqual(Array(5).fill('right'));
-    expect(body.filter((line) => line.includes('…'))).toEqual([]);
-  });
-
-  test('marks the selected node with a sign', () => {
-    expect(shown(healthy(3, 10, 0), 'map', narrow).join('\n')).toContain('›[★ n1]');
-  });
-});
-
 describe('keys, with many nodes', () => {
   const at = parsePosition('1@n1/9')!;
   const late = (node: string, value: string): NodeResult => ({

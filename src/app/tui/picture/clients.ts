@@ -30,21 +30,31 @@ export function rankOperations(
   return [...new Set([...first, ...loads.slice(-mostOfLoads), ...single.toReversed()])];
 }
 
+interface ClientArea {
+  readonly row: BoxRow;
+  /** All other operations are pale. */
+  readonly stressed: ReadonlySet<SeenOperation>;
+  /** The row below the last operation. */
+  readonly endY: number;
+  readonly arrowY: number;
+}
+
 /** Draws one row for each operation, the newest last, with a line down to `arrowY` above the node that answered. */
 export function drawClients(
   canvas: Canvas,
   story: PictureStory,
   operations: readonly SeenOperation[],
-  { row, endY, arrowY }: { readonly row: BoxRow; readonly endY: number; readonly arrowY: number },
+  { row, stressed, endY, arrowY }: ClientArea,
 ): void {
   const { box: signs, more } = story.glyphs;
   const sorted = operations.toSorted((a, b) => a.startMs - b.startMs);
   const stems = new Set<number>();
   for (const [i, operation] of sorted.entries()) {
     const y = endY - sorted.length + i;
+    const shade = (line: Line): Line => (stressed.has(operation) ? line : line.map(makePale));
     const box = row.boxes.find(({ node }) => node.id === operation.answer?.node);
     if (box === undefined) {
-      canvas.write(1, y, fitOperation(operation, story, canvas.columns - 1, true));
+      canvas.write(1, y, shade(fitOperation(operation, story, canvas.columns - 1, true)));
       continue;
     }
     const [left, right] = [box.x + 2, box.x + row.width - 3];
@@ -54,7 +64,7 @@ export function drawClients(
       roomAfter >= roomBefore - 4 ||
       own.every((one) => widthOfLine(fitOperation(one, story, roomBefore)) <= roomAfter);
     const room = isAfter ? roomAfter : roomBefore;
-    const line = clipLine(fitOperation(operation, story, room), room, more);
+    const line = clipLine(shade(fitOperation(operation, story, room)), room, more);
     const x = isAfter ? left : right;
     for (let below = y + 1; below <= arrowY; below += 1)
       canvas.write(x, below, [['dim', below === arrowY ? signs.down : signs.vertical]]);
@@ -69,6 +79,10 @@ export function drawClients(
       ]);
     stems.add(x);
   }
+}
+
+function makePale(span: Span): Span {
+  return [span[0] === 'alarm' ? 'bad' : 'dim', spanText(span)];
 }
 
 /** Shortens the texts of the user until the line fits, so that the answer and its mark stay. */
@@ -121,7 +135,7 @@ function describeOperation(
   ];
   if (isLost === true) return [...told, ' ', ['alarm', ` ${glyphs.cut} LOST `]];
   if (missed !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
-  return operation.load === null ? told : told.map((span) => ['dim', spanText(span)]);
+  return told;
 }
 
 function describeAnswer(

@@ -37,8 +37,8 @@ type Rows = Readonly<Record<Part, number>>;
 // prettier-ignore
 const growth: readonly (readonly [Part, number])[] = [
   ['remark', 1], ['keys', 1], ['clients', 2], ['remark', 2], ['lanes', 1], ['crowd', 1], ['notes', 1], ['lanes', 2],
-  ['keys', 2], ['log', 1], ['clients', 3], ['arrows', 1], ['clients', 4], ['keys', 3], ['rest', 1], ['lanes', 4],
-  ['remark', 3], ['gap', 1], ['keys', 4], ['crowd', 3], ['notes', 2], ['regions', 1], ['keys', 6], ['clients', 6],
+  ['keys', 2], ['log', 1], ['clients', 3], ['keys', 3], ['arrows', 1], ['clients', 4], ['keys', 4], ['rest', 1],
+  ['lanes', 4], ['remark', 3], ['gap', 1], ['crowd', 3], ['notes', 2], ['regions', 1], ['keys', 6], ['clients', 6],
   ['crowd', 6], ['keys', 10], ['clients', 8], ['notes', 4], ['lanes', 7],
 ];
 
@@ -48,6 +48,7 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   const story = tellStory(observation, options);
   const remark = findRemark(story);
   const operations = rankOperations(story, remark.about ?? []);
+  const stressed = new Set([...story.news, ...(remark.about ?? [])]);
   const nodes = chooseBoxed(story, size.columns, operations);
   const crowd = story.nodes.filter((node) => !nodes.includes(node));
   const ranked = rankKeys(story, remark);
@@ -62,7 +63,9 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
     keys: ranked.length,
     log: 1,
     notes: countNoteRows(narrowest, story),
-    clients: isSteady ? Math.min(6, Math.floor(size.rows / 4)) : operations.length,
+    clients: isSteady
+      ? Math.min(6, Math.floor(size.rows / 4))
+      : Math.min(operations.length, Math.max(4, stressed.size)),
     arrows: Number(!isFramed && (isSteady || operations.length > 0)),
     lanes: countLanes(drawable),
     crowd: describeCrowd(story, crowd, Infinity).length,
@@ -88,7 +91,12 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   const canvas = new Canvas(size.columns, laneY + rows.lanes);
   drawRegions(canvas, story, row, { top: top - 1, bottom: laneY - 1, isClosed: rows.regions > 0 });
   drawBoxes(canvas, story, row, lines, top);
-  drawClients(canvas, story, operations.slice(0, rows.clients), { row, endY: rows.clients, arrowY: top - 1 });
+  drawClients(canvas, story, operations.slice(0, rows.clients), {
+    row,
+    stressed,
+    endY: rows.clients,
+    arrowY: top - 1,
+  });
   drawLinks(canvas, story.glyphs, row, layLinks(drawable, rows.lanes), { frameY, laneY });
   const below: readonly Line[] = [
     ...describeCrowd(story, crowd, rows.crowd),

@@ -121,7 +121,7 @@ function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode
       written === null ? first![1].values.length === 0 : first![1].values.includes(written!),
     ) ??
     bySize[0]!;
-  // Of leaders that each have their own write, neither is the usual one.
+  // If several leaders each have their own write, none is the usual one.
   const rivals = copies.filter(
     ([id, { values }]) =>
       nodes.some((node) => node.id === id && node.leads) &&
