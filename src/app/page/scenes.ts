@@ -6,7 +6,7 @@ const smallRunMax = 60;
 /** The index of the whole timeline, wherever an index names a scene. */
 export const wholeRun = -1;
 
-/** What a figure has to know about its run, to name its scenes in URLs and on slides. */
+/** The place of a timeline in its run. It gives the scenes their names in URLs and on slides. */
 export interface ScenePlace {
   readonly runTitle: string;
   /** The start of each id. It is empty if the page has one run. */

@@ -17,7 +17,7 @@ const room = width - 2 * margin;
 const rulerHeight = 28;
 /** The diagram is enlarged by the first of these factors with which all its labels have room. */
 const scales = [1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1];
-/** Nobody can zoom into a slide, so bars replace the lines earlier than on the page. */
+/** A slide has no zoom, so bars replace the lines earlier than on the page. */
 const singleMax = { operations: 60, messages: 300, events: 100 };
 /** The diagram has words on these signs, so the legend can do without them. */
 const namedInPlace = new Set(['event', 'leads', 'fault', '! alarm']);
