@@ -28,7 +28,7 @@ export interface ChapterResult {
   readonly texts: ReadonlyMap<number, string>;
 }
 
-/** What a screen wants from the run of a chapter. */
+/** The options with which a screen runs a chapter. */
 export interface ChapterWish {
   /** The run stops after the command in this line, and the next `play` of the chapter goes on there. */
   readonly untilLine?: number | undefined;

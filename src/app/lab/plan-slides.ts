@@ -119,7 +119,7 @@ class SlideCutter {
   #heading: string | null = null;
   /** Set-up that waits for the next step. */
   #waiting: SlideItem[] = [];
-  /** What the last slide can still take. A check with a comment closes a step for all but further checks. */
+  /** The items that the last slide can still take. A check with a comment closes a step for all but further checks. */
   #takes: 'prose' | 'commands' | 'checks' | 'nothing' = 'nothing';
   #output: readonly string[] | undefined;
 
@@ -143,14 +143,15 @@ class SlideCutter {
     let isSetUp = false;
     this.#output = undefined;
     for (const command of commands) {
-      const { comment, marks } = command;
+      const { marks } = command;
+      const sentence = marks?.sentence ?? command.comment ?? '';
       const isRemark = isSetUp && nameOfCommand(command) === 'expect';
-      if ((comment !== null && !isRemark) || marks?.isSetUp || marks?.point !== undefined) {
+      if ((sentence !== '' && !isRemark) || marks?.isSetUp || marks?.point !== undefined) {
         isSetUp = marks?.isSetUp === true && marks.point === undefined;
         this.#output = undefined;
       }
       this.#output = marks?.output ?? this.#output;
-      const isBareStart = isOpening && comment === null && nameOfCommand(command) === 'up';
+      const isBareStart = isOpening && sentence === '' && nameOfCommand(command) === 'up';
       if (isSetUp || isBareStart) this.#addSetUp(command);
       else this.#addCommand(command, isFix);
     }
@@ -177,15 +178,15 @@ class SlideCutter {
   }
 
   #addCommand(command: CommandLine, isFix: boolean): void {
-    const { comment, marks } = command;
+    const { marks } = command;
+    const sentence = marks?.sentence ?? command.comment ?? '';
     const name = nameOfCommand(command);
-    const isTold = comment !== null || marks?.point !== undefined;
+    const isTold = sentence !== '' || marks?.point !== undefined;
     const isHelper =
       name === 'wait' || name === 'down' || (name === 'status' && keptNames(command).length > 0);
     const isFolded = name === 'expect' || (isHelper && !isTold && this.#output === undefined);
     if (name === 'down' && isFolded) return this.#addSetUp(command);
     if (this.#isNewStep(command, isFolded, isTold)) this.#beginStep();
-    const sentence = marks?.sentence ?? comment ?? '';
     const last = this.#slides.at(-1)!;
     const point = marks?.point ?? last.point ?? (command === this.#deciding ? '' : null);
     if (sentence !== '') this.#extend([{ kind: 'sentence', text: sentence }]);

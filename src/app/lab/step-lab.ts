@@ -254,7 +254,10 @@ class Steps {
     const [first = '', ...rest] = shellLines(next.text, width - 2);
     return [
       '',
-      ...commentLines((next.marks?.sentence ?? next.comment) || null, width).map((line) => style.dim(line)),
+      ...commentLines(
+        next.marks?.point === undefined ? next.comment : next.marks.sentence || null,
+        width,
+      ).map((line) => style.dim(line)),
       `${style.bold('>')} ${first}`,
       ...rest.map((line) => `  ${line}`),
     ];

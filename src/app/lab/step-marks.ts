@@ -1,8 +1,8 @@
 import { splitWords } from '../../lib/shell-words.ts';
 
-/** What the comments of a command say about its place on the screen. Marks never change how a lab runs. */
+/** The marks in the comments of a command. They change the screen, and never how a lab runs. */
 export interface StepMarks {
-  /** The comment without its marks, or the text after `set-up:`. */
+  /** The unmarked lines, and the text after `set-up:`. The text after `check:` is only in the comment. */
   readonly sentence: string;
   readonly isSetUp: boolean;
   /** The text after `point:`. */
@@ -23,14 +23,14 @@ export function readComments(lines: readonly string[]): {
   const texts = new Map<string, string>();
   let open = 'sentence';
   for (const line of lines) {
-    const [, name = open, text = line] = /^(point|set-up|show|output):(?:\s+|$)(.*)$/.exec(line) ?? [];
+    const [, name = open, text = line] = /^(point|set-up|check|show|output):(?:\s+|$)(.*)$/.exec(line) ?? [];
     texts.set(name, joinTexts(texts.get(name), text));
     // A sentence can go on in the next line, and a list cannot.
-    if (name === 'point' || name === 'set-up') open = name;
+    if (name !== 'show' && name !== 'output') open = name;
   }
   const sentence = joinTexts(texts.get('sentence'), texts.get('set-up'));
   const [point, keys, output] = ['point', 'show', 'output'].map((name) => texts.get(name));
-  const comment = joinTexts(sentence, point) || null;
+  const comment = joinTexts(joinTexts(sentence, texts.get('check')), point) || null;
   if ([...texts.keys()].every((name) => name === 'sentence')) return { comment };
   const marks: StepMarks = {
     sentence,

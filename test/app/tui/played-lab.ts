@@ -1,4 +1,4 @@
-import type { Course } from '../../../src/app/lab/course.ts';
+import type { ChapterWish, Course } from '../../../src/app/lab/course.ts';
 import {
   blocksOf,
   chaptersOf,
@@ -61,7 +61,7 @@ heal
 \`\`\`
 
 \`\`\`replab
-expect 'nodes[id="n3"].lag.entries = 0' --within 3s
+expect 'nodes[id="n3"].lag.entries = 0' --within 3s # check: n3 has caught up.
 # The log has all writes.
 log
 \`\`\`
@@ -96,17 +96,17 @@ function makeStep({ line, text, comment, words }: CommandLine): LabStep {
 /** A course without a cluster. The second answer is right, and an observation has only the line after which it was made. */
 export function fakeCourse(lab: Lab, change = (step: LabStep): LabStep => step): LabModelOptions['course'] {
   const chapters = chaptersOf(lab);
-  const play: Course['play'] = async (index, onStep, wish = {}) => {
+  const play: Course['play'] = async (index, onStep, wish?: ChapterWish) => {
     await Promise.resolve();
     const chapter = chapters[index]!;
     const texts = new Map<number, string>();
     for (const command of blocksOf(chapter).flatMap(({ commands }) => commands)) {
       const { line } = command;
-      if (line > (wish.untilLine ?? line)) break;
+      if (line > (wish?.untilLine ?? line)) break;
       const step = change(makeStep(command));
       onStep(step);
       if (step.verdict !== 'passed') return { verdict: step.verdict, right: null, after: [], texts };
-      if (wish.pictureLines?.has(line))
+      if (wish?.pictureLines?.has(line))
         wish.onObserved?.(line, { snapshot: {}, line } as unknown as Observation);
     }
     const text = 'n3 was **cut off**.\n\n- a list\n- of `two`\n\n```\ncode\n```';

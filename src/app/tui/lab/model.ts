@@ -162,7 +162,7 @@ export class LabModel {
     ];
   }
 
-  /** What Enter opens after the lab; null if there is nothing. */
+  /** Enter opens this after the lab; null if it only leaves. */
   get following(): 'the tasks' | 'next lab' | null {
     if (this.course.lab.tasks.length > 0) return 'the tasks';
     return this.place?.next ? 'next lab' : null;

@@ -78,7 +78,7 @@ function drawBar({ glyphs }: LabModel, done: number, total: number): Line {
   ];
 }
 
-/** What did not pass, with nothing folded, and then the commands that led to it. */
+/** The failures, with nothing folded, and then the commands that led to them. */
 export function failurePage(model: LabModel): readonly Line[] {
   const { state, slides, course, ascii } = model;
   const failed = state.steps.filter(({ verdict }) => verdict !== 'passed');

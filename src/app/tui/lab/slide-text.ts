@@ -70,12 +70,12 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
   const inline: Line = [...typed.at(-1)!, ['dim', `  ${glyphs.arrow} `], [paint, safe(head.trim(), ascii)]];
   const answered =
     widthOfLine(inline) <= size.columns
-      ? typed.with(-1, inline)
+      ? [...typed.slice(0, -1), inline]
       : [...typed, ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint)];
   if (notes.length === 0) return answered;
   const addNote = (note: string): readonly Line[] | null => {
     const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(note, ascii)})`]];
-    return widthOfLine(noted) <= size.columns ? answered.with(-1, noted) : null;
+    return widthOfLine(noted) <= size.columns ? [...answered.slice(0, -1), noted] : null;
   };
   const below = brevity.hasNotes
     ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
