@@ -5,7 +5,7 @@ import { takeWholeLines } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { TypedLines } from '../lab/aid.ts';
 
-type Input = Readable & { readonly isTTY?: boolean };
+type Input = Readable & { readonly isTTY?: boolean; ref?(): unknown };
 
 /** Reads lines of standard input on request. Null: the input has ended, or `signal` has aborted. */
 export function readTypedLines(stdin: Input, signal: AbortSignal): TypedLines {
@@ -60,6 +60,8 @@ export function readPromptedLines(
   prompt: string,
   signal: AbortSignal,
 ): TypedLines {
+  // After a screen, the terminal no longer keeps the process alive.
+  input.ref?.();
   const lines = createInterface({ input, output, prompt, signal });
   let isClosed = false;
   /** The number of lines that have arrived and were not asked for yet. */

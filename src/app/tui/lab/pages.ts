@@ -123,7 +123,10 @@ export function endPage(model: LabModel): readonly Line[] {
   );
   const scored = score.asked === 0 ? '' : ` Right predictions: ${score.right} of ${score.asked}.`;
   return spaced(
-    prose(model, `You have finished **${course.lab.front.title}**.${scored}`),
+    prose(
+      model,
+      `You have finished ${course.lab.tasks.length > 0 ? 'the questions of ' : ''}**${course.lab.front.title}**.${scored}`,
+    ),
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
     place === null ? [] : placeLines(model, place),
     prose(model, describeFollowing(model)),
