@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { firstLab, labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
+import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { root } from '../support/root.ts';
 import { brokenLinks } from './markdown.ts';
 import { read } from './sources.ts';
@@ -18,7 +18,7 @@ describe('the README', () => {
 
   test('shows a picture, and how to install, learn, break a cluster and test, in its first 30 lines', () => {
     const screen = lines.slice(0, 30).join('\n');
-    for (const part of ['](docs/watch.svg)', 'npm run demo', `lab run ${firstLab}`, 'replab up', 'npm test'])
+    for (const part of ['](docs/watch.svg)', 'npm run demo', 'lab next', 'replab up', 'npm test'])
       expect(screen).toContain(part);
   });
 

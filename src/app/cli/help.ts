@@ -1,6 +1,5 @@
 import type { Command, Option } from '../commands/command.ts';
 import { commandNames, commands, groups } from '../commands/commands.ts';
-import { firstLab } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
 import { readTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
@@ -109,7 +108,7 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
 const introduction =
   'replab: a replication lab in your terminal. Real processes, real faults, measured answers.';
 
-const startHere = [`replab lab run ${firstLab}`, 'replab up', 'replab put x 1', 'replab status'];
+const startHere = ['replab lab next', 'replab up', 'replab put x 1', 'replab status'];
 
 const exitWords: Readonly<Record<keyof typeof exitCodes, string>> = {
   ok: 'ok',

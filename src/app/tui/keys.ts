@@ -87,7 +87,7 @@ const viewWords: Readonly<Record<ViewName, string>> = {
   links: 'links: which nodes reach each other, and what faults hold back',
   keys: 'keys: their values, first those that differ between the nodes',
   events: 'events, with a column for each node',
-  map: 'map: the nodes, and the cuts between them',
+  map: 'map: a picture of clients, nodes, values and links',
 };
 
 const pageRows = 10;

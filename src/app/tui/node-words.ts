@@ -1,7 +1,7 @@
 import { wholeUnits } from '../../lib/duration.ts';
 import { isClientPlace } from '../../model/place.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
-import { judgeState } from '../commands/shared/replica-state.ts';
+import { judgeState, type ShownState } from '../commands/shared/replica-state.ts';
 import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';
 import type { Cell } from '../../replication/observer.ts';
 import type { Span } from './line.ts';
@@ -9,7 +9,10 @@ import type { Scene } from './scene.ts';
 
 /** The role or state of a node as a sign and a word, because colour alone is not readable for everyone. */
 export function roleOf(node: NodeView, { kind, snapshot, glyphs }: Scene): Span {
-  const { text, paint, sign, isReplaced } = judgeState(node, snapshot, kind.face, wholeUnits);
+  return showState(judgeState(node, snapshot, kind.face, wholeUnits), glyphs);
+}
+
+export function showState({ text, paint, sign, isReplaced }: ShownState, glyphs: Scene['glyphs']): Span {
   const words = `${glyphs[sign]} ${text}${isReplaced ? ' OLD' : ''}`;
   return paint === null ? words : [paint, words];
 }
@@ -19,12 +22,6 @@ export function lateWord({ troubles, behind }: NodeView): string {
   const [trouble] = troubles ?? [];
   if (trouble !== undefined) return ` ${trouble}`;
   return (behind ?? 0) > 0 ? ` -${behind}` : '';
-}
-
-/** The sign of `roleOf` without the word. */
-export function signOf(node: NodeView, scene: Scene): Span {
-  const role = roleOf(node, scene);
-  return typeof role === 'string' ? role[0]! : [role[0], role[1][0]!];
 }
 
 /**

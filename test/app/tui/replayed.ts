@@ -31,6 +31,16 @@ const operations = [
   makeOperation(3, { input: 'Bob', outcome: 'fail', startMs: 10_000, endMs: 10_500 }),
 ];
 
+const text = [
+  { beganMs: 1000 },
+  ...operations.flatMap(({ input, output, outcome, startMs, endMs, ...rest }) => [
+    { ...rest, type: 'invoke', value: input, time: startMs! * 1e6 },
+    { ...rest, type: outcome, value: output, time: endMs! * 1e6 },
+  ]),
+]
+  .map((line) => JSON.stringify(line))
+  .join('\n');
+
 /** Writes from 1 s to 10.5 s, two leaders at 12 s, a quiet minute, and a repair at 72 s. */
 export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
   const recording = {
@@ -39,7 +49,7 @@ export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
     histories: [
       {
         name: 'l1',
-        text: '',
+        text,
         beganMs: 1000,
         history: { header: {}, keyed: false, operations },
       },

@@ -5,9 +5,6 @@ import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { ownFile } from './own-files.ts';
 
-/** The lab with which new users should begin. */
-export const firstLab = 'leader-follower';
-
 /** The folder of the labs that come with replab. */
 export function ownLabs(): string {
   return ownFile('labs');

@@ -6,19 +6,11 @@ import type { SeenOperation } from '../../observe/observation.ts';
 import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
 import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
-import { showText, showValues } from './words.ts';
+import { showText, showSiblings } from './words.ts';
 
 /** The first of these forms that fits, or else the last one. */
 export function firstFitting(width: number, ...forms: readonly Line[]): Line {
   return forms.find((form) => widthOfLine(form) <= width) ?? forms.at(-1)!;
-}
-
-export function describeRole(
-  { state: { text, paint, sign, isReplaced } }: StoryNode,
-  { glyphs }: PictureStory,
-): Span {
-  const words = `${glyphs[sign]} ${text}${isReplaced ? ' OLD' : ''}`;
-  return paint === null ? words : [paint, words];
 }
 
 /** The value of a key at a node, with a mark if it differs, and with its author if there is room. */
@@ -28,15 +20,18 @@ export function describeCopy(key: StoryKey, node: StoryNode, width: number, stor
     const write = findLastArrived(key, node, story);
     const value = write && findWritten(write);
     return [
-      ['dim', value === undefined ? '?' : `(${showValues(value === null ? [] : [value], width - 2, story)})`],
+      [
+        'dim',
+        value === undefined ? '?' : `(${showSiblings(value === null ? [] : [value], width - 2, story)})`,
+      ],
     ];
   }
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
-  if (copy.state === 'hint') return [['caution', `hint ${showValues(copy.values, width - 5, story)}`]];
+  if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
   const isOdd = key.odd.includes(node.id);
   const mark = isOdd ? ` ${story.glyphs.differs}` : '';
   const text =
-    (copy.state === 'deleted' ? 'deleted' : showValues(copy.values, width - mark.length, story)) + mark;
+    (copy.state === 'deleted' ? 'deleted' : showSiblings(copy.values, width - mark.length, story)) + mark;
   const usual = key.changed.includes(node.id) ? 'bold' : copy.values.length === 0 ? 'dim' : null;
   const paint = isOdd ? 'bad' : copy.values.length > 1 ? 'caution' : usual;
   const value: Span = paint === null ? text : [paint, text];

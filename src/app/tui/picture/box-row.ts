@@ -2,7 +2,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import { widthOf } from '../line.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
-import { showText, showValues } from './words.ts';
+import { showText, showSiblings } from './words.ts';
 
 /** The nodes that get a box, side by side. */
 export interface BoxRow {
@@ -70,7 +70,7 @@ export function placeBoxes(
     Math.floor((columns - margin - 2 * edge + gap) / nodes.length) - gap;
   const keyWidth = Math.max(3, ...keys.map(({ key }) => widthOf(showText(key, 24, story))));
   const values = keys.flatMap(({ copies }) => nodes.flatMap(({ id }) => copies[id] ?? []));
-  const valueWidth = Math.max(7, ...values.map((copy) => widthOf(showValues(copy.values, 60, story))));
+  const valueWidth = Math.max(7, ...values.map((copy) => widthOf(showSiblings(copy.values, 60, story))));
   // The frame, its padding, two blanks after the key, and the mark of a value that differs.
   const needed = keyWidth + valueWidth + 8;
   const hasMargin = nodes.length > 1 && shareOf(0) < Math.max(needed, boxWidths.usual);

@@ -1,7 +1,8 @@
 import { count } from '../../../lib/text.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../line.ts';
-import { describeCopy, describeLog, describeRole, firstFitting, listNodeNotes } from './box-lines.ts';
+import { showState } from '../node-words.ts';
+import { describeCopy, describeLog, firstFitting, listNodeNotes } from './box-lines.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
 import { showText } from './words.ts';
@@ -19,7 +20,7 @@ function innerWidth({ width, padding }: BoxRow): number {
 
 /** True if the top of each frame has room for the role. Otherwise the role takes the first row. */
 export function hasRoleInTitle({ boxes, width }: BoxRow, story: PictureStory): boolean {
-  return boxes.every(({ node }) => widthOfLine([node.id, describeRole(node, story)]) + 5 <= width);
+  return boxes.every(({ node }) => widthOfLine([node.id, showState(node.state, story.glyphs)]) + 5 <= width);
 }
 
 export function countNoteRows(row: BoxRow, story: PictureStory): number {
@@ -54,7 +55,7 @@ export function listBoxLines(
 }
 
 function shortenRole(node: StoryNode, width: number, story: PictureStory): Line {
-  const role = describeRole(node, story);
+  const role = showState(node.state, story.glyphs);
   return firstFitting(width, [role], [[node.state.paint ?? 'dim', spanText(role).slice(2)]]);
 }
 
@@ -105,7 +106,7 @@ function drawFrame(
     for (const at of [x, x + row.width - 1]) canvas.write(at, y + down, [[paint, side]]);
   canvas.write(x, y + height - 1, [[paint, box.bottomLeft + edge + box.bottomRight]]);
   const name: Line = [['bold', `${isSelected ? selected : ' '}${node.id} `]];
-  const title: Line = hasRoleInTitle(row, story) ? [...name, describeRole(node, story), ' '] : name;
+  const title: Line = hasRoleInTitle(row, story) ? [...name, showState(node.state, story.glyphs), ' '] : name;
   const { epoch } = node.sketch;
   const epochs = node.leads && !node.state.isReplaced && epoch !== undefined ? [`epoch ${epoch} `] : [];
   canvas.write(

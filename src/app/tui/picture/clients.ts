@@ -5,7 +5,7 @@ import type { Canvas } from '../canvas.ts';
 import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
-import { nameSeenClient, showText, showValues } from './words.ts';
+import { nameSeenClient, showText, showSiblings } from './words.ts';
 
 const commandNames = new Map([
   ['write', 'put'],
@@ -124,7 +124,7 @@ function describeOperation(
   const words = [
     commandNames.get(f) ?? showText(f, 8, story),
     ...(key === null ? [] : [showText(key, width, story)]),
-    ...inputs.slice(0, 3).map((texts) => showValues(texts, width, story)),
+    ...inputs.slice(0, 3).map((texts) => showSiblings(texts, width, story)),
     ...(namesNode && answer?.node != null ? [`at ${showText(answer.node, 6, story)}`] : []),
   ];
   const told: Line = [
@@ -147,7 +147,7 @@ function describeAnswer(
   if (outcome === 'info') return ['caution', '? unknown'];
   if (outcome === 'fail')
     return ['bad', f === 'cas' && error === null ? 'not swapped' : f === 'read' ? 'failed' : 'refused'];
-  return f === 'read' ? ['bold', showValues(listTexts(value), width, story)] : ['good', 'ok'];
+  return f === 'read' ? ['bold', showSiblings(listTexts(value), width, story)] : ['good', 'ok'];
 }
 
 function describeDetail(f: string, { error, replicas }: SeenAnswer): string {

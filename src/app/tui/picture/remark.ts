@@ -1,6 +1,6 @@
 import type { ConflictVersion } from '../../../cluster/client/listed-conflict.ts';
 import { shortDuration } from '../../../lib/duration.ts';
-import { count, someOf } from '../../../lib/text.ts';
+import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import type { HealthFinding } from '../../../replication/observer.ts';
 import { findWritten, hasVanished, isAcknowledgedWrite, listTexts } from '../../observe/anomalies.ts';
@@ -313,7 +313,7 @@ function asSentence(clause: string, { ascii }: PictureStory): string {
 }
 
 function listNodes(ids: readonly NodeId[]): string {
-  return ids.length <= 4 ? nodeList(ids) : someOf(ids);
+  return ids.length <= 4 ? nodeList(ids) : count(ids.length, 'node');
 }
 
 function who({ client }: SeenOperation, story: PictureStory): string {

@@ -11,7 +11,7 @@ export function showText(text: string, width: number, { ascii, glyphs }: Look): 
 }
 
 /** Siblings stand side by side. Quotes keep a value apart from the picture's own words and signs. */
-export function showValues(values: readonly string[], width: number, look: Look): string {
+export function showSiblings(values: readonly string[], width: number, look: Look): string {
   if (values.length === 0) return 'nothing';
   const texts = values.map((one) => (/^(?:|\?|nothing|deleted)$|^[\s(]|\s$|\|/.test(one) ? `"${one}"` : one));
   const whole = showText(texts.join(' | '), width + 1, look);

@@ -23,6 +23,9 @@ export const helpView: View = (scene, { columns, rows }) => {
   const page: readonly Line[] = [
     ...listGaps(scene, columns),
     ...lines,
+    [['bold', 'The signs of the map']],
+    ...listSigns(scene).flatMap(([sign, means]) => explained(sign, means, columns)),
+    [],
     ...explainMarks(scene, columns),
     [['bold', 'All findings of the first line']],
     ...findingsOf(scene).flatMap(({ level, text }) =>
@@ -49,6 +52,24 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
     ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
     ...(kind.face.leaderPer === 'shard' ? explained(glyphs.leader, 'a node is promoted', columns) : []),
     [],
+  ];
+}
+
+function listSigns({
+  glyphs: { differs, cut, entry, noEntry },
+  kind,
+}: Scene): readonly (readonly [sign: string, means: string])[] {
+  return [
+    [differs, 'the value differs from that of other nodes'],
+    ['! STALE', 'a newer write was acknowledged before this read began'],
+    [`${cut} LOST`, 'the write was acknowledged, but the cluster has not kept it'],
+    kind.rules.locateKey === undefined
+      ? [
+          `log ${entry}${noEntry}${cut}`,
+          'an entry that the node has, one that it lacks, and one that the leader lacks',
+        ]
+      : ['not a home', 'other nodes keep this key'],
+    ['(value)', 'the node was not read; this is the last recorded write that reached it'],
   ];
 }
 

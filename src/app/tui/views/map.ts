@@ -31,7 +31,9 @@ export const mapView: View = (scene, { columns, rows }) => {
   if (faults.length > 0 && top.length + faults.length < rows) top.push([], ...faults);
   const left = rows - top.length - 1;
   return body(
-    left < leastEventRows ? top : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
+    left < leastEventRows || scene.events.length === 0
+      ? top
+      : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
   );
 };
 

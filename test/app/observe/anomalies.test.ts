@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { parseOperations } from '../../../src/app/observe/operations.ts';
+import { healthy } from '../tui/story.ts';
+import { observationOf, operationsOf } from './seen.ts';
+
+const isStale = (lines: string, values = {}) =>
+  observationOf(healthy(3, 9, 0), operationsOf(...lines.split(', ')), values).operations.at(-1)!.missed !==
+  undefined;
+
+test.for([
+  ['a write x 1, a write x 2, b read x 1', true],
+  ['a write x 1, b read x -', true],
+  ['a write x 1, a delete x -, b read x 1', true],
+  ['a write x 1, a write x 2, a write x 1 n1 fail, b read x 1', true],
+  ['a write x 1, a write x 2, a write x 1, b read x 1', false],
+  ['a write x 1, a delete x -, b read x -', false],
+  ['a write x 1, a write y 2, b read x 1', false],
+  ['a write x 1, a write x 2 n1 info, b read x 1', false],
+  ['a write x 1 n1 info, a write x 2, b read x 1', false],
+  ['a write x 1 n1 slow, c write x 2, b read x 1', false],
+  ['a write x 1, a write x 2 n1 slow, b read x 1', false],
+  ['a write x 1, a write x 2 n1 lost, b read x 1', false],
+  ['a write x 2, a write x 1, a incr x 1, b read x 2', false],
+  ['a write x 1, b read x foreign', false],
+] as const)('%s: stale is %s', ([lines, stale]) => {
+  expect(isStale(lines)).toBe(stale);
+});
+
+test('a read is not stale if another program may have deleted the key', () => {
+  expect(isStale('a write x 1, b read x -', { x: [null, null, null] })).toBe(false);
+  expect(isStale('a write x 1, b read x -', { x: ['1', null, null] })).toBe(true);
+});
+
+test('the end of a history gives its whole operations, unless it is from before a reset', () => {
+  const lines = [
+    '{"beganMs":100,"life":"a"}',
+    '{"type":"ok","process":1,"f":"read","key":"cut off"}',
+    '{"type":"invoke","process":1,"f":"write","key":"x","value":1,"time":1000000}',
+    '{"type":"inv',
+    '{"type":"invoke","process":2,"f":"read","key":"x","session":"bob"}',
+    '{"type":"fail","process":1,"f":"write","node":"n2","error":"not-leader","time":3000000}',
+  ];
+  expect(parseOperations('manual', lines, 'a')).toMatchObject([
+    { client: null, startMs: 101, answer: { outcome: 'fail', endMs: 103, node: 'n2', error: 'not-leader' } },
+    { client: 'bob', answer: null },
+  ]);
+  expect(parseOperations('manual', lines, 'b')).toEqual([]);
+});

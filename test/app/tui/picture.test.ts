@@ -1,0 +1,87 @@
+import fc from 'fast-check';
+import stringWidth from 'string-width';
+import { expect, test } from 'vitest';
+import type { Observation } from '../../../src/app/observe/observation.ts';
+import { lineText } from '../../../src/app/tui/line.ts';
+import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
+import { observationOf, operationsOf } from '../observe/seen.ts';
+import { behind, halved, healthy, noLeader, twoLeaders } from './story.ts';
+
+const draw = (seen: Observation, columns = 80, rows = 19, more = {}) =>
+  drawPicture(seen, { size: { columns, rows }, ascii: false, ...more }).map(lineText);
+const asText = (lines: readonly string[]) => lines.join(' ').replaceAll(/\s+/g, ' ');
+
+test.for([2, 3, 5, 9, 50])('a split brain of %i nodes shows both values and who wrote them', (nodes) => {
+  const operations = operationsOf('alice write seat Alice n1 lost', 'bob write seat Bob n2');
+  const seat = Array.from({ length: nodes }, (_, i) => (i === 0 ? 'Alice' : 'Bob'));
+  for (const rows of [10, 19])
+    expect(asText(draw(observationOf(twoLeaders(nodes, 20, 0), operations, { seat }), 80, rows))).toMatch(
+      /alice: put seat Alice → ok ✕ LOST.*bob: put seat Bob → ok.*Alice ≠.*✕.*Bob ≠.*! Two leaders/,
+    );
+});
+
+test.for([
+  ['al write x 1, al read x - n3', 'Stale read: al wrote "1" to x, and then read nothing from n3.'],
+  ['al write x 1, bo read x 1, bo read x - n3', 'Back in time: bo read "1" for x, and then nothing from n3.'],
+  ['al write x 1, bo write y 2, cy read y 2 n3, cy read x - n3', 'Wrong order: cy sees "2", but not "1"'],
+  ['al write x 1', `The nodes differ in x: n1 and n2 have al's "1", but n3 has nothing.`],
+] as const)('the sentence for %s', ([lines, sentence]) => {
+  const seen = observationOf(behind(3, 9, 1, 0), operationsOf(...lines.split(', ')), { x: ['1', '1', null] });
+  expect(asText(draw(seen))).toContain(sentence);
+});
+
+test('a node that was not read has no plain value, and the picture does not say that all are equal', () => {
+  const text = asText(draw(observationOf(noLeader(3, 9, 0), operationsOf('al write x 1 n1'), { x: [] })));
+  expect(text).toMatch(/n1 ✕ killed.* x \(1\) .* x \? .* x \? .*! No leader/);
+});
+
+test('among 50 nodes, the leader, the selected node and each kind of trouble have a box or a line', () => {
+  const text = asText(draw(observationOf(halved(50, 99, 0), []), 80, 19, { selected: 'n12' }));
+  for (const part of [
+    'n1 ★ leader',
+    '›n12',
+    'n7 ✕ killed',
+    'and 46 more nodes',
+    'paused n9',
+    'cut off, up to 12 behind n27-n50',
+  ])
+    expect(text).toContain(part);
+});
+
+test('any text fits any size, and leaves the frames straight', () => {
+  const snapshots = [
+    healthy(1, 0, 0),
+    behind(2, 9, 3, 0),
+    twoLeaders(3, 9, 0),
+    noLeader(5, 99, 0),
+    halved(12, 99, 0),
+  ];
+  const text = fc.string({
+    unit: fc.constantFrom('a', 'word', '東', '👩‍👩‍👧', 'e\u0301', '\u001B[2J', '\n', '|'),
+    maxLength: 30,
+  });
+  const size = [fc.integer({ min: 20, max: 200 }), fc.integer({ min: 0, max: 50 })] as const;
+  fc.assert(
+    fc.property(
+      fc.constantFrom(0, 1, 2, 3, 4),
+      fc.tuple(text, text),
+      ...size,
+      fc.boolean(),
+      (i, [key, value], columns, rows, ascii) => {
+        const operations = operationsOf(`${value} write ${key} ${value} n1`, `${key} read ${key} - n2`);
+        const lines = draw(
+          observationOf(snapshots[i]!, operations, { [key]: [value, null] }),
+          columns,
+          rows,
+          { ascii },
+        );
+        expect(lines.length).toBeLessThanOrEqual(rows);
+        expect(lines.join('')).toMatch(ascii ? /^[ -~]*$/ : /^\P{Cc}*$/u);
+        for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(columns);
+        const top = lines.findIndex((line) => /┌ n\d/.test(line));
+        const framed = top < 0 ? [] : lines.slice(top, top + 2).map((line) => stringWidth(line.trimEnd()));
+        expect(new Set(framed).size).toBeLessThanOrEqual(1);
+      },
+    ),
+  );
+});

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
+import type { Observation } from '../../src/app/observe/observation.ts';
+import { observeCluster } from '../../src/app/observe/observe-cluster.ts';
+import { lineText } from '../../src/app/tui/line.ts';
+import { drawPicture } from '../../src/app/tui/picture/picture.ts';
+import { cluster } from './replab.ts';
+
+async function start(options: string) {
+  const own = await cluster(...options.split(' '));
+  let before: Observation | undefined;
+  /** Runs the lines, and returns the picture after them with single blanks. */
+  const step = async (...lines: readonly string[]) => {
+    for (const line of lines) await own.ok(...line.split(' '));
+    const seen = await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, (open) =>
+      observeCluster(open),
+    );
+    const drawn = drawPicture(seen, { size: { columns: 80, rows: 19 }, ascii: false, before });
+    before = seen;
+    return drawn.map(lineText).join(' ').replaceAll(/\s+/g, ' ');
+  };
+  return { own, step };
+}
+
+test('leaderless: a look repairs nothing, and the repair by a read is an arrow', async () => {
+  const { step } = await start('--mode leaderless');
+  const missing = /\(on n1 n2\).* x a \| b .* x a \| b .* x nothing ≠ .*n1→n3 loses 100%/;
+  expect(
+    await step('link n1:n3 --loss 100% --class store', 'put x a --at n1 --as al', 'put x b --at n1 --as bo'),
+  ).toMatch(missing);
+  await step('heal');
+  expect(await step('get x --replicas n3')).toContain('get x → nothing (from n3) ! STALE');
+  expect(await step('get x --r all --at n1', 'wait converged')).toMatch(
+    /─ read repair: x ─+►.*Read repair: n3/,
+  );
+});
+
+test('multi-leader: regions are frames, and a conflict names both versions, also in a replay', async () => {
+  const { own, step } = await start('--mode multi-leader --regions eu:n1/us:n2 --conflict lww-wall');
+  const apart = await step(
+    'skew n1 --offset 45m',
+    'isolate n1',
+    'put t Draft --at n1 --as al',
+    'put t Final --at n2 --as bo',
+  );
+  expect(apart).toMatch(/ eu ╌.* us ╌.*Draft ≠ by al.*Final ≠ by bo.*clock 45m ahead.*✕ cut/);
+  const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", written earlier/;
+  expect(await step('heal', 'wait converged')).toMatch(lost);
+  await own.ok('down', '--keep');
+  expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(lost);
+});
+
+test('a row that has diverged stands in the boxes', async () => {
+  const { own, step } = await start('--nodes 2 --log statement');
+  await own.ok('sql', 'create table dice (id integer primary key, n); insert into dice values (1, random())');
+  expect(await step('expect divergence.state="diverged" --within 20s')).toMatch(
+    /dice 1 n .*\d{9}.*\d{9} ≠.*! The nodes differ/,
+  );
+});
