@@ -31,5 +31,5 @@ n3 was cut off from the other nodes, so it answered with the old value.
 Make replab a command of this terminal, and start the course:
 
   export PATH="$PWD/bin:$PATH"
-  replab lab run leader-follower
+  replab lab next
 END

@@ -1,93 +1,80 @@
 /**
- * Draws docs/watch.svg, the picture of `watch` in the README: a real cluster, cut in two under writes, with
- * a leader on each side. What it shows is what the screen shows: the same model, fed by the same stream, and
- * the same views; only the terminal is left out.
+ * Draws the two pictures of the README from real runs. docs/watch.svg is an animation of `watch`: its frames come from
+ * the model and views of the screen, and only the terminal is left out. docs/scene.svg is a scene of a lab's page.
  *
  *   npm run picture
  */
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { setTimeout as wait } from 'node:timers/promises';
-import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
-import { follow } from '../src/app/tui/feed.ts';
+import { observeCluster } from '../src/app/observe/observe-cluster.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
 import { plainPainter, type Line } from '../src/app/tui/line.ts';
 import { ScreenModel } from '../src/app/tui/model.ts';
-import { toSvg } from './svg.ts';
+import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
+import { animateScreens } from './svg.ts';
 
-const size = { columns: 112, rows: 33 };
+/** The command of each frame, and the condition that the frame waits for. */
+const steps: readonly (readonly [line: string, condition?: string])[] = [
+  ['put seat free', 'caught-up'],
+  ['isolate n1'],
+  ['put seat Alice --at n1 --as alice'],
+  ['get seat --at n2 --as bob'],
+  ['promote n2 --force'],
+  ['put seat Bob --at n2 --as bob', 'caught-up n3'],
+  ['heal', 'caught-up'],
+];
+const size = { columns: 96, rows: 21 };
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
-const env = { ...process.env, XDG_STATE_HOME: stateHome };
 
 try {
-  replab('up', '-c', 'demo', '--nodes', '5', '--sync', '1');
-  const lines = await withCluster({ cluster: 'demo', root: join(stateHome, 'replab') }, story);
-  writeFileSync(join(root, 'docs/watch.svg'), toSvg(lines, size.columns));
+  replab('up');
+  const screens = await withCluster({ cluster: null, root: join(stateHome, 'replab') }, playSteps);
+  const about = {
+    columns: size.columns,
+    still: 5,
+    label: 'replab watch: a stale read, two leaders and a lost write',
+  };
+  writeFileSync(join(root, 'docs/watch.svg'), animateScreens(screens, about));
+  replab('lab run split-brain --ci --report docs/scene.svg');
 } finally {
-  replab('down', '-c', 'demo');
+  replab('down');
   rmSync(stateHome, { recursive: true, force: true });
 }
 
-/** A follower falls behind and catches up; then the network splits, and the other side promotes its own. */
-async function story(cluster: ClusterConnection): Promise<readonly Line[]> {
-  const snapshot = await cluster.freshSnapshot();
+async function playSteps(cluster: ClusterConnection): Promise<readonly (readonly Line[])[]> {
   const model = new ScreenModel({
     kind: cluster.kind,
-    snapshot,
-    view: 'overview',
+    snapshot: await cluster.freshSnapshot(),
+    view: 'map',
     ascii: false,
     called: 'replab',
     painter: plainPainter,
     size,
     nowMs: performance.now(),
   });
-  const heard = follow(cluster, snapshot, 250, {
-    event: (event) => model.add([event]),
-    snapshot: (now) => model.receive(now, performance.now()),
-    silent: (ms) => model.silent(ms),
+  const screens: (readonly Line[])[] = [];
+  for (const [line, condition] of steps) {
+    const text = replab(line).split('\n')[0]!;
+    model.ended(model.began(`replab ${line}`, line.split(' ')), { ok: true, exit: 0, text });
+    if (condition !== undefined) replab(`wait ${condition}`);
+    const seen = await observeCluster(cluster);
+    model.receive(seen.snapshot, performance.now());
+    model.observed(seen);
+    screens.push(frameOf(model.scene(), size).lines);
+  }
+  return screens;
+}
+
+function replab(line: string): string {
+  const env = { ...process.env, XDG_STATE_HOME: stateHome, NO_COLOR: '1' };
+  return execFileSync(process.execPath, ['bin/replab.js', ...line.split(' '), '-q'], {
+    cwd: root,
+    env,
+    encoding: 'utf8',
   });
-  heard.catch(() => {});
-  const old = await writeTo(snapshot.nodes[0]!.address.client!, 30);
-  await wait(2500);
-  replab('isolate', 'n4');
-  await wait(2500);
-  replab('heal');
-  await wait(2000);
-  replab('partition', 'n1,n2/n3,n4,n5');
-  await wait(1500);
-  replab('promote', 'n3', '--force');
-  const young = await writeTo(snapshot.nodes[2]!.address.client!, 18);
-  await wait(2000);
-  const { lines } = frameOf(model.scene(), size);
-  old();
-  young();
-  return lines;
-}
-
-function replab(...words: readonly string[]): void {
-  execFileSync(process.execPath, [join(root, 'bin/replab.js'), ...words, '-q'], { env, stdio: 'ignore' });
-}
-
-/** Writes a second, until the answered function is called. */
-async function writeTo(address: string, perSecond: number): Promise<() => void> {
-  const [host, port] = address.split(':');
-  const socket = connect(Number(port), host);
-  await once(socket, 'connect');
-  socket.resume();
-  let written = 0;
-  const timer = setInterval(() => {
-    written += 1;
-    socket.write(`SET cart:${written % 20} ${written}\r\n`);
-  }, 1000 / perSecond);
-  return () => {
-    clearInterval(timer);
-    socket.destroy();
-  };
 }

@@ -17,12 +17,41 @@ const inks: Readonly<Record<Paint, Ink>> = {
   alarm: { fill: '#ffffff', bold: true, ground: '#b62324' },
 };
 
-/** Lines of the screen as a picture: a text a span, each stretched to its cells, so that no font moves a column. */
-export function toSvg(lines: readonly Line[], columns: number): string {
-  const [cell, leading, margin] = [8.4, 18, 14];
+/** With more leading, the lines of boxes would have gaps. */
+const [cell, leading, margin] = [8.4, 16.3, 14];
+const secondsEach = 3;
+
+/** Shows the screens in turn, for ever. A viewer without animations shows the one with the index `still`. */
+export function animateScreens(
+  screens: readonly (readonly Line[])[],
+  { columns, still, label }: { readonly columns: number; readonly still: number; readonly label: string },
+): string {
   const width = Math.ceil(columns * cell + 2 * margin);
-  const height = lines.length * leading + 2 * margin;
-  const drawn = lines.flatMap((line, row) => {
+  const height = Math.ceil(screens[0]!.length * leading + 2 * margin);
+  const seconds = screens.length * secondsEach;
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${label}">`,
+    '<style>',
+    'text { white-space: pre }',
+    `@keyframes turn { 0% { opacity: 1 } ${(100 / screens.length).toFixed(4)}%, 100% { opacity: 0 } }`,
+    `@media (prefers-reduced-motion: no-preference) { .screen { animation: turn ${seconds}s step-end infinite } }`,
+    '</style>',
+    `<rect width="${width}" height="${height}" rx="8" fill="#0d1117"/>`,
+    `<g font-family="Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14" xml:space="preserve">`,
+    ...screens.flatMap((lines, i) => [
+      `<g class="screen" opacity="${Number(i === still)}" style="animation-delay: ${i * secondsEach - seconds}s">`,
+      ...drawLines(lines),
+      '</g>',
+    ]),
+    '</g>',
+    '</svg>',
+    '',
+  ].join('\n');
+}
+
+/** Each span is stretched to its cells, so that no font moves a column. */
+function drawLines(lines: readonly Line[]): readonly string[] {
+  return lines.flatMap((line, row) => {
     let at = 0;
     return line.flatMap((span) => {
       const text = typeof span === 'string' ? span : span[1];
@@ -35,7 +64,7 @@ export function toSvg(lines: readonly Line[], columns: number): string {
         ink.ground === undefined
           ? []
           : [
-              `<rect x="${px(x)}" y="${y}" width="${px(cells * cell)}" height="${leading}" fill="${ink.ground}"/>`,
+              `<rect x="${px(x)}" y="${px(y)}" width="${px(cells * cell)}" height="${leading}" fill="${ink.ground}"/>`,
             ];
       if (text.trim() === '') return ground;
       const start = widthOf(text) - widthOf(text.trimStart());
@@ -43,19 +72,10 @@ export function toSvg(lines: readonly Line[], columns: number): string {
       const weight = ink.bold ? ' font-weight="bold"' : '';
       return [
         ...ground,
-        `<text x="${px(x + start * cell)}" y="${y + 13}" textLength="${px(widthOf(shown) * cell)}" lengthAdjust="spacingAndGlyphs" fill="${ink.fill}"${weight}>${escaped(shown)}</text>`,
+        `<text x="${px(x + start * cell)}" y="${px(y + 13)}" textLength="${px(widthOf(shown) * cell)}" lengthAdjust="spacingAndGlyphs" fill="${ink.fill}"${weight}>${escaped(shown)}</text>`,
       ];
     });
   });
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="replab watch: two leaders after a partition">`,
-    `<rect width="${width}" height="${height}" rx="8" fill="#0d1117"/>`,
-    `<g font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14" xml:space="preserve">`,
-    ...drawn,
-    '</g>',
-    '</svg>',
-    '',
-  ].join('\n');
 }
 
 function px(value: number): string {
