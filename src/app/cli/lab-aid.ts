@@ -1,7 +1,6 @@
 import type { LabAid } from '../lab/aid.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { type Output, wantsColour } from './output.ts';
-import type { Observation } from '../observe/observation.ts';
 import { trustColours } from './guard.ts';
 import { readable } from './readable.ts';
 import { createProgress } from './progress.ts';
@@ -40,7 +39,7 @@ export function labAid(
   };
 }
 
-async function drawAsText(now: Observation, before?: Observation): Promise<string> {
+async function drawAsText(...[now, before]: Parameters<NonNullable<LabAid['draw']>>): Promise<string> {
   const { printPicture } = await import('../tui/lab/print-picture.ts');
   const { stdout, env } = process;
   return trustColours(printPicture(now, before, stdout.columns || 80, wantsColour(stdout, env)));

@@ -1,3 +1,5 @@
+import { findClusterName } from '../../lab/named-clusters.ts';
+import { commandsOfSlide } from '../../lab/slide.ts';
 import { labelCoursePlace } from '../../lab/place.ts';
 import { justify, paintLine, safe, widthOfLine, type Line, type Painter, type Span } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
@@ -69,7 +71,13 @@ function headingLine(model: LabModel): Line {
     const heading = page === 'question' && chapter.question === null ? null : namedPages[page].heading;
     return labelRule(model, heading === null ? [] : [` ${heading} `], []);
   }
-  const labels = [page.heading, page.isFix ? 'the fix' : null].filter((one) => one !== null);
+  // The nodes of all clusters have the same names, so the picture alone does not say which one it shows.
+  const cluster = findClusterName(
+    commandsOfSlide(page).find(({ line }) => line === page.pictureLine)?.words ?? [],
+  );
+  const labels = [page.heading, page.isFix ? 'the fix' : null, cluster && `cluster ${cluster}`].filter(
+    (one) => one !== null,
+  );
   const left = labels.length === 0 ? [] : [` ${safe(labels.join(` ${glyphs.dot} `), ascii)} `];
   return labelRule(model, left, [['dim', ` step ${slides.indexOf(page) + 1} of ${slides.length} `]]);
 }
