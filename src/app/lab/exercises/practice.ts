@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid } from '../aid.ts';
 import type { CourseSettings } from '../course.ts';
@@ -39,6 +40,8 @@ export function practiseTasks(
       signal.throwIfAborted();
     } finally {
       typed.close();
+      // Node.js stops reading the terminal a tick later. A screen that opened before that would get no keys.
+      await nextTurn();
     }
   }
   return { kind: 'stream', items: items() };

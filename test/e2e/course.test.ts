@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { saveProgress } from '../../src/app/lab/progress.ts';
+import { openLab } from '../../src/app/lab/catalogue.ts';
+import { courseLabs } from '../../src/app/lab/syllabus.ts';
+import { shell } from './replab.ts';
+import { expectEnd, inTerminal } from './watching.ts';
+
+test('Enter leads from the screen of an exercise to its task, and from there to the next lab', async () => {
+  const own = shell();
+  const at = courseLabs.indexOf('exercise-why-replicate');
+  for (const name of courseLabs.slice(0, at))
+    saveProgress(join(own.env['XDG_STATE_HOME']!, 'replab'), openLab(null, name), {
+      chapter: 0,
+      answers: [],
+      done: true,
+    });
+  const watching = inTerminal(own, 'lab next', { env: { CI: '' }, rows: 60 });
+  const { terminal } = watching;
+  await terminal.shows(`lab ${at + 1} of`);
+  // The number of steps does not matter here, and a task ignores empty lines.
+  const readOn = (): string => {
+    const text = terminal.lines().join('\n');
+    if (terminal.isAlternate()) terminal.type(text.includes('Answer with a letter') ? 'b' : '\r');
+    return text;
+  };
+  await expect.poll(readOn, { timeout: 60_000, interval: 100 }).toContain('To watch from another terminal');
+  terminal.type('done\r');
+  await terminal.shows('Press Enter to open it');
+  terminal.type('\r');
+  await terminal.shows(`lab ${at + 2} of`);
+  terminal.type('q');
+  await expectEnd(watching, 0, `You left the lab ${courseLabs[at + 1]}`);
+  expect(await own.json('lab')).toMatchObject({ done: at + 1, next: { number: at + 2 } });
+}, 120_000);
