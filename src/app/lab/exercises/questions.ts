@@ -105,7 +105,7 @@ export async function* askQuestions(
   }
 }
 
-/** Of a check that has passed, a student needs only the author's sentence. */
+/** A check that has passed shows only the author's sentence. */
 function* showStep(step: LabStep, talk: Talk): Generator<ReturnType<Talk['output']>> {
   const { text, comment, verdict } = step;
   if (comment !== null) yield talk.output(`# ${comment}`, 'dim');

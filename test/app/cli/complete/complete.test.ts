@@ -50,7 +50,7 @@ describe('words', () => {
   test.for([
     [
       ['lab', ''],
-      ['list', 'show', 'run', 'step', 'new'],
+      ['status', 'next', 'list', 'show', 'run', 'step', 'new'],
     ],
     [['lab', 'run', 'leader-f'], ['leader-follower']],
     [['lab', 'run', 'leader-follower', 'leader-f'], []],
