@@ -1,9 +1,9 @@
 import type { NodeId } from './node-id.ts';
-import type { Cell, ShownReplica } from './observer.ts';
+import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
 
-/** The facts about a mode that the picture of a cluster needs. Both functions get only replicas that have answered. */
+/** The facts about a mode that the picture of a cluster needs. Both functions get the fields of a node that has answered. */
 export interface ModePicture {
-  sketch(replica: ShownReplica): ReplicaSketch;
+  sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
   /** True if the fields show that the replica has applied the write at this position, provided that it is not lost. */
   hasWrite?(replica: ShownReplica, at: string): boolean;
 }
@@ -21,6 +21,11 @@ export interface ReplicaSketch {
   /** How often it has got versions that it lacked, and how many keys its anti-entropy has copied. */
   readonly repairs?: { readonly received: number; readonly copied: number };
   readonly conflicts?: number;
+  /** The number of changes that wait for their causes. */
+  readonly heldBack?: number;
+  readonly isOffline?: boolean;
+  /** It copies only the published part of the data. */
+  readonly hasSubset?: boolean;
   /** Anything else that is unusual, in two or three words each. */
   readonly notes: readonly Cell[];
 }

@@ -54,6 +54,6 @@ test('a row that has diverged stands in the boxes', async () => {
   const { own, step } = await start('--nodes 2 --log statement');
   await own.ok('sql', 'create table dice (id integer primary key, n); insert into dice values (1, random())');
   expect(await step('expect divergence.state="diverged" --within 20s')).toMatch(
-    /dice 1 n .*\d{9}.*\d{9} ≠.*! The nodes differ/,
+    /dice 1 n .*\d{9}.*\d{9} ≠.*! The nodes have diverged/,
   );
 });

@@ -10,7 +10,9 @@ const reporting = new Set(
   'chaos check conflicts diff events faults hints load log logs lost pbs ring sim sql status'.split(' '),
 );
 /** Their output repeats the command line or the picture. */
-const silent = new Set('up down reset set cut isolate partition link skew limit'.split(' '));
+const silent = new Set(
+  'up down reset set cut isolate partition link skew limit kill stop start pause resume'.split(' '),
+);
 
 /** The number of words before the command that `expect-exit` runs. */
 function countWrapping(words: readonly string[]): number {
@@ -52,7 +54,7 @@ export function plainAnswerLines(
   if (wanted?.length === 0) return [];
   const name = nameOfCommand(command);
   const all = said
-    .replace(/(^|\n)exit \d+, as expected$/, '')
+    .replace(/^exit \d+, as expected$/m, '')
     .split('\n')
     .filter((line) => line.trim() !== '');
   const isError = name === 'get' ? /^replab: .*\n +why: /.test(said) : said.startsWith('replab: ');
@@ -64,7 +66,10 @@ export function plainAnswerLines(
   if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
   if (silent.has(name)) return [];
   if (name === 'sql') return lines.map(shortenConfirmation);
-  if (name === 'get') return found === false ? lines.flatMap(shortenMissing) : lines;
+  if (name === 'get')
+    return found === false
+      ? lines.flatMap(shortenMissing)
+      : lines.map((line, i) => (i === lines.length - 1 ? shortenSource(line) : line));
   const ended = lines.filter((line) => line.startsWith('ended '));
   const rest = lines.filter((line) => !ended.includes(line)).map(shortenConfirmation);
   return ended.length === 0 ? rest : [ended.join(', '), ...rest];
@@ -72,14 +77,18 @@ export function plainAnswerLines(
 
 function shortenConfirmation(line: string): string {
   return line
-    .replace(/^ok \d+@\S+,/, 'ok,')
+    .replace(/^ok (\d+@\S+|n\d+),/, 'ok,')
     .replace(/^ok, confirmed by \d+ of \d+ replicas \(([^()]*)\)$/, 'ok, on $1');
+}
+
+function shortenSource(note: string): string {
+  return note.replace(/n\d+ read from \d+ of \d+ replicas \(([^()]*)\)/, 'from $1');
 }
 
 /** The picture calls a missing value "nothing" too. */
 function shortenMissing(line: string): readonly string[] {
   const note = /^.* does not exist;? ?(.*)$/.exec(line)?.[1];
-  return note === undefined ? [line] : ['nothing', note].filter((one) => one !== '');
+  return note === undefined ? [line] : ['nothing', shortenSource(note)].filter((one) => one !== '');
 }
 
 function dropPlumbing(lines: readonly string[]): readonly string[] {
@@ -89,6 +98,7 @@ function dropPlumbing(lines: readonly string[]): readonly string[] {
     .filter((line) => !/^(event \d+$|cluster address |…\/\S+\.ndjson: | *(fix|next): )/.test(line))
     .map((line) =>
       line
+        .replace(/( by [\w-]+)\.[\da-f]{8}#\d+/, '$1')
         .replace(/ · event \d+/, '')
         .replace(/^(replab: | +why: |lab-\S+-[\da-f]{4}: |f\d+ {2})/, '')
         .replace(/^healed f\d+ \((.*?)\):.*/, 'ended $1'),

@@ -184,7 +184,7 @@ class SlideCutter {
     const isTold = sentence !== '' || marks?.point !== undefined;
     const isHelper =
       name === 'wait' || name === 'down' || (name === 'status' && keptNames(command).length > 0);
-    const isFolded = name === 'expect' || (isHelper && !isTold && this.#output === undefined);
+    const isFolded = name === 'expect' || (isHelper && !isTold && marks?.output === undefined);
     if (name === 'down' && isFolded) return this.#addSetUp(command);
     if (this.#isNewStep(command, isFolded, isTold)) this.#beginStep();
     const last = this.#slides.at(-1)!;

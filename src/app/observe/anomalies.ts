@@ -21,6 +21,8 @@ export function isAcknowledgedWrite({ f, answer }: SeenOperation): boolean {
 /** Marks the writes that `isLost` or a conflict names as lost, and the stale reads. Only single commands are judged. */
 export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) => boolean): Observation {
   const hasLostConflict = (write: SeenOperation): boolean =>
+    // Nodes that have diverged disagree about the loser.
+    seen.snapshot.divergence.state !== 'diverged' &&
     seen.conflicts.some(
       ({ key, versions, result }) =>
         key === write.key &&

@@ -26,6 +26,7 @@ export function listDivergedRows({ nodes }: ClusterDiff, most: number): readonly
       return {
         key: column === null ? name : `${name} ${column}`,
         shard: 0,
+        reason: 'found',
         copies: Object.fromEntries(copies),
       };
     }),

@@ -60,7 +60,12 @@ export async function readNodeValues(
           ),
         );
         const known = copies.flatMap((copy, i) => (copy === null ? [] : [[readers[i]!.id, copy] as const]));
-        return { key, shard, copies: Object.fromEntries(known) };
+        return {
+          key,
+          shard,
+          reason: !addsKeys ? 'chosen' : wanted.includes(key) ? 'used' : 'found',
+          copies: Object.fromEntries(known),
+        };
       }),
     );
   } finally {

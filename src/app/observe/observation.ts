@@ -44,6 +44,8 @@ export interface SeenAnswer {
   readonly at: string | null;
   /** The nodes that took part, in modes that choose them for each key. */
   readonly replicas: readonly NodeId[];
+  /** The new value of a counter. */
+  readonly result?: string | null;
   /** The code of the error. */
   readonly error: string | null;
 }
@@ -51,6 +53,8 @@ export interface SeenAnswer {
 export interface SeenKey {
   readonly key: string;
   readonly shard: number;
+  /** Why it was read: the caller has chosen it, a command has used it, or it was found at a node. */
+  readonly reason: 'chosen' | 'used' | 'found';
   /** A node is absent if it was not read. */
   readonly copies: Readonly<Record<NodeId, SeenCopy>>;
 }
@@ -71,7 +75,7 @@ export function listHomeCopies({ copies }: SeenKey): readonly (readonly [NodeId,
 }
 
 /** Copies with the same values, and only those, have the same text. */
-export function identifyCopy({ values }: SeenCopy): string {
+export function identifyCopy({ values }: Pick<SeenCopy, 'values'>): string {
   return JSON.stringify(values.toSorted());
 }
 

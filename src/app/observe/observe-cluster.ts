@@ -89,7 +89,9 @@ export class ClusterObserver {
   async #readConflicts(snapshot: Snapshot, keys: readonly string[]): Promise<readonly ListedConflict[]> {
     const { rules, face, engine } = this.#cluster.kind;
     const nodes = snapshot.nodes.filter(({ role }) => role !== null);
-    const hasAny = nodes.some((node) => (face.fields.picture.sketch({ ...node }).conflicts ?? 0) > 0);
+    const hasAny = nodes.some(
+      (node) => (face.fields.picture.sketch({ ...node }, snapshot.options).conflicts ?? 0) > 0,
+    );
     if (rules.regional === undefined || !hasAny) return [];
     const conflicts: ListedConflict[] = [];
     for (const key of keys.slice(0, mostConflictKeys)) {

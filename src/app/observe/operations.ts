@@ -80,7 +80,7 @@ export function parseOperations(
 }
 
 function parseAnswer(
-  { type, value = null, node, at, replicas = [], error }: Fields,
+  { type, value = null, node, at, replicas = [], error, result }: Fields,
   endMs: number,
 ): SeenAnswer {
   return {
@@ -90,6 +90,7 @@ function parseAnswer(
     node: textOrNull(node),
     at: textOrNull(at),
     replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
+    result: textOrNull(result),
     error: textOrNull(error),
   };
 }

@@ -48,7 +48,12 @@ export class RecordedObserver {
     );
     const keys = listUsedKeys(single)
       .slice(0, mostSeenKeys)
-      .map((key) => ({ key, shard: shardOf(key, shardCount(snapshot)), copies: {} }));
+      .map((key) => ({
+        key,
+        shard: shardOf(key, shardCount(snapshot)),
+        reason: 'used' as const,
+        copies: {},
+      }));
     const findLoss = kind.face.fields.page.createLossFinder?.(past.slice(reset + 1));
     return markAnomalies(
       { kind, snapshot, operations, keys, conflicts: listRecordedConflicts(past.slice(reset + 1), single) },

@@ -37,8 +37,10 @@ export interface RecordedEnd {
   readonly node: NodeId;
   /** The position of a write in the replication log. */
   readonly at?: string;
-  /** The nodes that took part, in modes that choose them for each key. Only the picture reads this. */
+  /** The nodes that took part, in modes that choose them for each key. Checkers ignore this field and the next. */
   readonly replicas?: readonly NodeId[] | undefined;
+  /** The new value of a counter. */
+  readonly result?: string | undefined;
 }
 
 export interface RecordOptions {

@@ -24,6 +24,7 @@ export function observationOf(
   const keys = Object.entries(values).map(([key, all]) => ({
     key,
     shard: 0,
+    reason: 'used' as const,
     copies: Object.fromEntries(
       all.map((one, i) => [`n${i + 1}`, { state: 'stored' as const, values: one === null ? [] : [one] }]),
     ),

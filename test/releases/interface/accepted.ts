@@ -24,6 +24,10 @@ export const accepted: readonly Accepted[] = [
     why: 'The default depends on the mode now. With a single leader, it is still the leader.',
   },
   {
+    difference: /^\w+ commands: replab watch \.--view: no longer default=overview$/,
+    why: 'The screen opens on the picture, and `--view overview` stays. The output for programs, `--json` and `--plain`, has no views.',
+  },
+  {
     difference:
       /^f0f1354 declared: replab\.(snapshot\/1 \.(leaders|nodes)|sim(-options)?\/1 \.options|log-entry\/1 \.discarded).*: gone$/,
     why: 'These fields are still printed, and answers.txt checks them. The code adds them where no type shows it.',

@@ -223,6 +223,7 @@ export async function writeKeys(
       node: done.node,
       at: formatShardPosition(done.shard, done.at),
       replicas: listParticipants(done),
+      result: done.result.kind === 'integer' ? done.result.value : undefined,
     }));
     const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;

@@ -58,14 +58,21 @@ function* listLayouts(model: LabModel, slide: Slide, room: number): Generator<re
 /** A slide with only prose keeps the picture of the step before. */
 function pictureLines(model: LabModel, slide: Slide, rows: number): readonly Line[] | null {
   const [now, ...earlier] = model.observationsTo(slide).toReversed();
-  if (!now) return null;
+  const next = model.slides[model.slides.indexOf(slide) + 1];
+  // Prose that opens a section speaks of the cluster that comes next.
+  const isIntro = slide.pictureLine === null && next?.heading === slide.heading && startsAnew(next);
+  if (!now || isIntro) return null;
   const drawn = model.slides
     .slice(0, model.slides.indexOf(slide) + 1)
     .findLast((one) => one.pictureLine !== null);
-  const isNew = commandsOfSlide(drawn ?? slide).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
+  const isNew = startsAnew(drawn ?? slide);
   const before = isNew ? null : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
   const size = { columns: model.size.columns, rows };
   return model.draw(now, { size, ascii: model.ascii, before: before ?? undefined });
+}
+
+function startsAnew(slide: Slide): boolean {
+  return commandsOfSlide(slide).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
 }
 
 function detailLines(model: LabModel, slide: Slide): readonly Line[] {

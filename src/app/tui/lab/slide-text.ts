@@ -74,6 +74,8 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
       : [...typed, ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint)];
   if (notes.length === 0) return answered;
   const addNote = (note: string): readonly Line[] | null => {
+    // A line of a table says nothing without the others.
+    if (note.includes('  ')) return null;
     const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(note, ascii)})`]];
     return widthOfLine(noted) <= size.columns ? [...answered.slice(0, -1), noted] : null;
   };

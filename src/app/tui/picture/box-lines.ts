@@ -1,5 +1,7 @@
 import { shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
+import { outlineFault } from '../../../faults/faults.ts';
+import type { FaultView } from '../../../model/snapshot.ts';
 import { isClientPlace } from '../../../model/place.ts';
 import { findWritten, isAcknowledgedWrite } from '../../observe/anomalies.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
@@ -14,7 +16,13 @@ export function firstFitting(width: number, ...forms: readonly Line[]): Line {
 }
 
 /** The value of a key at a node, with a mark if it differs, and with its author if there is room. */
-export function describeCopy(key: StoryKey, node: StoryNode, width: number, story: PictureStory): Line {
+export function describeCopy(
+  key: StoryKey,
+  node: StoryNode,
+  width: number,
+  story: PictureStory,
+  isSibling = false,
+): Line {
   const copy = key.copies[node.id];
   if (copy === undefined) {
     const write = findLastArrived(key, node, story);
@@ -33,9 +41,9 @@ export function describeCopy(key: StoryKey, node: StoryNode, width: number, stor
   const text =
     (copy.state === 'deleted' ? 'deleted' : showSiblings(copy.values, width - mark.length, story)) + mark;
   const usual = key.changed.includes(node.id) ? 'bold' : copy.values.length === 0 ? 'dim' : null;
-  const paint = isOdd ? 'bad' : copy.values.length > 1 ? 'caution' : usual;
+  const paint = isOdd ? 'bad' : copy.values.length > 1 || isSibling ? 'caution' : usual;
   const value: Span = paint === null ? text : [paint, text];
-  const author = key.odd.length === 0 ? null : findAuthor(story, key.key, copy.values)?.client;
+  const author = key.odd.length === 0 && !isSibling ? null : findAuthor(story, key.key, copy.values)?.client;
   return author == null
     ? [value]
     : firstFitting(width, [value, ['dim', ` by ${showText(author, 14, story)}`]], [value]);
@@ -79,7 +87,7 @@ export function describeLog({ view, sketch: { log } }: StoryNode, width: number,
   if (log.unit === 'byte') {
     const position: readonly Span[] = [
       ['dim', `at byte ${log.length}`],
-      ['dim', String(log.length)],
+      ['dim', `${log.length} B`],
       ['dim', shortBytes(log.length)],
     ];
     return firstFitting(width, ...(words.length > 0 ? words : position).map((word) => [word]));
@@ -117,23 +125,28 @@ export function listNodeNotes(
 ): readonly Line[] {
   const { glyphs, snapshot, repairs } = story;
   const warn = (isTrue: boolean, ...texts: readonly string[]): readonly Span[] =>
-    isTrue ? [['caution', texts.find((text) => widthOf(text) <= width) ?? texts.at(-1)!]] : [];
+    isTrue && texts.length > 0
+      ? [['caution', texts.find((text) => widthOf(text) <= width) ?? texts.at(-1)!]]
+      : [];
   const clients = snapshot.links.filter(({ from, to }) => to === id && isClientPlace(from));
+  const cut = clients.filter((link) => link.state === 'held' || link.state === 'reset');
+  const cutOff = cut.length === clients.length ? 'clients' : cut.map(({ from }) => from).join(' ');
+  const led =
+    story.shards.length === 1
+      ? []
+      : story.shards.filter(({ writers }) => writers.includes(id)).map(({ shard }) => shard);
   const skewMs = view.clockErrorMs ?? 0;
   const skew = shortDuration(Math.abs(skewMs));
   const pending = view.pending ?? 0;
   const hints = Object.values(sketch.hints ?? {}).reduce((sum, held) => sum + held, 0);
-  const repaired = repairs.find(({ node }) => node === id)?.count;
+  const repaired = repairs.find(({ node }) => node === id);
   const notes: readonly Span[] = [
-    ...(repaired === undefined ? [] : [['good', `got ${count(repaired, 'repair')}`] as const]),
+    ...(repaired === undefined ? [] : [['good', 'repaired'] as const]),
+    ...(led.length === 0 ? [] : [['good', `leads shard ${led.join(' ')}`] as const]),
     ...sketch.notes.map((note): Span => (typeof note === 'string' ? ['dim', note] : [note.paint, note.text])),
+    ...warn(cut.length > 0, `${glyphs.cut} ${cutOff} cut off`, `${glyphs.cut} ${cutOff}`),
     ...warn(
-      clients.some(({ state }) => state === 'held' || state === 'reset'),
-      `${glyphs.cut} clients cut off`,
-      `${glyphs.cut} clients`,
-    ),
-    ...warn(
-      clients.some(({ state }) => state === 'slow'),
+      clients.some((link) => link.state === 'slow'),
       'slow link to clients',
       'slow clients',
     ),
@@ -147,8 +160,18 @@ export function listNodeNotes(
       `${count(pending, 'write')} waiting`,
       `${pending} waiting`,
     ),
+    ...snapshot.faults.flatMap((fault) => warn(true, ...describeNodeFault(fault, id))),
     ...warn(hints > 0, `holds ${count(hints, 'hint')}`, count(hints, 'hint')),
     ...warn(state.isReplaced === true, `still in epoch ${sketch.epoch}`, `epoch ${sketch.epoch}`),
   ];
   return notes.map((note) => [note]);
+}
+
+/** Forms of a note about a fault inside this node, the longest first. The offset of a clock has a note of its own. */
+function describeNodeFault({ kind, text }: FaultView, id: string): readonly string[] {
+  if (!outlineFault(text).groups.flat().includes(id)) return [];
+  if (kind === 'skew') return text.includes('drift') ? ['clock drifts'] : [];
+  return kind === 'limit' || kind === 'disk'
+    ? [text.replace(/ \S+/, '').replaceAll('--', ''), `${kind} fault`]
+    : [];
 }

@@ -49,7 +49,11 @@ export function chooseBoxed(
   ];
   for (const ids of troubles) if (!ids.some((id) => first.includes(id))) first.push(ids[0]);
   const all = having(() => true);
-  const ranked = [...new Set([...first, ...leaders, ...homes, ...all])].filter((id) => all.includes(id!));
+  const regions = [...Map.groupBy(nodes, ({ view }) => view.region).values()];
+  const inTurn = hasRegions(story) ? [0, 1].flatMap((i) => regions.map((own) => own[i]?.id)) : [];
+  const ranked = [...new Set([...first, ...leaders, ...inTurn, ...homes, ...all])].filter((id) =>
+    all.includes(id!),
+  );
   const chosen = ranked.slice(0, Math.max(1, Math.floor(columns / 20)));
   return nodes.filter(({ id }) => chosen.includes(id));
 }
@@ -68,7 +72,10 @@ export function placeBoxes(
   const gap = edge === 1 || nodes.length * boxWidths.usual <= columns ? 3 : 1;
   const shareOf = (margin: number): number =>
     Math.floor((columns - margin - 2 * edge + gap) / nodes.length) - gap;
-  const keyWidth = Math.max(3, ...keys.map(({ key }) => widthOf(showText(key, 24, story))));
+  const keyWidth = Math.max(
+    story.shards.length > 1 ? 4 : 3,
+    ...keys.map(({ key }) => widthOf(showText(key, 24, story))),
+  );
   const values = keys.flatMap(({ copies }) => nodes.flatMap(({ id }) => copies[id] ?? []));
   const valueWidth = Math.max(7, ...values.map((copy) => widthOf(showSiblings(copy.values, 60, story))));
   // The frame, its padding, two blanks after the key, and the mark of a value that differs.

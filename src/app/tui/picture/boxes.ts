@@ -5,12 +5,13 @@ import { showState } from '../node-words.ts';
 import { describeCopy, describeLog, firstFitting, listNodeNotes } from './box-lines.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
-import { showText } from './words.ts';
+import { showSiblings, showText } from './words.ts';
 
 /** A row that goes through all boxes. */
 export interface BoxLine {
   /** Empty if the text takes the whole width. */
   readonly label: string;
+  readonly isLog?: true;
   text(node: StoryNode, width: number): Line;
 }
 
@@ -27,31 +28,65 @@ export function countNoteRows(row: BoxRow, story: PictureStory): number {
   return Math.max(...row.boxes.map(({ node }) => listNodeNotes(node, innerWidth(row), story).length));
 }
 
+/** The further rows that a key needs if its siblings do not fit side by side. */
+export function countSiblingRows(key: StoryKey | undefined, row: BoxRow, story: PictureStory): number {
+  const room = innerWidth(row) - 2 - (row.hasMargin ? 0 : row.labelWidth + 2);
+  const all = row.boxes.map(({ node }) => key?.copies[node.id]?.values ?? []);
+  const isCut = all.some((values) => widthOf(showSiblings(values, 500, story)) > room);
+  return isCut ? Math.max(1, ...all.map(({ length }) => length)) - 1 : 0;
+}
+
+interface BoxContents {
+  readonly keys: readonly StoryKey[];
+  /** The key whose siblings stand one below the other, and the number of its further rows. */
+  readonly stacked: { readonly key: StoryKey | undefined; readonly rows: number };
+  readonly hasLog: boolean;
+  readonly notes: number;
+}
+
 export function listBoxLines(
   row: BoxRow,
   story: PictureStory,
-  {
-    keys,
-    hasLog,
-    notes,
-  }: { readonly keys: readonly StoryKey[]; readonly hasLog: boolean; readonly notes: number },
+  { keys, stacked, hasLog, notes }: BoxContents,
 ): readonly BoxLine[] {
   const role: BoxLine = { label: '', text: (node, width) => shortenRole(node, width, story) };
   const log: BoxLine = story.nodes.some(({ sketch }) => sketch.log !== undefined)
-    ? { label: 'log', text: (node, width) => describeLog(node, width, story) }
+    ? {
+        label: story.shards.length > 1 ? 'log0' : 'log',
+        isLog: true,
+        text: (node, width) => describeLog(node, width, story),
+      }
     : { label: '', text: ({ view }) => [['dim', view.keys === null ? '' : count(view.keys, 'key')]] };
   return [
     ...(hasRoleInTitle(row, story) ? [] : [role]),
-    ...keys.map((key): BoxLine => ({
-      label: showText(key.key === '' || key.key === 'log' ? `"${key.key}"` : key.key, row.labelWidth, story),
-      text: (node, width) => describeCopy(key, node, width, story),
-    })),
+    ...keys.flatMap((key) => listKeyLines(key, key === stacked.key ? stacked.rows : 0, row, story)),
     ...(hasLog ? [log] : []),
     ...Array.from({ length: notes }, (_, i): BoxLine => ({
       label: '',
       text: (node, width) => listNodeNotes(node, width, story)[i] ?? [],
     })),
   ];
+}
+
+/** Each further row has one sibling, and the last one all that are left. */
+function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: PictureStory): readonly BoxLine[] {
+  const name = showText(
+    key.key === '' || key.key === 'log' ? `"${key.key}"` : key.key,
+    row.labelWidth,
+    story,
+  );
+  return Array.from({ length: further + 1 }, (_, i) => ({
+    label: i === 0 ? name : 'and',
+    text(node, width) {
+      const copy = key.copies[node.id];
+      if (copy === undefined || copy.values.length < 2)
+        return i === 0 ? describeCopy(key, node, width, story) : [];
+      const values = copy.values.slice(i, i === further ? undefined : i + 1);
+      return values.length === 0
+        ? []
+        : describeCopy({ ...key, copies: { [node.id]: { ...copy, values } } }, node, width, story, true);
+    },
+  }));
 }
 
 function shortenRole(node: StoryNode, width: number, story: PictureStory): Line {
@@ -76,9 +111,8 @@ export function drawBoxes(
       left !== undefined && !wires.groups.some((ids) => ids.includes(left) && ids.includes(node.id));
     for (let down = 0; isWalled && down < lines.length + 2; down += 1)
       canvas.write(x - (gap + 1) / 2, y + down, [['bad', glyphs.cut]]);
-    for (const [down, { label, text }] of lines.entries()) {
-      const isLog = label === 'log';
-      const name = fit(label, isLog && !hasMargin ? 3 : labelWidth, glyphs.more, hasMargin);
+    for (const [down, { label, isLog, text }] of lines.entries()) {
+      const name = fit(label, isLog && !hasMargin ? label.length : labelWidth, glyphs.more, hasMargin);
       if (hasMargin && i === 0)
         canvas.write(Math.max(0, x - labelWidth - 2), y + 1 + down, [isLog ? ['dim', name] : name]);
       const head = hasMargin || label === '' ? '' : `${name}  `;

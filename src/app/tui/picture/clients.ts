@@ -1,4 +1,5 @@
 import { someOf } from '../../../lib/text.ts';
+import { isList } from '../../../verify/history/value.ts';
 import { listTexts } from '../../observe/anomalies.ts';
 import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
@@ -12,28 +13,31 @@ const commandNames = new Map([
   ['read', 'get'],
   ['delete', 'del'],
 ]);
-const mostOfLoads = 2;
 
 /**
  * The operations that get a row, the most important first: the newest, those that the sentence is about, and then
  * the others from new to old. A load gets few rows, because it would push all single commands out.
  */
 export function rankOperations(
-  { operations, news }: PictureStory,
+  { operations, news, keys }: PictureStory,
   about: readonly SeenOperation[],
 ): readonly SeenOperation[] {
   const single = operations.filter(({ load }) => load === null);
+  const isShown = ({ key }: SeenOperation): boolean =>
+    keys[0]?.reason !== 'chosen' || keys.some((one) => one.key === key);
   const loads = operations.filter(
     ({ load, startMs }) => load !== null && startMs > (single.at(-1)?.startMs ?? -1),
   );
+  const byNode = new Map(loads.map((one) => [one.answer?.node, one]));
   const first = [...news.slice(-1), ...about, ...news.toReversed()];
-  return [...new Set([...first, ...loads.slice(-mostOfLoads), ...single.toReversed()])];
+  return [...new Set([...first, ...[...byNode.values()].slice(-2), ...single.filter(isShown).toReversed()])];
 }
 
 interface ClientArea {
   readonly row: BoxRow;
   /** All other operations are pale. */
   readonly stressed: ReadonlySet<SeenOperation>;
+  readonly gone: readonly SeenOperation[];
   /** The row below the last operation. */
   readonly endY: number;
   readonly arrowY: number;
@@ -44,7 +48,7 @@ export function drawClients(
   canvas: Canvas,
   story: PictureStory,
   operations: readonly SeenOperation[],
-  { row, stressed, endY, arrowY }: ClientArea,
+  { row, stressed, gone, endY, arrowY }: ClientArea,
 ): void {
   const { box: signs, more } = story.glyphs;
   const sorted = operations.toSorted((a, b) => a.startMs - b.startMs);
@@ -52,9 +56,10 @@ export function drawClients(
   for (const [i, operation] of sorted.entries()) {
     const y = endY - sorted.length + i;
     const shade = (line: Line): Line => (stressed.has(operation) ? line : line.map(makePale));
+    const mark: Line = gone.includes(operation) ? [' ', ['alarm', ` ${story.glyphs.cut} GONE `]] : [];
     const box = row.boxes.find(({ node }) => node.id === operation.answer?.node);
     if (box === undefined) {
-      canvas.write(1, y, shade(fitOperation(operation, story, canvas.columns - 1, true)));
+      canvas.write(1, y, shade(fitOperation(operation, story, canvas.columns - 1, true)).concat(mark));
       continue;
     }
     const [left, right] = [box.x + 2, box.x + row.width - 3];
@@ -64,7 +69,11 @@ export function drawClients(
       roomAfter >= roomBefore - 4 ||
       own.every((one) => widthOfLine(fitOperation(one, story, roomBefore)) <= roomAfter);
     const room = isAfter ? roomAfter : roomBefore;
-    const line = clipLine(shade(fitOperation(operation, story, room)), room, more);
+    const line = clipLine(
+      shade(fitOperation(operation, story, room - widthOfLine(mark))).concat(mark),
+      room,
+      more,
+    );
     const x = isAfter ? left : right;
     for (let below = y + 1; below <= arrowY; below += 1)
       canvas.write(x, below, [['dim', below === arrowY ? signs.down : signs.vertical]]);
@@ -116,7 +125,7 @@ function describeOperation(
 ): Line {
   const { f, key, input, answer, isLost, missed } = operation;
   const { glyphs } = story;
-  const inputs = Array.isArray(input)
+  const inputs = isList(input)
     ? input.map((one) => listTexts(one))
     : input === null
       ? []
@@ -124,7 +133,7 @@ function describeOperation(
   const words = [
     commandNames.get(f) ?? showText(f, 8, story),
     ...(key === null ? [] : [showText(key, width, story)]),
-    ...inputs.slice(0, 3).map((texts) => showSiblings(texts, width, story)),
+    ...inputs.slice(0, 3).map((texts) => showSiblings(texts, width, story).replace(/^[^"[{].* .*/, '"$&"')),
     ...(namesNode && answer?.node != null ? [`at ${showText(answer.node, 6, story)}`] : []),
   ];
   const told: Line = [
@@ -140,14 +149,16 @@ function describeOperation(
 
 function describeAnswer(
   f: string,
-  { outcome, value, error }: SeenAnswer,
+  { outcome, value, error, result }: SeenAnswer,
   width: number,
   story: PictureStory,
 ): Span {
   if (outcome === 'info') return ['caution', '? unknown'];
   if (outcome === 'fail')
     return ['bad', f === 'cas' && error === null ? 'not swapped' : f === 'read' ? 'failed' : 'refused'];
-  return f === 'read' ? ['bold', showSiblings(listTexts(value), width, story)] : ['good', 'ok'];
+  return f === 'read'
+    ? ['bold', showSiblings(listTexts(value), width, story)]
+    : ['good', showText(result ?? 'ok', 20, story)];
 }
 
 function describeDetail(f: string, { error, replicas }: SeenAnswer): string {

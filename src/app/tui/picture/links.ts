@@ -21,7 +21,7 @@ export interface PictureLink {
   readonly rank: number;
 }
 
-/** The links on which data should flow, and those with a fault that no wall shows. The most important come first. */
+/** The links on which data should flow, and those with a cut that no wall shows. The most important come first. */
 export function listPictureLinks(story: PictureStory, nodes: readonly StoryNode[]): readonly PictureLink[] {
   return nodes
     .flatMap((a, left) =>
@@ -33,74 +33,89 @@ export function listPictureLinks(story: PictureStory, nodes: readonly StoryNode[
     .toSorted((a, b) => a.rank - b.rank || a.right - a.left - (b.right - b.left));
 }
 
-function describeLink(
-  a: StoryNode,
-  b: StoryNode,
-  story: PictureStory,
-): Omit<PictureLink, 'left' | 'right'> | null {
+type LinkLook = Omit<PictureLink, 'left' | 'right'>;
+
+/** Two nodes, and what waits to go from one to the other. */
+interface LinkEnds {
+  readonly a: StoryNode;
+  readonly b: StoryNode;
+  readonly flow: Pick<PictureLink, 'toLeft' | 'toRight' | 'isBroken'>;
+  readonly waiting: string;
+}
+
+function describeLink(a: StoryNode, b: StoryNode, story: PictureStory): LinkLook | null {
   const { wires, glyphs } = story;
   const flow = { toRight: sendsTo(a, b, story), toLeft: sendsTo(b, a, story), isBroken: false };
   const hasFlow = flow.toLeft || flow.toRight;
-  const both = (describe: (from: StoryNode, to: StoryNode, story: PictureStory) => string) =>
-    [describe(a, b, story), describe(b, a, story)] as const;
-  const label = ([there, back]: readonly [string, string]): string => {
-    if (there === back) return there;
-    const named = [
-      there && `${a.id}${glyphs.arrow}${b.id} ${there}`,
-      back && `${b.id}${glyphs.arrow}${a.id} ${back}`,
-    ];
-    return named.filter(Boolean).join(', ');
-  };
-  const repair = both(describeRepair);
-  if (repair.some(Boolean)) {
-    const labels = [`read repair: ${repair.filter(Boolean).join(' ')}`, 'read repair', 'repair'];
-    return { ...flow, toRight: repair[0] !== '', toLeft: repair[1] !== '', paint: 'good', labels, rank: 0 };
+  const waiting = [describeWaiting(a, b, story), describeWaiting(b, a, story)].filter(Boolean).join(', ');
+  const ends = { a, b, flow, waiting };
+  const [there, back] = [describeRepair(a, b, story), describeRepair(b, a, story)];
+  if (there !== '' || back !== '') {
+    const labels = [`read repair: ${`${there} ${back}`.trim()}`, 'read repair', 'repair'];
+    return { ...flow, toRight: there !== '', toLeft: back !== '', paint: 'good', labels, rank: 0 };
   }
-  const waiting = both(describeWaiting).filter(Boolean).join(', ');
-  const withWaiting = (...texts: readonly string[]): readonly string[] =>
-    waiting === '' ? texts : [`${texts[0]} ${glyphs.dot} ${waiting}`, ...texts];
-  const cut = label(both((from, to) => (wires.cutBy(from.id, to.id).length > 0 ? 'cut' : '')));
-  if (cut !== '') {
+  const broken = { ...flow, isBroken: true };
+  if (a.leads && b.leads && (a.sketch.isOffline || b.sketch.isOffline))
+    return { ...broken, paint: 'caution', labels: [`${glyphs.cut} offline`, glyphs.cut], rank: 2 };
+  const cut = labelDirections(ends, story, (from, to) => (wires.cutBy(from, to).length > 0 ? 'cut' : ''));
+  if (cut.length > 0) {
     const isWalled = !wires.groups.some((ids) => ids.includes(a.id) && ids.includes(b.id));
     if (isWalled && !hasFlow && !(a.leads && b.leads && story.kind.rules.leader !== null)) return null;
-    const labels = withWaiting(`${glyphs.cut} ${cut}`, `${glyphs.cut} cut`, glyphs.cut);
-    return {
-      ...flow,
-      isBroken: true,
-      paint: 'bad',
-      labels,
-      rank: !hasFlow || (isWalled && waiting === '') ? 3 : 1,
-    };
-  }
-  if (a.view.state !== 'running' || b.view.state !== 'running') {
-    if (!hasFlow) return null;
-    if (waiting === '') return { ...flow, isBroken: true, paint: 'dim', labels: [], rank: 6 };
-    const toRight = a.view.state === 'running';
-    return {
-      toRight,
-      toLeft: !toRight,
-      isBroken: true,
-      paint: 'caution',
-      labels: [waiting, waiting.split(' for ')[0]!],
-      rank: 2,
-    };
-  }
-  const slow = both((from, to) => wires.shapeOf(from.id, to.id).map(describeShape).join(', '));
-  if (slow.some(Boolean)) {
-    const labels = withWaiting(label(slow), slow.find(Boolean)!, 'slow', glyphs.busy);
-    return { ...flow, paint: 'caution', labels, rank: hasFlow ? 2 : 7 };
+    const labels = [...cut.map((text) => `${glyphs.cut} ${text}`), glyphs.cut];
+    return { ...broken, paint: 'bad', labels, rank: !hasFlow || (isWalled && waiting === '') ? 3 : 1 };
   }
   if (!hasFlow) return null;
-  const [part] = both(describePart).filter(Boolean);
-  if (part !== undefined && waiting === '') return { ...flow, paint: 'bold', labels: [part], rank: 4 };
-  const latencyMs = story.snapshot.links.find(({ from, to }) => from === a.id && to === b.id)?.latencyMs ?? 0;
-  const labels = latencyMs > 0 ? withWaiting(shortDuration(latencyMs)) : waiting === '' ? [] : [waiting];
+  const toRight = a.view.state === 'running';
+  if (toRight && b.view.state === 'running') return describeOpenLink(ends, story);
+  if (waiting === '') return { ...broken, paint: 'dim', labels: [], rank: 6 };
+  return { ...broken, toRight, toLeft: !toRight, paint: 'caution', labels: [waiting, 'waiting'], rank: 2 };
+}
+
+function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
+  const { a, b, flow, waiting } = ends;
+  const { wires, glyphs, snapshot } = story;
+  const slow = labelDirections(ends, story, (from, to) =>
+    wires.shapeOf(from, to).map(describeShape).join(', '),
+  );
+  if (slow.length > 0) {
+    const brief = labelDirections(
+      ends,
+      story,
+      (from, to) => wires.shapeOf(from, to).flatMap(listEffects)[0] ?? '',
+    );
+    return { ...flow, paint: 'caution', labels: [...slow.slice(0, -1), ...brief, glyphs.busy], rank: 2 };
+  }
+  const part = describePart(a, b, story) || describePart(b, a, story);
+  if (part !== '' && waiting === '') return { ...flow, paint: 'bold', labels: [part], rank: 4 };
+  const latencyMs = snapshot.links.find(({ from, to }) => from === a.id && to === b.id)?.latencyMs ?? 0;
+  const labels =
+    latencyMs > 0 ? labelDirections(ends, story, () => shortDuration(latencyMs)) : [waiting].filter(Boolean);
   return { ...flow, paint: waiting === '' ? 'dim' : 'caution', labels, rank: 5 };
 }
 
-function sendsTo(from: StoryNode, to: StoryNode, { kind: { rules }, snapshot }: PictureStory): boolean {
+/** Forms of a label, the longest first, which name the directions if these differ. Empty if neither has a text. */
+function labelDirections(
+  { a, b, waiting }: LinkEnds,
+  { glyphs }: PictureStory,
+  describe: (from: string, to: string) => string,
+): readonly string[] {
+  const [there, back] = [describe(a.id, b.id), describe(b.id, a.id)];
+  if (there === '' && back === '') return [];
+  const named = [
+    there && `${a.id}${glyphs.arrow}${b.id} ${there}`,
+    back && `${b.id}${glyphs.arrow}${a.id} ${back}`,
+  ];
+  const whole = there === back ? there : named.filter(Boolean).join(', ');
+  return [...(waiting === '' ? [] : [`${whole} ${glyphs.dot} ${waiting}`]), whole, there || back];
+}
+
+function sendsTo(
+  from: StoryNode,
+  to: StoryNode,
+  { kind: { rules }, snapshot, shards }: PictureStory,
+): boolean {
   if (rules.regional !== undefined) return rules.regional.sendsTo(snapshot, from.id, to.id);
-  if (rules.leader === null) return true;
+  if (rules.leader === null || shards.slice(1).some(({ writers }) => writers.includes(from.id))) return true;
   const { writers, lastWriter } = snapshot.health.shards[0]!;
   return !to.leads && (to.sketch.follows ?? writers[0] ?? lastWriter) === from.id;
 }
@@ -131,13 +146,18 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory): s
   return lagMs >= leastLagMs && sendsTo(from, to, story) ? `lag ${shortDuration(lagMs)}` : '';
 }
 
-function describeShape({ delayMs, loss, bytesPerSecond, duplicate, reorder, only }: ShapePart): string {
+function describeShape(shape: ShapePart): string {
+  const { only } = shape;
+  return `${listEffects(shape).join(', ')}${only === null ? '' : ` of ${only.length === 1 ? only[0] : 'some'} messages`}`;
+}
+
+function listEffects({ delayMs, loss, bytesPerSecond, duplicate, reorder }: ShapePart): readonly string[] {
   const effects = [
     loss > 0 && `loses ${Number((loss * 100).toPrecision(3))}%`,
     delayMs > 0 && `delay ${shortDuration(delayMs)}`,
     bytesPerSecond !== null && `${shortBytes(bytesPerSecond)}/s`,
     duplicate > 0 && 'duplicates',
     reorder > 0 && 'reorders',
-  ];
-  return `${effects.filter(Boolean).join(', ') || 'random delay'}${only === null ? '' : ` (${only.join(' ')})`}`;
+  ].filter((one) => one !== false);
+  return effects.length === 0 ? ['random delay'] : effects;
 }

@@ -1,7 +1,7 @@
 import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import type { NodeView } from '../../../model/snapshot.ts';
+import type { NodeView, ShardHealth } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/mode-picture.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
@@ -28,6 +28,9 @@ export interface StoryOptions {
 export interface PictureStory extends Observation {
   readonly nodes: readonly StoryNode[];
   readonly keys: readonly StoryKey[];
+  readonly shards: readonly ShardHealth[];
+  /** In modes with one leader: the node that led in the observation before, or last before that. */
+  readonly formerLeader: NodeId | null;
   /** The single commands that have begun or ended since the observation before; without one, the last command. */
   readonly news: readonly SeenOperation[];
   readonly repairs: readonly SeenRepair[];
@@ -41,7 +44,7 @@ export interface StoryNode {
   readonly id: NodeId;
   readonly view: NodeView;
   readonly state: ShownState;
-  /** It acts as a leader, also if another node has replaced it. */
+  /** It acts as a leader of the first shard, also if another node has replaced it. */
   readonly leads: boolean;
   /** Empty if the node did not answer. */
   readonly sketch: ReplicaSketch;
@@ -63,7 +66,9 @@ export interface SeenRepair {
 
 export function tellStory(seen: Observation, { ascii, before, selected, wires }: StoryOptions): PictureStory {
   const snapshot = ofShard(seen.snapshot, 0);
-  const nodes = listStoryNodes(seen);
+  const connectivity = wires ?? connectivityOf(snapshot);
+  const nodes = arrangeNodes(listStoryNodes(seen), connectivity);
+  const former = seen.kind.rules.leader === null ? undefined : before?.snapshot.health.shards[0];
   const single = seen.operations.filter(({ load }) => load === null);
   const known = new Set(
     before?.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : [startMs])),
@@ -83,20 +88,35 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     keys,
     news,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
-    wires: wires ?? connectivityOf(snapshot),
+    wires: connectivity,
+    shards: seen.snapshot.health.shards,
+    formerLeader: former?.writers[0] ?? former?.lastWriter ?? null,
     selected: selected ?? null,
     ascii,
     glyphs: ascii ? asciiGlyphs : unicodeGlyphs,
   };
 }
 
-/** The nodes of a region stand together. */
+/** The nodes of a region stand together. Without regions, the sides of a partition do, unless one side is a single node. */
+function arrangeNodes(nodes: readonly StoryNode[], { groups }: Connectivity): readonly StoryNode[] {
+  const sides = groups.every((ids) => ids.length > 1) ? groups : [];
+  return [
+    ...Map.groupBy(nodes, ({ id, view }) => view.region ?? sides.find((ids) => ids.includes(id))).values(),
+  ].flat();
+}
+
 function listStoryNodes({ kind: { face }, snapshot: whole }: Observation): readonly StoryNode[] {
   const snapshot = ofShard(whole, 0);
-  return [...Map.groupBy(snapshot.nodes, ({ region }) => region).values()].flat().map((view) => {
+  return snapshot.nodes.map((view) => {
     const state = judgeState(view, snapshot, face, wholeUnits);
-    const sketch = view.role === null ? { notes: [] } : face.fields.picture.sketch({ ...view });
-    return { id: view.id, view, state, leads: state.sign === 'leader', sketch };
+    const sketch =
+      view.role === null ? { notes: [] } : face.fields.picture.sketch({ ...view }, snapshot.options);
+    const leadsOther =
+      face.leaderPer === 'shard' &&
+      state.sign === 'replica' &&
+      whole.health.shards.some(({ writers }) => writers.includes(view.id));
+    const shown: ShownState = leadsOther ? { text: 'leader', paint: 'good', sign: 'leader' } : state;
+    return { id: view.id, view, state: shown, leads: state.sign === 'leader', sketch };
   });
 }
 

@@ -24,7 +24,7 @@ export const mapView: View = (scene, { columns, rows }) => {
     wires,
     before: observed?.before,
     selected: state.selected,
-    isSteady: true,
+    isLive: true,
   });
   const faults = faultLines(scene, columns - 1).map((line): Line => [' ', ...line]);
   const top = [...picture, ...legend];
@@ -38,12 +38,12 @@ export const mapView: View = (scene, { columns, rows }) => {
 };
 
 /** Snapshots come more often than looks at the values, so the newest of both are joined. The filter chooses keys. */
-function joinObserved({ kind, snapshot, observed, state: { filter } }: Scene): Observation {
+function joinObserved({ kind, snapshot, health, observed, state: { filter } }: Scene): Observation {
   const { operations = [], keys = [], conflicts = [] } = observed?.now ?? {};
   const isChosen = ({ key }: { readonly key: string | null }): boolean => passes(filter, key ?? '');
   return {
     kind,
-    snapshot,
+    snapshot: { ...snapshot, health },
     operations: operations.filter(isChosen),
     keys: keys.filter(isChosen),
     conflicts: conflicts.filter(isChosen),

@@ -33,11 +33,20 @@ export const multiLeaderFields: ModeFields = {
     isLeading: ({ role }) => role === 'leader',
   },
   picture: {
-    sketch(replica) {
+    sketch(replica, options) {
       const { have, held, conflicts } = replica as unknown as RegionReplicaReport;
       const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
-      const notes = noteIf(held > 0, `holds ${held} back`);
-      return { log: { length, unit: 'change', isForked: false }, conflicts, notes };
+      const isOffline = (options['offline'] ?? '')
+        .split(',')
+        .includes(String(replica['region'] ?? replica['id']));
+      const notes = [...noteIf(isOffline, 'offline'), ...noteIf(held > 0, `holds ${held} back`)];
+      return {
+        log: { length, unit: 'change', isForked: false },
+        conflicts,
+        heldBack: held,
+        isOffline,
+        notes,
+      };
     },
     hasWrite(replica, at) {
       const [actor = '', counter] = at.split('/');

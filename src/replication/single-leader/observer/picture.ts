@@ -6,10 +6,24 @@ import type { LogReplicaReport } from './replica-view.ts';
 /** `unit`: what the log counts, such as `entry`. */
 export function createLeaderPicture(unit: string): ModePicture {
   return {
-    sketch(replica) {
-      const { role, epoch, leader, applied, lag, lease, copy, candidate, degraded, keptOut } =
-        replica as unknown as LogReplicaReport;
+    sketch(replica, options) {
+      const {
+        role,
+        epoch,
+        leader,
+        applied,
+        lag,
+        lease,
+        copy,
+        candidate,
+        degraded,
+        keptOut,
+        hasSubset,
+        suspects,
+      } = replica as unknown as LogReplicaReport;
+      const isNamed = (options['sync'] ?? '').split(/\W+/).includes(String(replica['id']));
       return {
+        hasSubset,
         epoch: epoch.number,
         follows: leader,
         log: { length: applied.index, unit, isForked: lag.forked === true },
@@ -17,10 +31,12 @@ export function createLeaderPicture(unit: string): ModePicture {
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),
           ...noteIf(role === 'leader' && lease === false, 'no lease'),
-          ...(role === 'leader' && lease === true ? ['has a lease'] : []),
+          ...noteIf(leader !== null && suspects.includes(leader), `suspects ${leader}`),
           ...noteIf(candidate, 'asks for votes'),
           ...noteIf(degraded, 'waits for no copy'),
           ...noteIf(keptOut, 'kept out'),
+          ...(isNamed && role !== 'leader' ? ['synchronous'] : []),
+          ...(hasSubset ? ['has only a part'] : []),
         ],
       };
     },

@@ -1,0 +1,116 @@
+import { count } from '../../../../lib/text.ts';
+import type { NodeId } from '../../../../replication/node-id.ts';
+import { isAcknowledgedWrite } from '../../../observe/anomalies.ts';
+import { safe } from '../../line.ts';
+import type { PictureStory } from '../story.ts';
+import { tellFailure, tellLostWrite, tellStaleRead } from './of-operations.ts';
+import { nameNodes, nameSeenKey, nameWho, quoteWritten, type Remark } from './phrases.ts';
+
+export function tellSplitBrain(story: PictureStory): Remark | null {
+  const leaders = story.nodes.filter(({ leads }) => leads).map(({ id }) => id);
+  if (story.kind.face.leaderPer !== 'shard' || leaders.length < 2) return null;
+  const head = `${leaders.length === 2 ? 'Two' : leaders.length} leaders`;
+  const writes = story.operations.filter(
+    (one) => one.load === null && isAcknowledgedWrite(one) && leaders.includes(one.answer!.node!),
+  );
+  for (const lost of writes.filter(({ isLost }) => isLost).toReversed()) {
+    const other = writes.findLast(
+      ({ key, answer, isLost }) => key === lost.key && !isLost && answer!.node !== lost.answer!.node,
+    );
+    if (other === undefined) continue;
+    const about = [lost, other].toSorted((a, b) => a.startMs - b.startMs);
+    const [first, second] = about.map(
+      (one) => `${one.answer!.node} confirmed ${quoteWritten(one, story)} to ${nameWho(one, story)}`,
+    );
+    return {
+      level: 'bad',
+      text: `${head}: for ${nameSeenKey(lost, story)}, ${first}, and ${second}.`,
+      about,
+      key: lost.key,
+    };
+  }
+  const more = tellStaleRead(story) ?? tellLostWrite(story) ?? tellFailure(story);
+  const text =
+    more === null ? `${head}: ${nameNodes(leaders)} each believe that they lead.` : `${head}. ${more.text}`;
+  return { ...more, level: 'bad', text };
+}
+
+export function tellHint({ nodes }: PictureStory): Remark | null {
+  const holders = nodes.filter(({ sketch }) => Object.keys(sketch.hints ?? {}).length > 0);
+  if (holders.length === 0) return null;
+  const homes = [...new Set(holders.flatMap(({ sketch }) => Object.keys(sketch.hints!)))];
+  const text = `Hints: writes that ${nameNodes(homes)} missed wait at ${nameNodes(holders.map(({ id }) => id))}.`;
+  return { level: 'caution', text };
+}
+
+export function tellTakeover({ nodes, formerLeader }: PictureStory): Remark | null {
+  const [now, former] = [nodes.find(({ leads }) => leads), nodes.find(({ id }) => id === formerLeader)];
+  if (now === undefined || former === undefined || now === former) return null;
+  const state =
+    former.view.state === 'running'
+      ? 'is running'
+      : former.state.sign === 'down'
+        ? 'is down'
+        : `is ${former.view.state}`;
+  return {
+    level: 'caution',
+    text: `New leader: ${now.id} has taken over from ${former.id}, which ${state}.`,
+  };
+}
+
+export function tellHeldBack({ nodes }: PictureStory): Remark | null {
+  const node = nodes.find(({ sketch }) => (sketch.heldBack ?? 0) > 0);
+  if (node === undefined) return null;
+  return {
+    level: 'caution',
+    text: `${node.id} holds ${count(node.sketch.heldBack!, 'change')} back until the changes before arrive.`,
+  };
+}
+
+export function tellDownOrCut({ nodes, wires }: PictureStory): Remark | null {
+  const down = nodes
+    .filter(({ view }) => view.state === 'killed' || view.state === 'stopped')
+    .map(({ id }) => id);
+  const offline = nodes.filter(({ sketch }) => sketch.isOffline).map(({ id }) => id);
+  const [main = [], ...others] = wires.groups
+    .map((ids) => ids.filter((id) => !down.includes(id)))
+    .filter((ids) => ids.length > 0);
+  const say = (ids: readonly NodeId[], state: string): readonly string[] =>
+    ids.length === 0 ? [] : [`${nameNodes(ids)} ${ids.length === 1 ? 'is' : 'are'} ${state}`];
+  const clauses = [
+    ...say(down, 'down'),
+    ...say(offline, 'offline'),
+    ...say(others.flat(), `cut off from ${nameNodes(main)}`),
+  ];
+  return clauses.length === 0 ? null : { level: 'caution', text: `${clauses.join(', and ')}.` };
+}
+
+export function tellFinding({ shards, ascii }: PictureStory, level: Remark['level']): Remark | null {
+  const shard = shards.find(({ findings }) => findings.some((one) => one.level === level));
+  if (shard === undefined) return null;
+  const { text } = shard.findings.find((one) => one.level === level)!;
+  // The name of a node keeps its small letter.
+  const sentence =
+    shards.length > 1
+      ? `Shard ${shard.shard}: ${text}`
+      : text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase());
+  return { level, text: `${safe(sentence, ascii)}.` };
+}
+
+/** It calls the data the same only if the supervisor has compared them in every shard. */
+export function tellCalm({ shards, snapshot, nodes, keys, kind }: PictureStory): Remark {
+  if (snapshot.phase !== 'ready') return { level: 'caution', text: `The cluster is ${snapshot.phase}.` };
+  if (nodes.length === 1) return { level: 'good', text: `${nodes[0]!.id} is the only node.` };
+  if (shards.some(({ contents }) => contents !== 'equal' && contents !== 'unknown'))
+    return { level: 'caution', text: 'Some nodes lack writes that others have.' };
+  if (shards.some(({ contents }) => contents === 'unknown'))
+    return shards.length === 1 && nodes.every(({ view }) => view.behind === 0)
+      ? { level: 'good', text: 'No node is behind.' }
+      : { level: 'caution', text: 'replab cannot tell yet whether the nodes have the same data.' };
+  if (nodes.some(({ sketch }) => sketch.hasSubset))
+    return { level: 'good', text: 'The followers have all published data.' };
+  const isSpread =
+    kind.rules.locateKey !== undefined &&
+    kind.rules.locateKey(snapshot, keys[0]?.key ?? '').homes.length < nodes.length;
+  return { level: 'good', text: `All ${isSpread ? 'replicas of each key' : 'nodes'} have the same data.` };
+}

@@ -1,0 +1,237 @@
+import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
+import { shortDuration } from '../../../../lib/duration.ts';
+import { findWritten, hasVanished, isAcknowledgedWrite, listTexts } from '../../../observe/anomalies.ts';
+import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../observe/observation.ts';
+import { safe } from '../../line.ts';
+import { findAuthor, type PictureStory } from '../story.ts';
+import { showText } from '../words.ts';
+import {
+  nameNodes,
+  nameSeenKey,
+  nameSeenWrite,
+  nameWho,
+  quoteSeen,
+  quoteWritten,
+  type Remark,
+} from './phrases.ts';
+
+/** An event is no longer news after so many further commands. */
+const recentCommands = 4;
+
+function listRecent({ operations, news }: PictureStory): readonly SeenOperation[] {
+  return operations.filter(({ load }) => load === null).slice(-Math.max(recentCommands, news.length));
+}
+
+export function tellStaleRead(story: PictureStory): Remark | null {
+  const read = story.news.findLast(({ missed }) => missed !== undefined);
+  if (read === undefined) return null;
+  const [write, key] = [read.missed!, nameSeenKey(read, story)];
+  const got = `${quoteSeen(listTexts(read.answer!.value), story)} from ${nameNodes(read.answer!.replicas.length > 0 ? read.answer!.replicas : [read.answer!.node!])}`;
+  const tell = (text: string, ...more: readonly SeenOperation[]): Remark => ({
+    level: 'bad',
+    text,
+    about: [read, ...more, write],
+    key: read.key,
+  });
+  const name = nameWho(read, story);
+  if (findWritten(write) === null)
+    return tell(`Deleted, but read: ${name} got ${got} for ${key}, although its deletion was confirmed.`);
+  if (read.client !== null && read.client === write.client)
+    return tell(`Stale read: ${name} wrote ${quoteWritten(write, story)} to ${key}, and then read ${got}.`);
+  const earlier = story.operations.filter(
+    ({ f, client, answer }) =>
+      f === 'read' &&
+      client !== null &&
+      client === read.client &&
+      answer?.outcome === 'ok' &&
+      answer.endMs < read.startMs,
+  );
+  for (const seen of earlier.toReversed()) {
+    const values = listTexts(seen.answer!.value);
+    const author = findAuthor(story, seen.key!, values);
+    if (author === write)
+      return tell(
+        `Back in time: ${name} read ${quoteSeen(values, story)} for ${key}, and then ${got}.`,
+        seen,
+      );
+    if (
+      author !== undefined &&
+      seen.key !== read.key &&
+      author.startMs > write.answer!.endMs &&
+      author.startMs < seen.startMs
+    )
+      return tell(
+        `Wrong order: ${name} sees ${quoteSeen(values, story)}, but not ${quoteWritten(write, story)}, which was written before it.`,
+        seen,
+        write,
+        author,
+      );
+  }
+  return tell(
+    `Stale read: ${name} got ${got} for ${key}, although ${nameSeenWrite(write, story)} was already confirmed.`,
+  );
+}
+
+export function tellRepair(story: PictureStory): Remark | null {
+  const [repair] = story.repairs;
+  if (repair === undefined) return null;
+  const { node, reads } = repair;
+  if (story.news.at(-1)?.missed !== undefined && !reads.includes(story.news.at(-1)!)) return null;
+  if (reads.length === 0)
+    return {
+      level: 'good',
+      text: `Repair: ${nameNodes(story.repairs.map((one) => one.node))} got writes that ${story.repairs.length === 1 ? 'it' : 'they'} had missed.`,
+    };
+  const keys = reads
+    .slice(0, 3)
+    .map((one) => nameSeenKey(one, story))
+    .join(' and ');
+  const left = story.keys.filter(({ odd }) => odd.includes(node)).map((one) => nameSeenKey(one, story));
+  const rest = left.length === 0 ? '' : `; it still differs in ${left.slice(0, 2).join(' and ')}`;
+  return {
+    level: 'good',
+    text: `Read repair: ${node} had missed ${keys}, and a read brought it up to date${rest}.`,
+    about: reads,
+    key: reads[0]!.key,
+  };
+}
+
+export function tellConflict(story: PictureStory): Remark | null {
+  const recent = listRecent(story);
+  const conflict = story.conflicts.find(
+    ({ key, state }) => state !== 'replaced' && key === (recent.at(-1)?.key ?? key),
+  );
+  if (conflict === undefined) return null;
+  const { key, versions, result, resolution, error } = conflict;
+  const name = ({ user, node, value, edit }: ConflictVersion): string =>
+    `${showText(user ?? node, 14, story)}'s ${edit !== null ? showText(edit, 24, story) : value === null ? 'deletion' : quoteSeen([value], story)}`;
+  const about = story.operations.filter(
+    (one) => one.key === key && versions.some(({ at }) => at === one.answer?.at),
+  );
+  const [loser, winner] = [
+    versions.findLast(({ lost, value }) => lost && !result.includes(value!)),
+    versions.findLast(({ lost }) => !lost),
+  ];
+  const head = `Conflict on ${nameSeenKey(conflict, story)}`;
+  if (loser === undefined || winner === undefined) {
+    const all = versions.length > 2 ? `${versions.length} writes` : versions.map(name).join(' and ');
+    const end =
+      error !== null
+        ? `; ${showText(error, 80, story)}`
+        : result.length > 1
+          ? ' are kept side by side'
+          : ` became ${quoteSeen(result, story)}`;
+    return { level: error === null ? 'caution' : 'bad', text: `${head}: ${all}${end}.`, about, key };
+  }
+  const lateMs = winner.time - loser.time;
+  const wasFirst = about.length > 1 && about.at(-1)!.answer?.at === loser.at;
+  const stamp = wasFirst && lateMs > 0 ? `, written earlier but stamped ${shortDuration(lateMs)} later` : '';
+  return {
+    level: 'bad',
+    text: `${head}: ${name(loser)} lost to ${name(winner)}${stamp}; ${safe(resolution, story.ascii)}.`,
+    about,
+    key,
+  };
+}
+
+export function tellLostWrite(story: PictureStory): Remark | null {
+  const lost =
+    listRecent(story).findLast(({ isLost }) => isLost) ??
+    story.operations.findLast(
+      ({ isLost, key }) => isLost && story.news.some((one) => one.f === 'read' && one.key === key),
+    );
+  if (lost === undefined) return null;
+  const others = story.operations.filter(({ isLost }) => isLost).length - 1;
+  const text = `Lost write: ${lost.answer!.node} confirmed ${nameSeenWrite(lost, story)} for ${nameSeenKey(lost, story)}, but the cluster went on without it`;
+  return {
+    level: 'bad',
+    text: `${text}${others > 0 ? `, and without ${others} more` : ''}.`,
+    about: [lost],
+    key: lost.key,
+  };
+}
+
+export function tellFailure(story: PictureStory): Remark | null {
+  const failed = story.news.slice(-2).findLast(({ answer }) => answer?.error != null);
+  if (failed === undefined) return null;
+  const { f, answer } = failed;
+  const what = `${nameWho(failed, story)}'s ${f === 'read' ? 'read' : 'write'} of ${nameSeenKey(failed, story)}${answer!.node === null ? '' : ` at ${answer!.node}`}`;
+  const why = showText(answer!.error!.replaceAll('-', ' '), 30, story);
+  const text =
+    answer!.outcome === 'info'
+      ? `Unknown outcome: ${what} may or may not take effect`
+      : `${f === 'read' ? 'Failed' : 'Refused'}: ${what} did not happen`;
+  return { level: 'caution', text: `${text} (${why}).`, about: [failed], key: failed.key };
+}
+
+/** A write without an acknowledgement makes no read stale, but readers can still see it come and go. */
+export function tellUnsteadyRead(story: PictureStory): Remark | null {
+  const last = story.news.at(-1);
+  const [first, second] = story.operations.filter(({ key }) => key === last?.key).slice(-2);
+  const [newer, older] = [first, second].map((one) =>
+    one?.f === 'read' && one.answer?.outcome === 'ok'
+      ? findAuthor(story, one.key!, listTexts(one.answer.value))
+      : undefined,
+  );
+  if (newer === undefined || older?.answer?.outcome !== 'ok' || newer.isLost) return null;
+  if (older.answer.endMs > newer.startMs || first!.answer!.endMs > second!.startMs) return null;
+  const text = `Back in time: ${nameWho(first!, story)} read ${quoteWritten(newer, story)}, and then ${nameWho(second!, story)} read the older ${quoteWritten(older, story)}.`;
+  return { level: 'bad', text, about: [second!, first!, newer], key: older.key };
+}
+
+export function tellQuorumRead(story: PictureStory): Remark | null {
+  const read = story.news.at(-1);
+  const key = story.keys.find((one) => one.key === read?.key);
+  if (read?.f !== 'read' || read.answer?.outcome !== 'ok' || key === undefined) return null;
+  const values = listTexts(read.answer.value);
+  const asked = listHomeCopies(key).filter(([id]) => read.answer!.replicas.includes(id));
+  const having = asked
+    .filter(([, copy]) => identifyCopy(copy) === identifyCopy({ values }))
+    .map(([id]) => id);
+  const lacking = asked.map(([id]) => id).filter((id) => !having.includes(id) && key.odd.includes(id));
+  if (values.length === 0 || having.length === 0 || lacking.length === 0) return null;
+  const text = `${nameNodes(lacking)} missed ${quoteSeen(values, story)}, but the read also asked ${nameNodes(having)}, and got it.`;
+  return { level: 'good', text, about: [read], key: key.key };
+}
+
+/** Without a log or a list of conflicts, only the values show what became of a write. */
+export function tellOverwrite(story: PictureStory): Remark | null {
+  const last = listRecent(story).findLast(isAcknowledgedWrite);
+  const key = story.keys.find((one) => one.key === last?.key);
+  if (last === undefined || key?.odd.length !== 0 || story.kind.rules.locateKey === undefined) return null;
+  const values = listHomeCopies(key)[0]?.[1].values ?? [];
+  const tell = (text: string, gone: readonly SeenOperation[]): Remark => ({
+    level: 'bad',
+    text,
+    gone,
+    about: [last, ...gone],
+    key: key.key,
+  });
+  if (hasVanished(last, story))
+    return tell(
+      `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}.`,
+      [last],
+    );
+  const own = story.operations.filter((one) => one.key === key.key && one.startMs < last.startMs);
+  const isUnread = (write: SeenOperation): boolean => {
+    const value = findWritten(write);
+    if (value == null || write.client === null || write.client === last.client || values.includes(value))
+      return false;
+    // Its author may have replaced it on purpose.
+    return own
+      .slice(own.indexOf(write) + 1)
+      .every((one) =>
+        one.client === write.client
+          ? one.f === 'read'
+          : !listTexts(one.answer?.value ?? null).includes(value),
+      );
+  };
+  const writes = own.filter(isAcknowledgedWrite);
+  const gone = writes.slice(writes.findLastIndex((one) => !isUnread(one)) + 1).slice(-2);
+  if (last.client === null || values.length === 0 || gone.length === 0) return null;
+  const names = gone.map((one) => nameSeenWrite(one, story)).join(' and ');
+  return tell(
+    `Overwritten: ${nameSeenWrite(last, story)} replaced ${names}, which ${nameWho(last, story)} had never read.`,
+    gone,
+  );
+}

@@ -1,0 +1,45 @@
+import { identifyCopy, listHomeCopies } from '../../../observe/observation.ts';
+import { findAuthor, type PictureStory, type StoryKey } from '../story.ts';
+import { nameNodes, nameSeenKey, nameSeenWrite, quoteSeen, type Remark } from './phrases.ts';
+
+export function tellDivergence(story: PictureStory): Remark | null {
+  if (story.snapshot.divergence.state !== 'diverged') return null;
+  const difference = tellDifference(story, story.keys, 'The nodes have diverged, and differ in');
+  return difference && { ...difference, level: 'bad' };
+}
+
+export function tellDifference(
+  story: PictureStory,
+  keys: readonly StoryKey[],
+  head = 'The nodes differ in',
+): Remark | null {
+  const key = keys.find(({ odd }) => odd.length > 0);
+  if (key === undefined) return null;
+  const groups = [...Map.groupBy(listHomeCopies(key), ([, copy]) => identifyCopy(copy)).values()];
+  const shown = groups.slice(0, 3).map((group) => {
+    const { values } = group[0]![1];
+    const author = findAuthor(story, key.key, values);
+    const value = author === undefined ? quoteSeen(values, story) : nameSeenWrite(author, story);
+    const held = group.every(([, { state }]) => state === 'deleted') ? 'deleted it' : value;
+    return {
+      author,
+      clause: `${nameNodes(group.map(([id]) => id))} ${group.length === 1 ? 'has' : 'have'} ${held}`,
+    };
+  });
+  const clauses = shown.map(({ clause }) => clause).join(groups.length === 2 ? ', but ' : '; ');
+  const about = shown.flatMap(({ author }) => author ?? []);
+  return { level: 'caution', text: `${head} ${nameSeenKey(key, story)}: ${clauses}.`, about, key: key.key };
+}
+
+export function tellSiblings(story: PictureStory): Remark | null {
+  const key = story.keys.find(({ reason }) => reason !== 'found');
+  const values = key === undefined ? [] : (listHomeCopies(key)[0]?.[1].values ?? []);
+  if (key === undefined || values.length < 2) return null;
+  const text = `Siblings: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, written without knowledge of each other.`;
+  return {
+    level: 'caution',
+    text,
+    about: values.flatMap((one) => findAuthor(story, key.key, [one]) ?? []),
+    key: key.key,
+  };
+}

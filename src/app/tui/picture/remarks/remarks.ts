@@ -1,0 +1,57 @@
+import type { PictureStory } from '../story.ts';
+import {
+  tellCalm,
+  tellDownOrCut,
+  tellFinding,
+  tellHeldBack,
+  tellHint,
+  tellSplitBrain,
+  tellTakeover,
+} from './of-nodes.ts';
+import {
+  tellConflict,
+  tellFailure,
+  tellLostWrite,
+  tellOverwrite,
+  tellQuorumRead,
+  tellRepair,
+  tellStaleRead,
+  tellUnsteadyRead,
+} from './of-operations.ts';
+import { tellDifference, tellDivergence, tellSiblings } from './of-values.ts';
+import type { Remark } from './phrases.ts';
+
+/** The first rule that finds something gives the sentence. */
+const rules: readonly ((story: PictureStory) => Remark | null)[] = [
+  tellSplitBrain,
+  tellDivergence,
+  tellHeldBack,
+  tellRepair,
+  tellStaleRead,
+  tellUnsteadyRead,
+  tellConflict,
+  tellLostWrite,
+  tellFailure,
+  tellTakeover,
+  tellHint,
+  (story) => tellFinding(story, 'bad'),
+  tellOverwrite,
+  tellQuorumRead,
+  (story) =>
+    tellDifference(
+      story,
+      story.keys.filter(({ reason }) => reason !== 'found'),
+    ),
+  tellSiblings,
+  tellDownOrCut,
+  (story) => tellFinding(story, 'caution'),
+  (story) => tellDifference(story, story.keys),
+];
+
+export function findRemark(story: PictureStory): Remark {
+  for (const rule of rules) {
+    const remark = rule(story);
+    if (remark !== null) return remark;
+  }
+  return tellCalm(story);
+}
