@@ -4,8 +4,8 @@ import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
 /** The facts about a mode that the picture of a cluster needs. Both functions get the fields of a node that has answered. */
 export interface ModePicture {
   sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
-  /** True if the fields show that the replica has applied the write at this position, provided that it is not lost. */
-  hasWrite?(replica: ShownReplica, at: string): boolean;
+  /** Whether the replica has applied the write at this position, provided that it is not lost. Null: not known. */
+  hasWrite?(replica: ShownReplica, at: string): boolean | null;
 }
 
 export interface ReplicaSketch {

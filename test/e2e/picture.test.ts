@@ -33,6 +33,7 @@ test('leaderless: a look repairs nothing, and the repair by a read is an arrow',
   expect(await step('get x --r all --at n1', 'wait converged')).toMatch(
     /─ read repair: x ─+►.*Read repair: n3/,
   );
+  expect(await step()).toContain('Siblings: x has "a" and "b"');
 });
 
 test('multi-leader: regions are frames, and a conflict names both versions, also in a replay', async () => {
@@ -56,4 +57,27 @@ test('a row that has diverged stands in the boxes', async () => {
   expect(await step('expect divergence.state="diverged" --within 20s')).toMatch(
     /dice 1 n .*\d{9}.*\d{9} ≠.*! The nodes have diverged/,
   );
+});
+
+test('leaderless: last write wins, a quorum that overlaps, and hints', async () => {
+  const { step } = await start('--mode leaderless --nodes 4 --versions lww --read-repair off');
+  expect(await step('put x a --as al --w all', 'put x b --as bo --w all')).toMatch(
+    /put x a → ok.*GONE.*Overwritten: bo's "b" replaced al's "a"/,
+  );
+  const [first, , last] = /on (n\d) (n\d) (n\d)/.exec(await step())!.slice(1);
+  await step(`link ${first}:${last} --loss 100% --class store`, `put x c --as bo --at ${first}`);
+  expect(await step(`get x --replicas ${first},${last}`)).toMatch(/≠.*missed "c", but the read also asked/);
+  expect(
+    await step('set sloppy=on', `kill ${last}`, 'wait suspects', `put x d --as bo --at ${first} --w all`),
+  ).toMatch(/hint d.*Hints: writes that n\d missed/);
+});
+
+test('each shard has its leader, a counter can be stale, and a look uses up no limit', async () => {
+  const { own, step } = await start('--shards 2');
+  expect(await step('incr c', 'wait caught-up', 'isolate n3', 'incr c', 'get c --read n3')).toMatch(
+    /incr c 1 → 2.*get c → 1 ! STALE.*n1 ★ leader.*n2 ★ leader.*leads shard 0.*leads shard 1/,
+  );
+  expect(await step('heal', 'limit n3 1/s', 'del c')).toContain('limit 1/s');
+  expect(await own.json('status')).toMatchObject({ faults: [{ hit: { counts: { requests: 0 } } }] });
+  expect(await step('promote n2 --shard 0')).toContain('New leader: n2 has taken over from n1');
 });

@@ -53,6 +53,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'cluster/client',
       ...kinds,
       'cluster/control',
+      'verify/history',
       ...model,
     ],
     packages: ['chalk', 'ink', 'marked', 'react', 'string-width'],

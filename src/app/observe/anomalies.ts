@@ -1,3 +1,4 @@
+import { comparePositions, parsePosition } from '../../replication/position.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';
 import { listHomeCopies, type Observation, type SeenOperation } from './observation.ts';
 
@@ -8,10 +9,17 @@ export function listTexts(value: Value): readonly string[] {
   );
 }
 
-/** The value that a write leaves: null for a deletion, and undefined if it depends on the value before. */
-export function findWritten({ f, input }: SeenOperation): string | null | undefined {
+/** The value that a write leaves: null for a deletion, and undefined if it is not known. */
+export function findWritten({ f, input, answer }: SeenOperation): string | null | undefined {
+  // The only transaction of a command is the deletion of several keys.
+  if (f === 'txn') return null;
+  if (f === 'incr') return answer?.result ?? undefined;
   if (f === 'cas' && isList(input)) return listTexts(input[1] ?? null)[0] ?? null;
   return f === 'write' || f === 'delete' ? (listTexts(input)[0] ?? null) : undefined;
+}
+
+function mayLeave(write: SeenOperation, value: string | null): boolean {
+  return [value, undefined].includes(findWritten(write));
 }
 
 export function isAcknowledgedWrite({ f, answer }: SeenOperation): boolean {
@@ -20,25 +28,29 @@ export function isAcknowledgedWrite({ f, answer }: SeenOperation): boolean {
 
 /** Marks the writes that `isLost` or a conflict names as lost, and the stale reads. Only single commands are judged. */
 export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) => boolean): Observation {
-  const hasLostConflict = (write: SeenOperation): boolean =>
-    // Nodes that have diverged disagree about the loser.
-    seen.snapshot.divergence.state !== 'diverged' &&
-    seen.conflicts.some(
-      ({ key, versions, result }) =>
-        key === write.key &&
-        // Nothing is lost if the winner has the same value.
-        versions.some(({ at, lost, value }) => lost && at === write.answer?.at && !result.includes(value!)),
-    );
   const withLosses = seen.operations.map((one): SeenOperation =>
-    one.load === null && isAcknowledgedWrite(one) && (isLost(one) || hasLostConflict(one))
+    one.load === null && isAcknowledgedWrite(one) && (isLost(one) || hasLostConflict(one, seen))
       ? { ...one, isLost: true }
       : one,
   );
   const operations = withLosses.map((one) => {
     const missed = findMissed(one, withLosses);
-    return missed === undefined || hasVanished(missed, seen) ? one : { ...one, missed };
+    // Several leaders add their increments up, so a counter can come back to an earlier value.
+    const isSum = missed?.f === 'incr' && !seen.kind.rules.hasCommonLog;
+    return missed === undefined || isSum || hasVanished(missed, seen) ? one : { ...one, missed };
   });
   return { ...seen, operations };
+}
+
+/** Nothing is lost if the winner has the same value. Nodes that have diverged disagree about the loser. */
+function hasLostConflict(write: SeenOperation, { conflicts, snapshot }: Observation): boolean {
+  const defeats = conflicts.filter(
+    ({ key, versions }) =>
+      key === write.key && versions.some(({ at, lost }) => lost && at === write.answer?.at),
+  );
+  if (defeats.length === 0 || snapshot.divergence.state === 'diverged') return false;
+  const written = findWritten(write);
+  return defeats.every(({ result }) => (written === null ? result.length > 0 : !result.includes(written!)));
 }
 
 /** A read is stale if all writes that can explain its answer had ended before another acknowledged write began. */
@@ -47,21 +59,74 @@ function findMissed(read: SeenOperation, all: readonly SeenOperation[]): SeenOpe
   if (read.f !== 'read' || read.load !== null || answer?.outcome !== 'ok') return undefined;
   const writes = listPossibleWrites(read.key, all).filter(({ startMs }) => startMs < answer.endMs);
   const newest = writes.findLast((one) => isBefore(one, read) && one.isLost !== true);
-  return newest !== undefined && isOlder(listTexts(answer.value), newest, writes) ? newest : undefined;
+  if (newest === undefined || hasReached(read, newest)) return undefined;
+  return isOlder(listTexts(answer.value), newest, writes) ? newest : undefined;
+}
+
+/** A read at or after the position of a write has not missed it. A client without a history has then replaced the value. */
+function hasReached(read: SeenOperation, write: SeenOperation): boolean {
+  const [readAt, writeAt] = [read, write].map((one) => parsePosition(findSeenPosition(one) ?? ''));
+  return readAt != null && writeAt != null && comparePositions(readAt, writeAt) >= 0;
+}
+
+/** The position of an operation within its shard. */
+export function findSeenPosition({ answer }: SeenOperation): string | undefined {
+  return answer?.at?.replace(/^\d+=/, '');
+}
+
+/** The writes that can have left the one value that a read returned. */
+export function listSources(
+  { f, key, answer }: SeenOperation,
+  all: readonly SeenOperation[],
+): readonly SeenOperation[] {
+  const [value, sibling] = listTexts(answer?.value ?? null);
+  if (f !== 'read' || answer?.outcome !== 'ok' || value === undefined || sibling !== undefined) return [];
+  return listPossibleWrites(key, all).filter((one) => one.startMs < answer.endMs && mayLeave(one, value));
+}
+
+/** True if `read` returned an older value of a key than the `earlier` read, whichever writes have left the two. */
+export function goesBack(
+  earlier: SeenOperation,
+  read: SeenOperation,
+  all: readonly SeenOperation[],
+): boolean {
+  const { f, key, answer } = read;
+  if (f !== 'read' || answer?.outcome !== 'ok' || earlier.key !== key || !isBefore(earlier, read))
+    return false;
+  const sources = listSources(earlier, all);
+  const writes = listPossibleWrites(key, all).filter(({ startMs }) => startMs < answer.endMs);
+  return (
+    sources.length > 0 &&
+    !hasReached(read, earlier) &&
+    sources.every((one) => !one.isLost && isOlder(listTexts(answer.value), one, writes))
+  );
 }
 
 /** True if only writes that had ended before `write` began can have left these values. */
 function isOlder(values: readonly string[], write: SeenOperation, writes: readonly SeenOperation[]): boolean {
   return (values.length === 0 ? [null] : values).every((value) => {
-    const sources = writes.filter((one) => [value, undefined].includes(findWritten(one)));
+    const sources = writes.filter((one) => mayLeave(one, value));
     // A value without a source comes from a client that replab does not record.
     return (value === null || sources.length > 0) && sources.every((one) => isBefore(one, write));
   });
 }
 
-/** An operation without a key is one on several keys. */
-function listPossibleWrites(key: string | null, all: readonly SeenOperation[]): readonly SeenOperation[] {
-  return all.filter((one) => one.f !== 'read' && (one.key ?? key) === key && one.answer?.outcome !== 'fail');
+export function listKeysOf({ key, input }: SeenOperation): readonly string[] {
+  if (key !== null) return [key];
+  return isList(input) ? input.flatMap((step) => (isList(step) ? listTexts(step[1] ?? null) : [])) : [];
+}
+
+/** The writes of a key that have taken effect, or may have. */
+export function listPossibleWrites(
+  key: string | null,
+  all: readonly SeenOperation[],
+): readonly SeenOperation[] {
+  return all.filter(
+    (one) =>
+      one.f !== 'read' &&
+      one.answer?.outcome !== 'fail' &&
+      (one.key === key || (one.key === null && listKeysOf(one).includes(key!))),
+  );
 }
 
 /** A write with an unknown outcome can take effect at any later time. */

@@ -5,11 +5,11 @@ import { tryOr } from '../../lib/try-or.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { orUnknown } from './node-values.ts';
 import type { Observation } from './observation.ts';
-import { ClusterObserver } from './observe-cluster.ts';
+import { ClusterObserver, stampContents } from './observe-cluster.ts';
 
-/** The largest share of the time that looking may take, and the limits of the pause between two looks. */
+/** The largest share of a core that looking may take, and the limits of the pause between two looks. */
 const share = 0.1;
-const pauseMs = { least: 500, most: 10_000 } as const;
+const pauseMs = { least: 500, most: 2000 } as const;
 /** A command writes two lines to its history. This wait lets one look see both. */
 const settleMs = 40;
 
@@ -74,10 +74,12 @@ export class LiveObserver {
     }
     // Without a watcher, only the next look can notice a read.
     this.#isDue = !this.#watchHistories();
-    const beganMs = performance.now();
+    const used = process.cpuUsage();
     const seen = await orUnknown(this.#observer.look(this.#snapshot));
     if (seen !== null && !this.#stopping.signal.aborted) this.#listener.seen(seen);
-    this.#lookIn(Math.min(pauseMs.most, Math.max(pauseMs.least, (performance.now() - beganMs) / share)));
+    // The wait for a slow node must not lengthen the pause too.
+    const { user, system } = process.cpuUsage(used);
+    this.#lookIn(Math.min(pauseMs.most, Math.max(pauseMs.least, (user + system) / 1000 / share)));
   }
 
   /** A read changes no snapshot. The watcher ends at its first event, because a load causes fifty a second. */
@@ -93,12 +95,4 @@ export class LiveObserver {
     this.#watcher = open(paths.histories(this.#dir)) ?? open(this.#dir);
     return this.#watcher !== null;
   }
-}
-
-/** A text that changes when the contents of a node may have changed. */
-export function stampContents({ nodes, health }: Snapshot): string {
-  return JSON.stringify([
-    health.shards.map(({ fingerprint, contents }) => [fingerprint, contents]),
-    nodes.map(({ state, role }) => [state, role]),
-  ]);
 }

@@ -8,6 +8,7 @@ import {
   type RequestParts,
 } from '../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { outlineFault } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -24,26 +25,41 @@ const mostSearched = 20_000;
 /** No fault of the proxy affects these reads, so only an overloaded node takes longer. */
 const answerMs = 3000;
 
+interface ValueSearch {
+  readonly reason: SeenKey['reason'];
+  readonly searches: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The nodes that answer. One with a `limit` is left alone, because a read would use up the requests of its clients. */
+export function listReadable({ nodes, faults }: Snapshot): readonly NodeView[] {
+  const limited = new Set(
+    faults.flatMap(({ kind, text }) => (kind === 'limit' ? outlineFault(text).groups.flat() : [])),
+  );
+  return nodes.filter(
+    ({ id, state, role, address }) =>
+      state === 'running' && role !== null && address.direct !== null && !limited.has(id),
+  );
+}
+
 /**
- * Reads `wanted` at each node that answers, past the proxy. With `addsKeys`, other keys follow, first those that differ.
+ * Reads `wanted` at each node that answers, past the proxy. With `searches`, other keys follow, first those that differ.
  */
 export async function readNodeValues(
   cluster: ClusterConnection,
   snapshot: Snapshot,
   wanted: readonly string[],
-  { addsKeys, signal }: { readonly addsKeys: boolean; readonly signal?: AbortSignal | undefined },
+  { reason, searches, signal }: ValueSearch,
 ): Promise<readonly SeenKey[]> {
   const { kind, spec, attached } = cluster;
-  const readers = snapshot.nodes
-    .filter(({ state, role, address }) => state === 'running' && role !== null && address.direct !== null)
-    .map((view) => new ValueReader(cluster, view));
+  const readers = listReadable(snapshot).map((view) => new ValueReader(cluster, view));
   const close = (): void => readers.forEach((reader) => reader.close());
   const findHomes = (key: string): readonly NodeId[] | undefined =>
     kind.rules.locateKey?.(snapshot, key).homes;
   signal?.addEventListener('abort', close);
   try {
     // The keys of an attached cluster are other people's data, which a screen must not show unasked.
-    if (addsKeys && attached === undefined) await Promise.all(readers.map((reader) => reader.search()));
+    if (searches && attached === undefined) await Promise.all(readers.map((reader) => reader.search()));
     const found = [...new Set(readers.flatMap(({ page }) => [...page.keys()]))].toSorted(compareText);
     const differing = found.slice(0, pageKeys).filter((key) => {
       const homes = readers.length > 1 ? findHomes(key) : undefined;
@@ -63,7 +79,7 @@ export async function readNodeValues(
         return {
           key,
           shard,
-          reason: !addsKeys ? 'chosen' : wanted.includes(key) ? 'used' : 'found',
+          reason: wanted.includes(key) ? reason : 'found',
           copies: Object.fromEntries(known),
         };
       }),

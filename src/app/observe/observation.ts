@@ -40,7 +40,7 @@ export interface SeenAnswer {
   readonly value: Value;
   readonly endMs: number;
   readonly node: NodeId | null;
-  /** The position of a write. */
+  /** The position of a write, or that at which a read was made. A write's can begin with its shard: `1=2@n2/7`. */
   readonly at: string | null;
   /** The nodes that took part, in modes that choose them for each key. */
   readonly replicas: readonly NodeId[];

@@ -6,10 +6,10 @@ import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { LostChange } from '../../model/lost-report.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
+import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
-import { mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
-import type { Observation, SeenOperation } from './observation.ts';
+import { listReadable, mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
+import type { Observation, SeenKey, SeenOperation } from './observation.ts';
 import { readLoadOperations, readSingleOperations } from './operations.ts';
 
 export interface ObserveOptions {
@@ -38,6 +38,10 @@ export class ClusterObserver {
   readonly #options: ObserveOptions;
   #single: { readonly stamp: string; readonly operations: readonly SeenOperation[] } | null = null;
   #losses: { readonly stamp: string; readonly writes: readonly LostChange[] } | null = null;
+  #diff: { readonly stamp: string; readonly found: ClusterDiff | null; readonly nextMs: number } | null =
+    null;
+  /** Nodes send whole values, so the search for further keys ends once it has met a large one. */
+  #searches = true;
 
   constructor(cluster: ClusterConnection, options: ObserveOptions) {
     this.#cluster = cluster;
@@ -61,7 +65,12 @@ export class ClusterObserver {
     const wanted = addsKeys
       ? [...listUsedKeys(single).slice(0, mostUsedKeys), ...listDivergedKeys(diff)]
       : chosen;
-    const values = await readNodeValues(cluster, snapshot, wanted, { addsKeys, signal });
+    const values = await readNodeValues(cluster, snapshot, wanted, {
+      reason: addsKeys ? 'used' : 'chosen',
+      searches: addsKeys && this.#searches,
+      signal,
+    });
+    this.#searches &&= !values.some(isLargeFind);
     const keys = [...(diff === null ? [] : listDivergedRows(diff, mostSeenKeys)), ...values];
     const conflicts = await this.#readConflicts(
       snapshot,
@@ -80,15 +89,22 @@ export class ClusterObserver {
     return this.#single.operations;
   }
 
-  /** Only a comparison of everything finds a key or row that has diverged. */
+  /** Only a comparison of everything finds a key or row that has diverged. It gets a tenth of the time. */
   async #compare(snapshot: Snapshot): Promise<ClusterDiff | null> {
     if (snapshot.divergence.state !== 'diverged' || this.#cluster.attached !== undefined) return null;
-    return await orUnknown(diffShard(this.#cluster, snapshot));
+    if (listReadable(snapshot).length < snapshot.nodes.filter(({ role }) => role !== null).length)
+      return null;
+    const [stamp, beganMs] = [stampContents(snapshot), performance.now()];
+    if (this.#diff?.stamp === stamp) return this.#diff.found;
+    if (beganMs < (this.#diff?.nextMs ?? 0)) return null;
+    const found = await orUnknown(diffShard(this.#cluster, snapshot));
+    this.#diff = { stamp, found, nextMs: beganMs + 10 * (performance.now() - beganMs) };
+    return found;
   }
 
   async #readConflicts(snapshot: Snapshot, keys: readonly string[]): Promise<readonly ListedConflict[]> {
     const { rules, face, engine } = this.#cluster.kind;
-    const nodes = snapshot.nodes.filter(({ role }) => role !== null);
+    const nodes = listReadable(snapshot);
     const hasAny = nodes.some(
       (node) => (face.fields.picture.sketch({ ...node }, snapshot.options).conflicts ?? 0) > 0,
     );
@@ -123,7 +139,14 @@ export class ClusterObserver {
 
 /** The key of the newest operation comes first. */
 export function listUsedKeys(operations: readonly SeenOperation[]): readonly string[] {
-  return [...new Set(operations.toReversed().flatMap(({ key }) => key ?? []))];
+  return [...new Set(operations.toReversed().flatMap(listKeysOf))];
+}
+
+function isLargeFind({ reason, copies }: SeenKey): boolean {
+  return (
+    reason === 'found' &&
+    Object.values(copies).some(({ values }) => values.some(({ length }) => length > 100_000))
+  );
 }
 
 function listDivergedKeys(diff: ClusterDiff | null): readonly string[] {
@@ -131,7 +154,15 @@ function listDivergedKeys(diff: ClusterDiff | null): readonly string[] {
   return all.filter(({ state }) => state === 'diverged').map(({ key }) => key);
 }
 
-/** A history puts the shard before a position. On a real engine, several writes can have the same position. */
-function isSameWrite({ key, at }: Pick<LostChange, 'key' | 'at'>, write: SeenOperation): boolean {
-  return key === write.key && at === write.answer?.at?.replace(/^\d+=/, '');
+/** On a real engine, several writes can have the same position. */
+function isSameWrite({ key, at }: LostChange, write: SeenOperation): boolean {
+  return at === findSeenPosition(write) && listKeysOf(write).includes(key ?? write.key ?? '');
+}
+
+/** A text that changes when the contents of a node may have changed. */
+export function stampContents({ nodes, health }: Snapshot): string {
+  return JSON.stringify([
+    health.shards.map(({ fingerprint, contents }) => [fingerprint, contents]),
+    nodes.map(({ state, role }) => [state, role]),
+  ]);
 }

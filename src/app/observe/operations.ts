@@ -80,7 +80,7 @@ export function parseOperations(
 }
 
 function parseAnswer(
-  { type, value = null, node, at, replicas = [], error, result }: Fields,
+  { type, value = null, node, at, readAt, replicas = [], error, result }: Fields,
   endMs: number,
 ): SeenAnswer {
   return {
@@ -88,7 +88,7 @@ function parseAnswer(
     value,
     endMs,
     node: textOrNull(node),
-    at: textOrNull(at),
+    at: textOrNull(at ?? readAt),
     replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
     result: textOrNull(result),
     error: textOrNull(error),

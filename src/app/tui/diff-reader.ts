@@ -1,7 +1,7 @@
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors/errors.ts';
-import { stampContents } from '../observe/live-observer.ts';
+import { stampContents } from '../observe/observe-cluster.ts';
 import type { DiffView } from './scene.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 

@@ -97,8 +97,11 @@ function about(scene: Scene, columns: number): Line {
       ? `log grows ${describeBytes(Math.round(writes))}/s`
       : `${Math.round(writes)} writes/s`,
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
-    // The first line already names the nodes that are behind.
-    ...(snapshot.divergence.state === 'behind' ? [] : [`contents ${snapshot.divergence.state}`]),
+    // The first line already names the nodes that are behind, and the troubles of each shard.
+    ...(snapshot.divergence.state === 'behind' ||
+    scene.others.some(({ divergence }) => divergence.state !== snapshot.divergence.state)
+      ? []
+      : [`contents ${snapshot.divergence.state}`]),
     snapshot.mode,
   ];
   const name = scene.replay === undefined ? snapshot.cluster : `REPLAY of ${snapshot.cluster}`;

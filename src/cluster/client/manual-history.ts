@@ -37,8 +37,10 @@ export interface RecordedEnd {
   readonly node: NodeId;
   /** The position of a write in the replication log. */
   readonly at?: string;
-  /** The nodes that took part, in modes that choose them for each key. Checkers ignore this field and the next. */
+  /** The nodes that took part, in modes that choose them for each key. Checkers ignore this field and those below. */
   readonly replicas?: readonly NodeId[] | undefined;
+  /** The position at which a read was made, in modes with a common log. */
+  readonly readAt?: string | undefined;
   /** The new value of a counter. */
   readonly result?: string | undefined;
 }

@@ -21,6 +21,8 @@ test.for([
   ['a write x 1, a write x 2 n1 slow, b read x 1', false],
   ['a write x 1, a write x 2 n1 lost, b read x 1', false],
   ['a write x 2, a write x 1, a incr x 1, b read x 2', false],
+  ['a write x 1 n1 1@n1/3, b read x - n1 1@n1/4', false],
+  ['a write x 1 n1 1@n1/3, b read x - n2 1@n1/2', true],
   ['a write x 1, b read x foreign', false],
 ] as const)('%s: stale is %s', ([lines, stale]) => {
   expect(isStale(lines)).toBe(stale);

@@ -3,14 +3,22 @@ import type { Observation, SeenAnswer, SeenOperation } from '../../../src/app/ob
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { kindOf } from '../../support/kinds.ts';
 
-/** Operations one after the other, as `alice write x 1 n1`. `-` is no value, and `info`, `fail`, `slow` or `lost` may follow. */
+/** Operations one after the other, as `alice write x 1 n1`. `-` is no value, and `info`, `fail`, `slow`, `lost` or a position may follow. */
 export function operationsOf(...lines: readonly string[]): readonly SeenOperation[] {
   return lines.map((line, i) => {
     const [client = '', f = '', key = '', text = '', node = 'n1', end = 'ok'] = line.split(' ');
     const value = text === '-' ? null : text;
     const outcome = end === 'info' || end === 'fail' ? end : 'ok';
     const endMs = i * 10 + (end === 'slow' ? 15 : 5);
-    const answer: SeenAnswer = { outcome, value, endMs, node, at: end, replicas: [], error: null };
+    const answer: SeenAnswer = {
+      outcome,
+      value,
+      endMs,
+      node,
+      at: end,
+      replicas: [],
+      error: end === 'fail' ? 'not-leader' : null,
+    };
     return { client, load: null, f, key, input: f === 'read' ? null : value, startMs: i * 10, answer };
   });
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { fc } from '../../support/property.ts';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import type { Observation } from '../../../src/app/observe/observation.ts';
@@ -23,7 +23,26 @@ test.for([2, 3, 5, 9, 50])('a split brain of %i nodes shows both values and who 
 test.for([
   ['al write x 1, al read x - n3', 'Stale read: al wrote "1" to x, and then read nothing from n3.'],
   ['al write x 1, bo read x 1, bo read x - n3', 'Back in time: bo read "1" for x, and then nothing from n3.'],
-  ['al write x 1, bo write y 2, cy read y 2 n3, cy read x - n3', 'Wrong order: cy sees "2", but not "1"'],
+  [
+    'al write x 1, bo write y 2, cy read y 2 n3, cy read x - n3',
+    'Wrong order: cy sees "2", but not the earlier "1"',
+  ],
+  [
+    'al write x 1, al write x 2, bo read x 2, al write x 3, al write x 4 n1 info, bo read x 1 n3',
+    'Back in time: bo read "2"',
+  ],
+  [
+    'al write x 1, al write x 2, bo read x 2, al write x 1, al write x 2, al write x 4 n1 info, bo read x 1 n3',
+    'Stale read: bo got "1"',
+  ],
+  [
+    'al write x 0, al write x 1 n1 info, bo read x 1, cy read x 0 n3',
+    'Back in time: bo read "1", and then cy read "0"',
+  ],
+  ['al write x 1, al delete x -, bo read x 1', 'Deleted, but read: bo got "1"'],
+  ['al write x 2 n1 lost', `Lost write: n1 confirmed al's "2" for x`],
+  ['al write x 2 n3 fail', "Refused: al's write of x at n3 did not happen (not leader)."],
+  [`al write x ${'a'.repeat(50)}0, al write x 1, al read x ${'a'.repeat(50)}0`, 'a…aaaaaaaaaaaa0" from n1'],
   ['al write x 1', `The nodes differ in x: n1 and n2 have al's "1", but n3 has nothing.`],
 ] as const)('the sentence for %s', ([lines, sentence]) => {
   const seen = observationOf(behind(3, 9, 1, 0), operationsOf(...lines.split(', ')), { x: ['1', '1', null] });
@@ -46,6 +65,19 @@ test('among 50 nodes, the leader, the selected node and each kind of trouble hav
     'cut off, up to 12 behind n27-n50',
   ])
     expect(text).toContain(part);
+});
+
+test('a wall stands between the sides of a partition', () => {
+  const titles = draw(observationOf(halved(4, 99, 0), [])).find((line) => line.includes('┌ n1'))!;
+  expect(titles.match(/n\d|✕/g)).toEqual(['n1', 'n2', '✕', 'n3', 'n4']);
+});
+
+test('a node that was not read has `?` if a later write may have reached it', () => {
+  const operations = operationsOf('al write x 1 n1 1@n1/3', 'al write x 2 n1 info');
+  expect(asText(draw(observationOf(healthy(3, 9, 0), operations.slice(0, 1), { x: [] })))).toMatch(
+    /( x \(1\).*){3}/,
+  );
+  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x \?.*){3}/);
 });
 
 test('any text fits any size, and leaves the frames straight', () => {
@@ -79,6 +111,7 @@ test('any text fits any size, and leaves the frames straight', () => {
         expect(lines.join('')).toMatch(ascii ? /^[ -~]*$/ : /^\P{Cc}*$/u);
         for (const line of lines) expect(stringWidth(line)).toBeLessThanOrEqual(columns);
         const top = lines.findIndex((line) => /┌ n\d/.test(line));
+        expect(top >= 0 || ascii || columns < 60 || rows < 10).toBe(true);
         const framed = top < 0 ? [] : lines.slice(top, top + 2).map((line) => stringWidth(line.trimEnd()));
         expect(new Set(framed).size).toBeLessThanOrEqual(1);
       },

@@ -98,6 +98,7 @@ export const getCommand = defineCommand({
           value: historyValues(siblingsIn(done)) ?? historyValue(valueIn(done)),
           node: done.node,
           replicas: listParticipants(done),
+          readAt: cluster.kind.rules.hasCommonLog ? formatPosition(done.at) : undefined,
         }),
       );
       const siblings = siblingsIn(read);

@@ -3,7 +3,7 @@ import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
 import { isClientPlace } from '../../../model/place.ts';
-import { findWritten, isAcknowledgedWrite } from '../../observe/anomalies.ts';
+import { findWritten, listPossibleWrites } from '../../observe/anomalies.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
@@ -49,23 +49,37 @@ export function describeCopy(
     : firstFitting(width, [value, ['dim', ` by ${showText(author, 14, story)}`]], [value]);
 }
 
-/** For a node that was not read: the newest recorded write that is known to have reached it. */
-function findLastArrived(
-  { key }: StoryKey,
+/** For a node that was not read: the newest recorded write that has reached it. Undefined if that is not known. */
+function findLastArrived(key: StoryKey, node: StoryNode, story: PictureStory): SeenOperation | undefined {
+  const write = listPossibleWrites(key.key, story.operations).findLast(
+    (one) => hasArrived(one, key, node, story) !== false,
+  );
+  return write !== undefined && hasArrived(write, key, node, story) === true ? write : undefined;
+}
+
+/** Null: not known. */
+function hasArrived(
+  write: SeenOperation,
+  { key, shard }: StoryKey,
   { id, view, sketch }: StoryNode,
-  story: PictureStory,
-): SeenOperation | undefined {
-  const { picture } = story.kind.face.fields;
-  return story.operations.findLast((write) => {
-    if (write.key !== key || !isAcknowledgedWrite(write)) return false;
-    const { node, replicas, at } = write.answer!;
-    const tookIt =
-      replicas.length > 0 ? replicas.includes(id) : node === id && story.kind.rules.locateKey === undefined;
-    if (view.role === null) return tookIt;
-    // A node keeps a lost write only until it follows the new leader.
-    if (write.isLost === true) return tookIt && sketch.log?.isForked === true;
-    return tookIt || (at !== null && picture.hasWrite?.({ ...view }, at) === true);
-  });
+  { kind, snapshot }: PictureStory,
+): boolean | null {
+  if (write.answer?.outcome !== 'ok') return null;
+  const { node, replicas, at, endMs } = write.answer;
+  const homes = kind.rules.locateKey?.(snapshot, key).homes;
+  const tookIt = homes === undefined ? node === id : replicas.includes(id);
+  if (view.role === null) return tookIt || null;
+  // A node keeps a lost write only until it follows the new leader.
+  if (write.isLost === true) return sketch.log?.isForked === true && (tookIt || null);
+  if (homes !== undefined)
+    return (
+      homes.includes(id) &&
+      (tookIt || (snapshot.divergence.state === 'equal' && snapshot.tMs > endMs) || null)
+    );
+  return (
+    tookIt ||
+    (at === null || shard > 0 ? null : (kind.face.fields.picture.hasWrite?.({ ...view }, at) ?? null))
+  );
 }
 
 const mostLogCells = 12;

@@ -109,8 +109,9 @@ export function drawBoxes(
     const left = boxes[i - 1]?.node.id;
     const isWalled =
       left !== undefined && !wires.groups.some((ids) => ids.includes(left) && ids.includes(node.id));
-    for (let down = 0; isWalled && down < lines.length + 2; down += 1)
-      canvas.write(x - (gap + 1) / 2, y + down, [['bad', glyphs.cut]]);
+    if (isWalled)
+      for (let down = 0; down < lines.length + 2; down += 1)
+        canvas.write(x - (gap + 1) / 2, y + down, [['bad', glyphs.cut]]);
     for (const [down, { label, isLog, text }] of lines.entries()) {
       const name = fit(label, isLog && !hasMargin ? label.length : labelWidth, glyphs.more, hasMargin);
       if (hasMargin && i === 0)

@@ -1,6 +1,6 @@
 import { someOf } from '../../../lib/text.ts';
 import { isList } from '../../../verify/history/value.ts';
-import { listTexts } from '../../observe/anomalies.ts';
+import { listKeysOf, listTexts } from '../../observe/anomalies.ts';
 import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
@@ -12,6 +12,7 @@ const commandNames = new Map([
   ['write', 'put'],
   ['read', 'get'],
   ['delete', 'del'],
+  ['txn', 'del'],
 ]);
 
 /**
@@ -125,11 +126,14 @@ function describeOperation(
 ): Line {
   const { f, key, input, answer, isLost, missed } = operation;
   const { glyphs } = story;
-  const inputs = isList(input)
-    ? input.map((one) => listTexts(one))
-    : input === null
-      ? []
-      : [listTexts(input)];
+  const inputs =
+    key === null
+      ? listKeysOf(operation).map((one) => [one])
+      : isList(input)
+        ? input.map((one) => listTexts(one))
+        : input === null
+          ? []
+          : [listTexts(input)];
   const words = [
     commandNames.get(f) ?? showText(f, 8, story),
     ...(key === null ? [] : [showText(key, width, story)]),

@@ -1,5 +1,5 @@
 import type { SeenOperation } from '../../observe/observation.ts';
-import { clip, safe } from '../line.ts';
+import { clip, clipStart, safe, widthOf } from '../line.ts';
 import type { PictureStory } from './story.ts';
 
 type Look = Pick<PictureStory, 'ascii' | 'glyphs'>;
@@ -10,12 +10,23 @@ export function showText(text: string, width: number, { ascii, glyphs }: Look): 
   return clip(safe(text.slice(0, 32 * (width + 1)), ascii), width, glyphs.more);
 }
 
+/** Cuts the middle out of a long value, because values such as JSON or URLs often begin alike. */
+export function showEnds(text: string, width: number, look: Look): string {
+  const whole = showText(text, width + 2, look);
+  if (widthOf(whole) <= width || width < 12) return clip(whole, width, look.glyphs.more);
+  const tail = clipStart(safe(text.slice(-32 * width), look.ascii), width >> 1, '');
+  return showText(text, width - widthOf(tail), look) + tail;
+}
+
 /** Siblings stand side by side. Quotes keep a value apart from the picture's own words and signs. */
 export function showSiblings(values: readonly string[], width: number, look: Look): string {
   if (values.length === 0) return 'nothing';
-  const texts = values.map((one) => (/^(?:|\?|nothing|deleted)$|^[\s(]|\s$|\|/.test(one) ? `"${one}"` : one));
+  const texts = values.map((one) =>
+    /^(?:|\?|nothing|deleted)$|^\(.*\)$|^\s|\s$|\|/.test(one) ? `"${one}"` : one,
+  );
+  if (values.length === 1) return showEnds(texts[0]!, width, look);
   const whole = showText(texts.join(' | '), width + 1, look);
-  if (values.length === 1 || whole === clip(whole, width, '')) return clip(whole, width, look.glyphs.more);
+  if (whole === clip(whole, width, '')) return clip(whole, width, look.glyphs.more);
   const each = Math.floor((width + 1) / values.length) - 1;
   if (each < 3) return clip(`${values.length} values`, width, look.glyphs.more);
   return texts.map((one) => showText(one, each, look)).join('|');

@@ -46,7 +46,7 @@ export function createLeaderPicture(unit: string): ModePicture {
       if (write === null || write.index > applied.index) return false;
       const order = compareEpochs(write.epoch, applied);
       // Only the events of a log of entries show which writes of earlier epochs are lost.
-      return order === 0 || (order < 0 && unit === 'entry');
+      return order < 0 && unit !== 'entry' ? null : order <= 0;
     },
   };
 }

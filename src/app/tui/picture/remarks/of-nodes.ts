@@ -71,6 +71,7 @@ export function tellDownOrCut({ nodes, wires }: PictureStory): Remark | null {
   const down = nodes
     .filter(({ view }) => view.state === 'killed' || view.state === 'stopped')
     .map(({ id }) => id);
+  if (down.length === nodes.length) return { level: 'bad', text: 'No node is running.' };
   const offline = nodes.filter(({ sketch }) => sketch.isOffline).map(({ id }) => id);
   const [main = [], ...others] = wires.groups
     .map((ids) => ids.filter((id) => !down.includes(id)))

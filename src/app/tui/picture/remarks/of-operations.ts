@@ -1,9 +1,16 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
-import { findWritten, hasVanished, isAcknowledgedWrite, listTexts } from '../../../observe/anomalies.ts';
+import {
+  findWritten,
+  goesBack,
+  hasVanished,
+  isAcknowledgedWrite,
+  listSources,
+  listTexts,
+} from '../../../observe/anomalies.ts';
 import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../observe/observation.ts';
 import { safe } from '../../line.ts';
-import { findAuthor, type PictureStory } from '../story.ts';
+import type { PictureStory } from '../story.ts';
 import { showText } from '../words.ts';
 import {
   nameNodes,
@@ -39,33 +46,17 @@ export function tellStaleRead(story: PictureStory): Remark | null {
   if (read.client !== null && read.client === write.client)
     return tell(`Stale read: ${name} wrote ${quoteWritten(write, story)} to ${key}, and then read ${got}.`);
   const earlier = story.operations.filter(
-    ({ f, client, answer }) =>
-      f === 'read' &&
-      client !== null &&
-      client === read.client &&
-      answer?.outcome === 'ok' &&
-      answer.endMs < read.startMs,
+    ({ client, startMs }) => client !== null && client === read.client && startMs < read.startMs,
   );
   for (const seen of earlier.toReversed()) {
-    const values = listTexts(seen.answer!.value);
-    const author = findAuthor(story, seen.key!, values);
-    if (author === write)
-      return tell(
-        `Back in time: ${name} read ${quoteSeen(values, story)} for ${key}, and then ${got}.`,
-        seen,
-      );
-    if (
-      author !== undefined &&
-      seen.key !== read.key &&
-      author.startMs > write.answer!.endMs &&
-      author.startMs < seen.startMs
-    )
-      return tell(
-        `Wrong order: ${name} sees ${quoteSeen(values, story)}, but not ${quoteWritten(write, story)}, which was written before it.`,
-        seen,
-        write,
-        author,
-      );
+    const value = quoteSeen(listTexts(seen.answer?.value ?? null), story);
+    if (goesBack(seen, read, story.operations))
+      return tell(`Back in time: ${name} read ${value} for ${key}, and then ${got}.`, seen);
+    const [source] = seen.key === read.key ? [] : listSources(seen, story.operations);
+    if (source !== undefined && source.startMs > write.answer!.endMs) {
+      const text = `Wrong order: ${name} sees ${value}, but not the earlier ${quoteWritten(write, story)}.`;
+      return tell(text, seen, write, source);
+    }
   }
   return tell(
     `Stale read: ${name} got ${got} for ${key}, although ${nameSeenWrite(write, story)} was already confirmed.`,
@@ -168,15 +159,18 @@ export function tellFailure(story: PictureStory): Remark | null {
 export function tellUnsteadyRead(story: PictureStory): Remark | null {
   const last = story.news.at(-1);
   const [first, second] = story.operations.filter(({ key }) => key === last?.key).slice(-2);
-  const [newer, older] = [first, second].map((one) =>
-    one?.f === 'read' && one.answer?.outcome === 'ok'
-      ? findAuthor(story, one.key!, listTexts(one.answer.value))
-      : undefined,
+  if (first === undefined || second === undefined || !goesBack(first, second, story.operations)) return null;
+  const sources = listSources(first, story.operations);
+  if (sources.some(isAcknowledgedWrite)) return null;
+  const [newer, older] = [first, second].map(
+    (one) => `${nameWho(one, story)} read ${quoteSeen(listTexts(one.answer!.value), story)}`,
   );
-  if (newer === undefined || older?.answer?.outcome !== 'ok' || newer.isLost) return null;
-  if (older.answer.endMs > newer.startMs || first!.answer!.endMs > second!.startMs) return null;
-  const text = `Back in time: ${nameWho(first!, story)} read ${quoteWritten(newer, story)}, and then ${nameWho(second!, story)} read the older ${quoteWritten(older, story)}.`;
-  return { level: 'bad', text, about: [second!, first!, newer], key: older.key };
+  return {
+    level: 'bad',
+    text: `Back in time: ${newer}, and then ${older}, which is older.`,
+    about: [second, first, ...sources],
+    key: first.key,
+  };
 }
 
 export function tellQuorumRead(story: PictureStory): Remark | null {
@@ -207,6 +201,11 @@ export function tellOverwrite(story: PictureStory): Remark | null {
     about: [last, ...gone],
     key: key.key,
   });
+  if (hasVanished(last, story) && findWritten(last) === null)
+    return tell(
+      `Deleted, but back: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, although its deletion was confirmed.`,
+      [last],
+    );
   if (hasVanished(last, story))
     return tell(
       `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}.`,

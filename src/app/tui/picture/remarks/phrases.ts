@@ -4,7 +4,7 @@ import type { HealthFinding } from '../../../../replication/observer.ts';
 import { findWritten } from '../../../observe/anomalies.ts';
 import type { SeenOperation } from '../../../observe/observation.ts';
 import type { PictureStory } from '../story.ts';
-import { showText } from '../words.ts';
+import { showEnds, showText } from '../words.ts';
 
 /** The sentence below the picture. */
 export interface Remark {
@@ -33,7 +33,7 @@ export function quoteSeen(values: readonly string[], story: PictureStory): strin
   if (values.length === 0 || values.length > 3)
     return values.length === 0 ? 'nothing' : `${values.length} values`;
   // JSON has quotes of its own.
-  return values.map((one) => showText(one, 28, story).replace(/^(?![[{]).*/, '"$&"')).join(' and ');
+  return values.map((one) => showEnds(one, 28, story).replace(/^(?![[{]).*/, '"$&"')).join(' and ');
 }
 
 export function quoteWritten(write: SeenOperation, story: PictureStory): string {

@@ -26,6 +26,7 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellSplitBrain,
   tellDivergence,
   tellHeldBack,
+  tellOverwrite,
   tellRepair,
   tellStaleRead,
   tellUnsteadyRead,
@@ -35,7 +36,6 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellTakeover,
   tellHint,
   (story) => tellFinding(story, 'bad'),
-  tellOverwrite,
   tellQuorumRead,
   (story) =>
     tellDifference(
