@@ -4,7 +4,7 @@ import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
 import { isClientPlace } from '../../../model/place.ts';
 import { findWritten, listPossibleWrites } from '../../observe/anomalies.ts';
-import type { SeenOperation } from '../../observe/observation.ts';
+import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
 import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
 import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
@@ -43,10 +43,16 @@ export function describeCopy(
   const usual = key.changed.includes(node.id) ? 'bold' : copy.values.length === 0 ? 'dim' : null;
   const paint = isOdd ? 'bad' : copy.values.length > 1 || isSibling ? 'caution' : usual;
   const value: Span = paint === null ? text : [paint, text];
-  const author = key.odd.length === 0 && !isSibling ? null : findAuthor(story, key.key, copy.values)?.client;
-  return author == null
-    ? [value]
-    : firstFitting(width, [value, ['dim', ` by ${showText(author, 14, story)}`]], [value]);
+  const nameAuthor = (values: readonly string[]): string => {
+    const client = findAuthor(story, key.key, values)?.client;
+    return client == null ? '' : ` by ${showText(client, 14, story)}`;
+  };
+  // An author in only some of the boxes would look like a difference.
+  const fits = ([id, { values }]: readonly [string, SeenCopy]): boolean =>
+    widthOf(showSiblings(values, width, story) + nameAuthor(values)) + (key.odd.includes(id) ? 2 : 0) <=
+    width;
+  const hasAuthor = (key.odd.length > 0 || isSibling) && listHomeCopies(key).every(fits);
+  return hasAuthor ? [value, ['dim', nameAuthor(copy.values)]] : [value];
 }
 
 /** For a node that was not read: the newest recorded write that has reached it. Undefined if that is not known. */

@@ -76,7 +76,7 @@ function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: Pictur
     story,
   );
   return Array.from({ length: further + 1 }, (_, i) => ({
-    label: i === 0 ? name : 'and',
+    label: i === 0 ? name : ' ',
     text(node, width) {
       const copy = key.copies[node.id];
       if (copy === undefined || copy.values.length < 2)

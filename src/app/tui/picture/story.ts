@@ -148,7 +148,9 @@ function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode
       findAuthor(seen, key.key, values)?.answer?.node === id,
   );
   return copies
-    .filter((one) => !usual.includes(one) || (rivals.length > 1 && rivals.includes(one)))
+    .filter(
+      (one) => !usual.includes(one) || (rivals.length > 1 && (leader === undefined || rivals.includes(one))),
+    )
     .map(([id]) => id);
 }
 

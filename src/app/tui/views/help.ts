@@ -69,6 +69,9 @@ function listSigns({
           'an entry that the node has, one that it lacks, and one that the leader lacks',
         ]
       : ['not a home', 'other nodes keep this key'],
+    ...(kind.rules.locateKey === undefined
+      ? []
+      : [[`${cut} GONE`, 'an older value has won, or a client has replaced the write unread'] as const]),
     ['(value)', 'the node was not read; this is the last recorded write that reached it'],
   ];
 }

@@ -31,7 +31,7 @@ export function createLeaderPicture(unit: string): ModePicture {
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),
           ...noteIf(role === 'leader' && lease === false, 'no lease'),
-          ...noteIf(leader !== null && suspects.includes(leader), `suspects ${leader}`),
+          ...noteIf(role !== 'leader' && suspects.length > 0, `suspects ${suspects[0]}`),
           ...noteIf(candidate, 'asks for votes'),
           ...noteIf(degraded, 'waits for no copy'),
           ...noteIf(keptOut, 'kept out'),
