@@ -18,6 +18,8 @@ test.for([
     { at: '1@n2/4', key: 'NaN', acknowledged: true },
   ],
   ['n2 discarded entry 4', 'discarded', { at: '1@n2/4', key: null, acknowledged: null }],
+  ['n2 began to stream from n1 after a full resync', 'subscribed', { from: 'n1', resync: 'full' }],
+  ['n2 rewound its log to match n1, with pg_rewind', 'rewound', { from: 'n1', by: 'pg_rewind', ms: 9 }],
   ['n2 reported grew size=3', 'grew', { size: 3 }],
   ['n2 reported repaired from=n1', 'repaired', { from: 'n1' }],
 ] as const)('%s', ([sentence, name, fields]) => {

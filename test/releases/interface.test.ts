@@ -10,7 +10,7 @@ import { accepted } from './interface/accepted.ts';
 import { collectAnswers, recordAnswers, type AnswersByTour } from './interface/answers.ts';
 import { readCommands } from './interface/commands.ts';
 import { findGone, findTypeChanges } from './interface/compare.ts';
-import { readDeclaredJson } from './interface/declared.ts';
+import { readDeclaredJson, type EventShape } from './interface/declared.ts';
 import { readKeptLabs } from './interface/labs.ts';
 import { readLibraryTypes, writeUserConfig } from './interface/library.ts';
 import { InterfaceRecord } from './interface/record.ts';
@@ -34,26 +34,32 @@ test('every released command, option, exit code and error code exists', async ()
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
 
+const eventShapes: EventShape[] = [];
 let declared: InterfaceRecord | undefined;
-const readDeclared = (): InterfaceRecord => (declared ??= readDeclaredJson(root));
+const readDeclared = (): InterfaceRecord =>
+  (declared ??= readDeclaredJson(root, (shape) => eventShapes.push(shape)));
 
 test('the source declares every released field of results, errors and events', () => {
   expect(findBreaks('declared', readDeclared())).toEqual([]);
 });
 
-test('every event that the source declares has a sentence', () => {
+test('every event has a sentence, with the fields of each place that emits it', () => {
+  readDeclared();
   // `error` is an event of Node.js, which the client of PostgreSQL emits.
-  const names = [...readDeclared().sections.keys()].flatMap(
-    (one) => /^event (?!error$)(.+)/.exec(one)?.[1] ?? [],
-  );
-  expect(names.length).toBeGreaterThan(80);
+  const shapes = eventShapes.filter(([name]) => name !== 'error');
+  expect(new Set(shapes.map(([name]) => name)).size).toBeGreaterThan(80);
+  expect(shapes).toContainEqual(['subscribed', ['from', 'resync']]);
   const words: Readonly<Record<PropertyKey, string>> = {
     text: 'cut n1:n2 1',
     change: 'added',
     phase: 'done',
   };
-  const fields = new Proxy({}, { get: (_, name) => words[name] ?? 1 });
-  const sentences = names.map((name) => describeEvent({ seq: 1, tMs: 0, node: 'n1', name, fields }));
+  const anyFields = new Proxy({}, { get: (_, name) => words[name] ?? 1 });
+  const sentences = shapes.map(([name, known]) => {
+    const fields =
+      known === null ? anyFields : Object.fromEntries(known.map((one) => [one, words[one] ?? 1]));
+    return describeEvent({ seq: 1, tMs: 0, node: 'n1', name, fields });
+  });
   expect(sentences.filter((sentence) => sentence.startsWith('n1 reported'))).toEqual([]);
 });
 

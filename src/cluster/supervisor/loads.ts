@@ -153,6 +153,6 @@ function numberIn(name: string): number {
   return Number(/^l(\d{1,9})\./.exec(name)?.[1] ?? 0);
 }
 
-function factsOf({ workload, clients, ratePerS, read, seed }: LoadPlan): Facts {
-  return { workload, clients, rate: ratePerS ?? 'max', read, seed };
+function factsOf({ workload, clients, ratePerS, read, seed }: LoadPlan) {
+  return { workload, clients, rate: ratePerS ?? 'max', read, seed } satisfies Facts;
 }

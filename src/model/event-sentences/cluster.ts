@@ -18,6 +18,7 @@ export const clusterSentences: EventSentences = {
       .filter(([name]) => name !== 'shard')
       .map(([name, value]) => `${name} to ${value === '' ? 'nothing' : value}`)
       .join(', ')}`,
+  'settings-failed': (who, { reason }) => `${who} could not apply its settings: ${reason}`,
   'load-started': (_, { id, workload, clients }) =>
     `The load ${id} (${workload}) started with ${sayCount(clients, 'client')}`,
   'load-stopped': (_, { id, ops, ok }) =>

@@ -8,13 +8,17 @@ export const logSentences: EventSentences = {
     `${who} logged the settings: ${describeConfig({ ...fields, at: null })
       .replaceAll(/ (?=[\w-]+=)/g, ', ')
       .replaceAll('=', ' ')}`,
-  subscribed: (who, { follower, from }) =>
-    `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
+  // A built-in leader reports its follower, and a Redis replica reports its leader.
+  subscribed: (who, { follower, from, resync }) =>
+    resync
+      ? `${who} began to stream from ${from ?? 'its leader'} after a ${resync} resync`
+      : `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
   'entries-refused': (who, { from, why }) => `${who} refused entries from ${from ?? 'the leader'}: ${why}`,
   halted: (who, { at, reason }) => `${who} halted at ${sayEntry(at)}: ${reason}`,
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from}`}${sayIf(reason, `: ${reason}`)}`,
-  rewound: (who, { entries }) => `${who} rewound its log by ${sayCount(entries, 'entry')}`,
+  rewound: (who, { entries, from, by }) =>
+    `${who} rewound its log ${entries === undefined ? `to match ${from}` : `by ${sayCount(entries, 'entry')}`}${sayIf(by, `, with ${by}`)}`,
   discarded: (who, { at, key, acknowledged }) => {
     const write = acknowledged ? 'an acknowledged write' : 'a write';
     if (typeof key === 'string') return `${who} discarded ${write} of ${key || '""'} (${sayEntry(at)})`;
@@ -31,8 +35,8 @@ export const logSentences: EventSentences = {
     `${who} took a ${sayIf(locking, 'locking ')}snapshot of ${sayCount(keys, 'key')} for ${follower}: ${why}`,
   'snapshot-progress': (who, { from, bytes, totalBytes }) =>
     `${who} had copied ${describeBytes(Number(bytes))} of ${describeBytes(Number(totalBytes))} from ${from}`,
-  'snapshot-installed': (who, { from, keys, ms }) =>
-    `${who} installed a snapshot of ${sayCount(keys, 'key')} from ${from} in ${sayTime(ms)}`,
+  'snapshot-installed': (who, { from, keys, bytes, ms }) =>
+    `${who} installed a snapshot${keys === undefined ? sayIf(bytes, ` of ${describeBytes(Number(bytes))}`) : ` of ${sayCount(keys, 'key')}`} from ${from ?? 'its leader'} in ${sayTime(ms)}`,
   'snapshot-sent': (who, { for: follower }) => `${who} finished sending its snapshot to ${follower}`,
   'snapshot-abandoned': (who, { for: follower, why }) =>
     `${who} gave up the snapshot for ${follower}: ${why}`,

@@ -13,17 +13,28 @@ import {
   type Node,
   type TemplateExpression,
 } from 'typescript/unstable/ast';
-import type { Type } from 'typescript/unstable/sync';
+import { SymbolFlags, type Type } from 'typescript/unstable/sync';
 import { InterfaceRecord } from './record.ts';
 import { TypeWalker, withProject } from './types.ts';
 
-export function readDeclaredJson(checkout: string): InterfaceRecord {
+/** One call that emits an event, with the fields that it always has; null if its type does not name them. */
+export type EventShape = readonly [name: string, fields: readonly string[] | null];
+
+export function readDeclaredJson(checkout: string, onEvent?: (shape: EventShape) => void): InterfaceRecord {
   return withProject(join(checkout, 'tsconfig.json'), ({ program, checker }) => {
     const record = new InterfaceRecord();
     const findSchema = (type: Type): string | undefined =>
       walker.listWords(walker.findField(type, 'schema'))[0];
     const walker: TypeWalker = new TypeWalker(checker, record, findSchema);
     const typeOf = (node: Node): Type => checker.getTypeAtLocation(node)!;
+
+    const listSureFields = (fields: Node | undefined): EventShape[1] => {
+      if (fields === undefined) return [];
+      if (checker.getIndexInfosOfType(typeOf(fields)).length > 0) return null;
+      return checker
+        .getPropertiesOfType(typeOf(fields))
+        .flatMap(({ name, flags }) => (flags & SymbolFlags.Optional ? [] : name));
+    };
 
     /** The arguments of the call are a name and, after it, the fields. */
     const addNamed = (kind: string, args: readonly Node[]): void => {
@@ -33,6 +44,7 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
       // A call that passes on any error says nothing about the facts of a certain one.
       if (names.includes('internal') && names.length > 1) return;
       for (const name of names) {
+        if (kind === 'event') onEvent?.([name, listSureFields(args[at + 1])]);
         record.add(`${kind} ${name}`, '.', 'object');
         if (at + 1 < args.length) walker.add(`${kind} ${name}`, typeOf(args[at + 1]!));
       }
@@ -51,13 +63,15 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
         for (const schema of schemas) if (isPrinted.test(schema)) walker.add(schema, typeOf(node.parent));
       } else if (isNewExpression(node) && node.expression.getText() === 'ReplabError') {
         addNamed('error', node.arguments ?? []);
-      } else if (isCallExpression(node) && emitsEvent.test(node.expression.getText())) {
+      } else if (isCallExpression(node) && emitsEvent.test(node.getText())) {
         addNamed('event', node.arguments);
       }
       node.forEachChild(visit);
     };
     for (const path of globSync(join(checkout, 'src/**/*.ts'))) {
-      if (/schema:|new ReplabError|(trace|emit|#event|events\.append)\(/.test(readFileSync(path, 'utf8')))
+      if (
+        /schema:|new ReplabError|(trace|emit|note|#event|events\.append)\(/.test(readFileSync(path, 'utf8'))
+      )
         program.getSourceFile(path)?.forEachChild(visit);
     }
     // Fields of the type `Facts` have no names that a program could rely on.
@@ -66,7 +80,7 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
   });
 }
 
-const emitsEvent = /(\btrace|\bemit|#event|\bevents\.append)$/;
+const emitsEvent = /^(note\('|[\w.#?!]*(\btrace|\bemit|#event|\bevents\.append|\bnode\.note)(\?\.)?\()/;
 
 /** Only replab reads the record of a cluster, and migrations may change it. */
 const isPrinted = /^replab\.(?!cluster\/)/;
