@@ -7,7 +7,7 @@ import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
-import { groupModeOptions, listModesFor } from '../commands/mode-help.ts';
+import { groupModeOptions, listModesFor, listWordLimits } from '../commands/mode-help.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
 export interface HelpLayout {
@@ -32,7 +32,10 @@ export function commandHelp(command: Command, page: HelpLayout): string {
     ),
     section(
       'Arguments',
-      args.map(({ placeholder, summary }) => [placeholder, summary]),
+      args.map(({ placeholder, summary }) => [
+        placeholder,
+        `${summary}${markModes(`${command.name} ${placeholder}`)}`,
+      ]),
       page,
     ),
     ...optionSections(command, page),
@@ -46,9 +49,12 @@ function optionSections(command: Command, page: HelpLayout): readonly string[] {
   const grouped = command.takesModeOptions ? groupModeOptions() : [];
   const names = new Set(grouped.flatMap(({ options }) => options.map(({ name }) => name)));
   const ofCommand = markModes(command.name);
+  const hasOneMode = listModesFor(command.name)?.length === 1;
   const own = Object.entries(command.options)
     .filter(([name]) => !names.has(name))
-    .map(([name, option]) => optionRow(name, option, markModes(`--${name}`).replace(ofCommand, '')));
+    .map(([name, option]) =>
+      optionRow(name, option, hasOneMode ? '' : markModes(`--${name}`).replace(ofCommand, '')),
+    );
   return [
     section('Options', own, page),
     ...grouped.map(({ title, options, shared }) =>
@@ -68,8 +74,10 @@ function optionRow(
 }
 
 function markModes(word: string): string {
+  const limits = listWordLimits(word);
   const modes = listModesFor(word);
-  return modes === null ? '' : ` (${modes.join(', ')})`;
+  const marks = modes === null ? limits : [modes.join(', '), ...limits];
+  return marks.length === 0 ? '' : ` (${marks.join('; ')})`;
 }
 
 /** The list of commands, by group. */

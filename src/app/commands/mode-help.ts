@@ -3,6 +3,7 @@ import { engines } from '../../engines/engines.ts';
 import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { Op } from '../../replication/request.ts';
+import { workloadNames, workloads } from '../../verify/workloads/workloads.ts';
 
 type Ability = (mode: ModeFace) => boolean;
 
@@ -43,6 +44,8 @@ const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
   '--shards': ({ hasShards }) => hasShards,
   '--preset': ({ presets }) => presets.length > 0,
   '--show-epoch': ({ accepted }) => accepted.parts.includes('epochSeen'),
+  // The token of a session has positions in one log, or the contexts of keys that a quorum can serve.
+  '--guarantee': ({ accepted: { parts } }) => parts.includes('after') || parts.includes('level'),
   '--repair': hasSetting('anti-entropy'),
   '--log': hasSetting('log'),
 };
@@ -51,6 +54,24 @@ const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
 export function listModesFor(word: string): readonly string[] | null {
   const ability = needs[word as keyof typeof needs];
   return ability === undefined ? null : replicationModes.filter(ability).map(({ name }) => name);
+}
+
+/** Words of an option or argument that need more than the option does. */
+const wordNeeds: Readonly<Record<string, readonly (readonly [words: string, ability: Ability])[]>> = {
+  '--read': [['leader, follower and leader-for', hasOneLog]],
+  '--guarantee': [['all but the first two', hasOneLog]],
+  'load WHAT': workloadNames.map((name) => [
+    name,
+    (mode) => workloads[name].needs.every((op) => runs(op)(mode)),
+  ]),
+};
+
+/** Such as `append: only single-leader`, for an option, or for a command with one of its arguments. */
+export function listWordLimits(owner: string): readonly string[] {
+  return (wordNeeds[owner] ?? []).flatMap(([words, ability]) => {
+    const able = replicationModes.filter(ability).map(({ name }) => name);
+    return able.length === replicationModes.length ? [] : `${words}: only ${able.join(' or ')}`;
+  });
 }
 
 export interface OptionGroup {

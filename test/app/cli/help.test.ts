@@ -76,6 +76,12 @@ describe('help', () => {
     const wide = { ...page, width: 300 };
     expect(await generalHelp(wide)).toMatch(/^ {2}edit .*\(multi-leader\)$/m);
     expect(commandHelp(await commands.put.load(), wide)).toMatch(/--show-epoch .*\(single-leader\)$/m);
+    const load = commandHelp(await commands.load.load(), wide);
+    expect(load).toContain('(counter: only single-leader or multi-leader; append: only single-leader)');
+    expect(load).toMatch(/--read .*leader-for: only single-leader\)$/m);
+    expect(load).toMatch(
+      /--guarantee .*: read-your-writes, monotonic-reads, .*\(single-leader, leaderless; all but the first two: only single-leader\)$/m,
+    );
     const sections = commandHelp(await commands.up.load(), wide).split('\n\n');
     const titlesOf = (option: string) =>
       sections.filter((one) => one.includes(`\n  ${option} `)).map((one) => one.split('\n')[0]);
