@@ -39,6 +39,12 @@ test.for([
   );
 });
 
+test('of many broken claims, the verdict names the loss', () => {
+  const report = judged('any', true, ['linearizable']);
+  const claims = ['linearizable', 'causal', 'lost-writes'].map((name) => ({ ...report.claims[0]!, name }));
+  expect(checkText({ ...report, claims }, plain)).toMatch(/ breaks lost-writes and 2 more claims\.$/);
+});
+
 test('rows that are allowed for one reason name it once', () => {
   const report = judged('any', true);
   const row = report.claims.find(({ name }) => name === 'linearizable')!;

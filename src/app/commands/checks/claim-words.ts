@@ -29,9 +29,14 @@ const gists: Readonly<Record<ClaimName, string>> = {
   'strict-serializable': 'transactions acted in order of time',
 };
 
+const lossClaims: readonly ClaimName[] = ['lost-writes', 'lost-updates'];
+
+/** Operations of several kinds can violate these claims, so no single noun fits their evidence. */
+const mixedEvidence: readonly string[] = ['linearizable', 'sequential', 'lost-updates'] satisfies ClaimName[];
+
 /** `users saw their own writes (12 reads)`. The number counts what could have shown a violation. */
 export function describeHeld({ name, seen, of }: CheckedClaim): string {
-  const evidence = of.includes(', or ') ? count(seen!, 'operation') : `${seen} ${of.split(' ')[0]}`;
+  const evidence = mixedEvidence.includes(name) ? count(seen!, 'operation') : `${seen} ${of.split(' ')[0]}`;
   return `${gists[name as ClaimName]} (${evidence})`;
 }
 
@@ -92,8 +97,9 @@ export function explainVerdict({ verdict, claims, unjudged }: CheckReport): stri
   return 'The order between keys of different kinds was not checked.';
 }
 
+/** A long list would not fit the line, so it names only the claim that matters most: lost data, or else the strongest. */
 function nameClaims(names: readonly string[]): string {
-  return names.length === 1
-    ? `the claim ${names[0]}`
-    : `${names.length} claims: ${names.slice(0, 2).join(', ')}${names.length > 2 ? ', ...' : ''}`;
+  if (names.length <= 2) return `the ${names.length === 1 ? 'claim' : 'claims'} ${names.join(' and ')}`;
+  const first = lossClaims.find((name) => names.includes(name)) ?? names[0];
+  return `${first} and ${names.length - 1} more claims`;
 }
