@@ -1,7 +1,9 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import { fewFindings } from '../../model/findings.ts';
+import type { NodeView } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
+import type { HealthFinding } from '../../replication/observer.ts';
 import { isSlow } from './node-words.ts';
 import { fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';
@@ -33,15 +35,37 @@ export function findingsOf(scene: Scene): readonly News[] {
   const more = [slowText(scene), waitingText(scene), ...health.notes].flatMap((text): readonly News[] =>
     text === null ? [] : [{ level: 'caution', text }],
   );
-  const all = [...listShardFindings(scene), ...more];
+  const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
   if (all.every(({ level }) => level === 'good')) return [{ level: 'good', text: health.summary }];
   return sortByHarm(all);
+}
+
+function isOut({ state }: NodeView): boolean {
+  return state !== 'running' && state !== 'starting';
+}
+
+/** A mode learns of refusals from its nodes, so it may report none when no node is left. */
+function findOutage({ snapshot: { nodes } }: Scene): readonly News[] {
+  return nodes.every(isOut) ? [{ level: 'bad', text: 'no node is running' }] : [];
+}
+
+/** If many nodes are down, their number says more than the names of the first two. */
+function joinDownNodes(
+  findings: readonly HealthFinding[],
+  { snapshot: { nodes } }: Scene,
+): readonly HealthFinding[] {
+  const down = nodes.filter(isOut);
+  if (down.length < 3) return findings;
+  const states = [...new Set(down.map(({ state }) => state))].join(' or ');
+  const text = `${down.length === nodes.length ? 'all' : `${down.length} of`} ${nodes.length} nodes are ${states}`;
+  const others = findings.filter(({ node }) => !down.some(({ id }) => id === node));
+  return [{ level: 'caution', node: null, text, next: null }, ...others];
 }
 
 /** The views show only the first shard, so a finding names its shard unless all shards have it. */
 function listShardFindings(scene: Scene): readonly News[] {
   const { shards } = scene.health;
-  const all = shards.map(({ findings }) => fewFindings(sortByHarm(findings), 2));
+  const all = shards.map(({ findings }) => fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2));
   return all.flatMap((findings, shard) =>
     findings.flatMap(({ level, text }) => {
       const isCommon = all.every((others) => others.some((one) => one.text === text));

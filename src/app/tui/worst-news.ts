@@ -10,7 +10,8 @@ export type News = Pick<HealthFinding, 'level' | 'text'>;
 const harms: readonly RegExp[] = [
   /^(at least )?\d+ (acknowledged )?\w+ (is|are) lost/,
   /^\d+ leaders/,
-  /^no (leader|region has a leader|node answers)/,
+  /^no node (is running|answers)/,
+  /^no (leader|region has a leader)/,
   /^diverged/,
 ];
 

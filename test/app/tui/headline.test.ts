@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { findingsOf } from '../../../src/app/tui/headline.ts';
+import { buildSnapshot } from '../../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { lossLines, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import { lagging, sharded } from '../../cluster/client/sample.ts';
+import { observations, observed } from '../../cluster/supervisor/observed.ts';
 import { halved, noLeader, told, twoLeaders } from './story.ts';
 
 function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot {
@@ -10,6 +12,15 @@ function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot
   const notes = lossLines({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
   return { ...snapshot, health: { ...snapshot.health, notes } };
 }
+
+test.for([
+  [5, ' ✕ no node is running · all 5 nodes are killed'],
+  [4, ' ▲ 4 of 5 nodes are killed · n5 '],
+] as const)('%i dead nodes are counted, also in a mode that misses no leader', ([dead, start]) => {
+  const nodes = [1, 2, 3, 4, 5].map((n) => observed(`n${n}`, null, n <= dead ? { state: 'killed' } : {}));
+  const snapshot = buildSnapshot(observations(nodes, { mode: 'leaderless' }, { options: { n: '3' } }));
+  expect(told([snapshot], { view: 'events' }).frame()[0]).toContain(start);
+});
 
 test.for([
   [/^ ✕ 1 acknowledged write is lost · 2 leaders/, addLoss(twoLeaders(3, 10, 0), { acknowledged: 1 })],
