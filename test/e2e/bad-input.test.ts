@@ -76,13 +76,13 @@ const onCluster: readonly Case[] = [
 async function check({ say }: Shell, { args, exit, says }: Case): Promise<void> {
   const text = await say(args);
   expect({ exit: text.exit, stdout: text.stdout, stderr: text.stderr }).toMatchObject({ exit, stdout: '' });
+  const json = await say([...args, '--json']);
   expect(text.stderr).toMatch(
-    exit === 3
+    (JSON.parse(json.stdout) as { error: { code: string } }).error.code === 'usage'
       ? /^replab: .+\n( {2}why: .+\n)?( {2}fix: .+\n)?$/
       : /^replab: .+\n {2}why: .+\n {2}fix: .+\n$/,
   );
   expect(text.stderr).toMatch(says);
-  const json = await say([...args, '--json']);
   expect(json).toMatchObject({ exit, stderr: '' });
   const lines = json.stdout.split('\n');
   expect(lines).toHaveLength(2);
