@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { saveProgress } from '../../src/app/lab/progress.ts';
+import { markLabDone, saveProgress } from '../../src/app/lab/progress.ts';
 import { openLab } from '../../src/app/lab/catalogue.ts';
-import { courseLabs } from '../../src/app/lab/syllabus.ts';
+import { courseLabs, tourLabs } from '../../src/app/lab/syllabus.ts';
 import { shell } from './replab.ts';
 import { expectEnd, inTerminal } from './watching.ts';
 
@@ -33,3 +33,22 @@ test('Enter leads from the screen of an exercise to its task, and from there to 
   await expectEnd(watching, 0, `You left the lab ${courseLabs[at + 1]}`);
   expect(await own.json('lab')).toMatchObject({ done: at + 1, next: { number: at + 2 } });
 }, 120_000);
+
+test('the tour passes over the other labs, and a reader who leaves `lab step` sees the place', async () => {
+  const own = shell();
+  for (const name of tourLabs.slice(0, 2))
+    markLabDone(join(own.env['XDG_STATE_HOME']!, 'replab'), openLab(null, name));
+  const next = { name: tourLabs[2], number: 3 };
+  expect(await own.json('lab', 'next', '--tour')).toMatchObject({
+    track: 'tour',
+    total: tourLabs.length,
+    done: 2,
+    next,
+  });
+  const watching = inTerminal(own, 'lab next --tour', { env: { CI: '' } });
+  await watching.terminal.shows(`tour 3 of ${tourLabs.length}`);
+  watching.terminal.type('q');
+  await expectEnd(watching, 0, 'lab next --tour');
+  const { stdout } = await own.run(['lab', 'step', '2'], { input: 'q\n' });
+  expect(stdout).toContain(`You left ${courseLabs[1]} (lab 2 of ${courseLabs.length}).`);
+}, 60_000);

@@ -91,7 +91,7 @@ test('lab run goes on to its verdict when nothing reads its output', () => {
 describe('lab step, lab new', () => {
   test("a command at each line; a failure that a command of one's own caused is undone, and it passes", async () => {
     const own = shell();
-    const weak = `${bitten}\nget x --save now\nexpect 'now.value = "2"'`;
+    const weak = `${bitten}\nget x --save now\n# point: n1 has it.\nexpect 'now.value = "2"'`;
     const dir = folderOf({ one: labOf({ weak }) });
     const [enter, wrong, mended] = ['', 'put x 3', ['put x 2', 'get x --save now']];
     const lines = [
@@ -107,6 +107,8 @@ describe('lab step, lab new', () => {
         /Press Enter to start it[^]*Your prediction\?[^]*now.value = "3"\n[^]*Enter alone cannot change it[^]*now.value = "2"\n[^]*Your prediction was b.[^]*\nEXPLAIN\n\n1@n1\/3\n/,
       ),
     });
+    expect(stdout).toMatch(/Then Enter checks again[^]*\nThe point: n1 has it\.\n/);
+    expect(stdout.match(/The point:|You left/g)).toHaveLength(1);
     // After a command that the user typed, the screen names the next command again.
     const offered = [...stdout.matchAll(/^> (.+)$/gm)].map(([, text]) => text);
     expect(offered.filter((text) => text === 'get x --save now')).toHaveLength(2);

@@ -70,12 +70,13 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
 /** The command line that shows whether an aborted command took effect. */
 function lookFacts({ command, input, cluster }: CommandRunOptions) {
   const look = command.look?.(input);
-  if (look === undefined) return {};
+  const effect = command.goesOn === undefined ? {} : { goesOn: command.goesOn };
+  if (look === undefined) return effect;
   const [name, ...args] = look;
   return {
     command: command.name,
     look: formatAdvice(advise(name, cluster, args)),
-    ...(command.goesOn !== undefined && { goesOn: command.goesOn }),
+    ...effect,
   };
 }
 

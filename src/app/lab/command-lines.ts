@@ -1,8 +1,8 @@
 import { commandLimits } from '../../lib/input-limits.ts';
 import { splitWords, trimContinuation, type Word } from '../../lib/shell-words.ts';
-import type { CommandLine } from './lab.ts';
+import type { CommandLine, MarkFlaw } from './lab.ts';
 import { mistake } from './mistake.ts';
-import { readComments } from './step-marks.ts';
+import { findMarkFlaw, readComments } from './step-marks.ts';
 import { respellNames } from '../commands/line-names.ts';
 import { withPasted } from '../../lib/pasted.ts';
 
@@ -10,12 +10,23 @@ import { withPasted } from '../../lib/pasted.ts';
  * Reads the command lines of a block. The syntax is that of sh: `#` comments, quotes over several lines, and a
  * backslash at the end of a line that continues. `first` is the number of the block's first line in the file.
  */
-export function readCommandLines(file: string, first: number, text: string): readonly CommandLine[] {
+export function readCommandLines(
+  file: string,
+  first: number,
+  text: string,
+  onFlaw?: (flaw: MarkFlaw) => void,
+): readonly CommandLine[] {
   const commands: CommandLine[] = [];
   const lines = text.split('\n').map(trimContinuation);
   let typed = '';
   let began = first;
   let above: string[] = [];
+  const checkMarks = (comments: readonly string[], from: number, hasCommand: boolean): void => {
+    for (const [i, comment] of comments.entries()) {
+      const why = findMarkFlaw(comment, hasCommand);
+      if (why !== null) onFlaw?.({ line: from + i, why });
+    }
+  };
   for (const [i, one] of lines.entries()) {
     if (typed === '') {
       began = first + i;
@@ -52,11 +63,14 @@ export function readCommandLines(file: string, first: number, text: string): rea
         withPasted(`${split.operator} means nothing here: quote it. A line is one command.`, joined),
       );
     }
-    const command = commandOf(file, began, joined, split.words, above);
+    const comments = [...above, commentText(joined.slice(split.words.at(-1)?.to))];
+    const command = commandOf(file, began, joined, split.words, comments);
+    checkMarks(comments, began - above.length, command !== null);
     if (command !== null) commands.push(command);
     above = [];
     typed = '';
   }
+  checkMarks(above, first + lines.length - above.length, false);
   return commands;
 }
 
@@ -65,7 +79,7 @@ function commandOf(
   line: number,
   typed: string,
   split: readonly Word[],
-  above: readonly string[],
+  comments: readonly string[],
 ): CommandLine | null {
   if (split.length > commandLimits.words)
     throw mistake(file, line, `A command has at most ${commandLimits.words} words.`);
@@ -80,7 +94,7 @@ function commandOf(
       text,
       words: respellNames(words.map((word) => word.text)),
       negated,
-      ...readComments([...above, commentText(typed.slice(last.to))]),
+      ...readComments(comments),
     };
   }
   if (negated) throw mistake(file, line, '`!` is followed by a command.');

@@ -127,7 +127,7 @@ export class LabRun {
     this.#last = invoked.document;
     this.#faults.recordCommand(line, invoked.document);
     const detour = findDetour(invoked.document);
-    if (detour !== null) this.#faults.recordDetour(detour, (await this.snapshot())?.links ?? []);
+    if (detour !== null) this.#faults.recordDetour(detour, (await this.#readSnapshot())?.links ?? []);
     this.#keepSaved();
     const verdict = isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated);
     return this.#transcript.addCommand({
@@ -158,7 +158,7 @@ export class LabRun {
     if (question.isPlain === true) return this.#judgePlain(question);
     const { text, answers } = question;
     const began = performance.now();
-    const snapshot = await this.snapshot();
+    const snapshot = await this.#readSnapshot();
     const beside = this.#results();
     const right: number[] = [];
     for (const [i, { expression, line }] of answers.entries()) {
@@ -202,7 +202,7 @@ export class LabRun {
   async fill(markdown: string, line: number): Promise<string> {
     this.#transcript.texts.set(line, blankOut(markdown));
     if (!markdown.includes('{{')) return markdown;
-    const snapshot = await this.snapshot();
+    const snapshot = await this.#readSnapshot();
     const beside = this.#results();
     const filled = await fill(markdown, (expression, offset) =>
       this.#evaluate(line + markdown.slice(0, offset).split('\n').length - 1, () =>
@@ -215,7 +215,7 @@ export class LabRun {
 
   /** The value of an expression in the present state of the run. */
   async valueOf(expression: string, line: number): Promise<unknown> {
-    const snapshot = await this.snapshot();
+    const snapshot = await this.#readSnapshot();
     return await this.#evaluate(line, () =>
       valueOf(expression, snapshot, this.#results(), fieldsOf(snapshot)),
     );
@@ -297,7 +297,7 @@ export class LabRun {
   }
 
   /** Null when the cluster is not up. */
-  snapshot(): Promise<Snapshot | null> {
+  #readSnapshot(): Promise<Snapshot | null> {
     return this.#ask(this.runDir.cluster, (cluster) => cluster.freshSnapshot());
   }
 
@@ -340,7 +340,7 @@ export class LabRun {
   }
 
   async #readFaults(): Promise<void> {
-    const snapshot = await this.snapshot();
+    const snapshot = await this.#readSnapshot();
     for (const fault of snapshot?.faults ?? []) this.#faults.recordHits(fault);
     const { document } = await this.#invoke(['events', '--name', 'expired']);
     const { items = [] } = (document ?? {}) as {

@@ -12,8 +12,15 @@ export interface Lab {
   readonly front: FrontMatter;
   /** Fields of the front matter that mean nothing. The releases accept them, so they cause only a warning. */
   readonly unreadFields: readonly { readonly name: string; readonly line: number }[];
+  readonly markFlaws: readonly MarkFlaw[];
   readonly sections: readonly Section[];
   readonly tasks: readonly LabTask[];
+}
+
+/** A comment that looks like a mark, but does not work as one. Any comment is valid, so it causes only a warning. */
+export interface MarkFlaw {
+  readonly line: number;
+  readonly why: string;
 }
 
 /** The fields of a lab that reports show. A file that is not a valid lab has them too. */

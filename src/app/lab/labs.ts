@@ -26,7 +26,8 @@ import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run-
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
-import { finishLab, reportStanding } from './standing.ts';
+import { markLabDone } from './progress.ts';
+import { reportStanding, tellLabFinished, tellLabLeft } from './standing.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -179,18 +180,25 @@ function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSe
 
 function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
   let exit: ExitCode = exitCodes.ok;
-  const ending: StreamItem[] = [];
+  const again = `${aid.called} lab step ${wordFor(lab)}`;
+  let ending = tellLabLeft(context.root, lab, again, asked.tour);
   const steps = stepLab(lab, {
     ...settingsOf(asked, context, aid),
     keep: asked.keep,
     aid,
-    again: `${aid.called} lab step ${wordFor(lab)}`,
+    again,
     onExit: (code) => (exit = code),
-    onFinished: () => ending.push(finishLab(context.root, lab, aid, asked.tour)),
+    onFinished() {
+      markLabDone(context.root, lab);
+      ending = tellLabFinished(context.root, lab, aid, asked.tour);
+    },
   });
   async function* items(): AsyncGenerator<StreamItem> {
-    yield* steps;
-    yield* ending;
+    try {
+      yield* steps;
+    } finally {
+      yield ending;
+    }
   }
   return { kind: 'stream', items: items(), exit: () => exit };
 }

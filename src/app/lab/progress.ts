@@ -40,8 +40,16 @@ function readOwnProgress(root: string): All | null {
   }
 }
 
+const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const progressShape = v.object({
+  chapter: index,
+  answers: v.array(v.nullable(v.boolean())),
+  choice: v.optional(index),
+  done: v.optional(v.boolean()),
+});
+
 function isEntry(entry: readonly [string, unknown]): entry is [string, LabProgress] {
-  return v.is(v.object({ chapter: v.number(), answers: v.array(v.unknown()) }), entry[1]);
+  return v.is(progressShape, entry[1]);
 }
 
 export function isLabDone(lab: Pick<Lab, 'sections'>, progress: LabProgress | undefined): boolean {

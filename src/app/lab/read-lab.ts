@@ -15,6 +15,7 @@ import {
   type BlockMark,
   type Lab,
   type LabPart,
+  type MarkFlaw,
   type Section,
 } from './lab.ts';
 import { mistake } from './mistake.ts';
@@ -38,7 +39,7 @@ export function readLab(name: string, file: string, text: string, engine: string
   for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
   const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine));
   checkWhole(file, sections);
-  return { name, file, source, engine, front, unreadFields, sections, tasks };
+  return { name, file, source, engine, front, unreadFields, markFlaws: reader.markFlaws, sections, tasks };
 }
 
 interface OpenSection extends Section {
@@ -46,6 +47,7 @@ interface OpenSection extends Section {
 }
 
 class BodyReader {
+  readonly markFlaws: MarkFlaw[] = [];
   private readonly file: string;
   private readonly engines: readonly string[];
   private readonly engine: string;
@@ -139,7 +141,7 @@ class BodyReader {
         `A block is marked ${blockMarks.join(' or ')}, or not at all; it says ${JSON.stringify(marks.join(' '))}.${guess}`,
       );
     }
-    const commands = readCommandLines(this.file, line + 1, text);
+    const commands = readCommandLines(this.file, line + 1, text, (flaw) => this.markFlaws.push(flaw));
     if (commands.length === 0) throw mistake(this.file, line, 'There is no command in this block.');
     if (!engines.includes(this.engine)) return 'for-others';
     return {

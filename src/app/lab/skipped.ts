@@ -21,7 +21,8 @@ export function noteSkippedParts(lab: Lab): readonly string[] {
   const fields = lab.unreadFields.map(
     ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${escapeControls(name)}.`,
   );
-  return [...fields, ...noteSkippedBlocks(lab)];
+  const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
+  return [...fields, ...marks, ...noteSkippedBlocks(lab)];
 }
 
 function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {

@@ -6,8 +6,13 @@ import type { Style } from '../commands/style.ts';
 import type { LabAid } from './aid.ts';
 import { openLab } from './catalogue.ts';
 import type { Lab } from './lab.ts';
-import { describeCoursePlace, findCoursePlace, findStanding, type CourseStanding } from './place.ts';
-import { markLabDone } from './progress.ts';
+import {
+  describeCoursePlace,
+  findCoursePlace,
+  findStanding,
+  labelCoursePlace,
+  type CourseStanding,
+} from './place.ts';
 import { findCoursePart, tourLabs } from './syllabus.ts';
 
 const barCells = 30;
@@ -51,16 +56,22 @@ export function reportStanding(
   };
 }
 
-/** Saves that a lab in lines is done, and returns its last lines: the reader's place. */
-export function finishLab(
+/** The last lines of a lab that ran in lines: the reader's place. */
+export function tellLabFinished(
   root: string,
   lab: Lab,
   { called }: Pick<LabAid, 'called'>,
   isTour = false,
 ): StreamItem {
-  markLabDone(root, lab);
   const lines = describeCoursePlace(findCoursePlace(root, lab, isTour), called);
   return { json: null, text: () => (lines.length === 0 ? null : ['', ...lines].join('\n')) };
+}
+
+/** The last lines of `lab step` if the reader leaves before its end. */
+export function tellLabLeft(root: string, lab: Lab, again: string, isTour: boolean): StreamItem {
+  const place = findCoursePlace(root, lab, isTour);
+  const where = place === null ? '' : ` (${labelCoursePlace(place)})`;
+  return { json: null, text: () => `\nYou left ${lab.name}${where}. To begin it again:\n  ${again}` };
 }
 
 function describeNextLab({ name, number }: NonNullable<CourseStanding['next']>) {

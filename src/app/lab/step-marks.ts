@@ -15,6 +15,21 @@ export interface StepMarks {
   readonly output?: readonly string[];
 }
 
+const markedLine = /^(point|set-up|check|show|output):(?:\s+|$)(.*)$/;
+
+/** Why a comment line that looks like a mark does not work as one; null if it works, or is plain prose. */
+export function findMarkFlaw(line: string, hasCommand: boolean): string | null {
+  const [, name, text = ''] = markedLine.exec(line) ?? [];
+  if (name === undefined) {
+    const meant = /^(point|set[- _]?up|check|show|output) ?:/i.exec(line)?.[1]?.toLowerCase();
+    if (meant === undefined) return null;
+    return `this comment is only text. As a mark, it begins with "# ${meant.startsWith('set') ? 'set-up' : meant}: ".`;
+  }
+  if (!hasCommand) return `the mark ${name}: has no effect. Put it directly above a command.`;
+  const isOpen = (name === 'show' || name === 'output') && splitWords(text).type === 'open';
+  return isOpen ? `a quote in the mark ${name}: is not closed.` : null;
+}
+
 /** Reads the comment lines of one command. It refuses nothing, because any comment is valid in a lab. */
 export function readComments(lines: readonly string[]): {
   readonly comment: string | null;
@@ -23,7 +38,7 @@ export function readComments(lines: readonly string[]): {
   const texts = new Map<string, string>();
   let open = 'sentence';
   for (const line of lines) {
-    const [, name = open, text = line] = /^(point|set-up|check|show|output):(?:\s+|$)(.*)$/.exec(line) ?? [];
+    const [, name = open, text = line] = markedLine.exec(line) ?? [];
     texts.set(name, joinTexts(texts.get(name), text));
     // A sentence can go on in the next line, and a list cannot.
     if (name !== 'show' && name !== 'output') open = name;
@@ -37,7 +52,7 @@ export function readComments(lines: readonly string[]): {
     isSetUp: texts.has('set-up'),
     ...(point === undefined ? {} : { point }),
     isTextOnly: keys === 'nothing',
-    ...(keys === undefined || keys === 'nothing' ? {} : { keys: splitList(keys) }),
+    ...(keys === undefined || keys === 'nothing' ? {} : { keys: splitList(dropCommas(keys)) }),
     ...(output === undefined ? {} : { output: splitList(output) }),
   };
   return { comment, marks };
@@ -45,6 +60,11 @@ export function readComments(lines: readonly string[]): {
 
 function joinTexts(first = '', second = ''): string {
   return `${first} ${second}`.trim();
+}
+
+/** A comma between keys is a space. A key that contains one stands in quotes. */
+function dropCommas(keys: string): string {
+  return keys.replaceAll(/"[^"]*"|'[^']*'|,/g, (found) => (found === ',' ? ' ' : found));
 }
 
 function splitList(text: string): readonly string[] {

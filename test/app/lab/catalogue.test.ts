@@ -185,7 +185,14 @@ describe('progress', () => {
       a: { chapter: 1, answers: [true] },
       b: { chapter: 0, answers: [] },
     });
-    for (const text of ['{', 'null', '{ "a": 5, "b": null }']) {
+    const damaged = [
+      { chapter: -1 },
+      { chapter: 0.5 },
+      { done: 'no' },
+      { choice: 'a' },
+      { answers: [7] },
+    ].map((part) => JSON.stringify({ a: { chapter: 0, answers: [], ...part } }));
+    for (const text of ['{', 'null', '{ "a": 5, "b": null }', ...damaged]) {
       writeFileSync(join(root, '.lab-progress.json'), text);
       expect(readProgress(root)).toEqual({});
     }

@@ -21,6 +21,13 @@ test('the course has each lab once, with one title, and needs no installed datab
   for (const { source, front } of labs) expect(/^# (.*)$/m.exec(source)![1]).toBe(front.title);
 });
 
+test('the marks of all labs work, and no text cites the number of an event, which the screen hides', () => {
+  for (const { name, markFlaws, source } of labs) {
+    expect(markFlaws, name).toEqual([]);
+    expect(source.match(/\{\{[^}]*\.(event|seq) *\}\}/g), name).toBeNull();
+  }
+});
+
 /** The labs whose ideas or scenes a lab takes for granted. */
 const needs: Readonly<Record<string, readonly string[]>> = {
   'exercise-why-replicate': ['why-availability', 'failover', 'failover-lost-writes'],
@@ -40,7 +47,8 @@ const needs: Readonly<Record<string, readonly string[]>> = {
 };
 
 test('no lab comes before one that it needs', () => {
-  for (const { name } of labs.filter(({ tasks }) => tasks.length > 0)) expect(needs).toHaveProperty(name);
+  for (const { name } of labs.filter(({ tasks }) => tasks.length > 0))
+    expect(needs, 'a lab with tasks needs a row in `needs`').toHaveProperty(name);
   for (const order of [courseLabs, tourLabs]) {
     expect(order[0]).toBe('leader-follower');
     for (const [i, name] of order.entries())

@@ -129,6 +129,23 @@ describe('marks', () => {
     expect([findShownKeys(lab, commands[0]!.line - 1), findShownKeys(lab, 1000)]).toEqual([undefined, ['x']]);
   });
 
+  test('a mark that cannot work is reported with its line, and commas separate keys', () => {
+    const lines = [
+      '# setup: a',
+      '# show: x, y,"a,b"',
+      '# output: "open',
+      'put x 1 # Point: b',
+      '# check: c',
+      '',
+      '# Prose.',
+      '# point: d',
+    ];
+    const flawed: number[] = [];
+    const [command] = readCommandLines('one.md', 1, lines.join('\n'), ({ line }) => flawed.push(line));
+    expect(flawed).toEqual([1, 3, 4, 5, 8]);
+    expect(command!.marks!.keys).toEqual(['x', 'y', 'a,b']);
+  });
+
   test('without a point, the saved result decides, and the steps before it are merged', () => {
     const text = markedLab
       .replace('point:', '')

@@ -39,9 +39,14 @@ const labOptions = {
   junit: withCompletion(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
   report: withCompletion(
     files,
-    text('FILE', 'run: also write the run as a page (.html), or one scene as a picture (.svg)'),
+    text('FILE', 'run: also write the run as a page (.html), or one scene as a slide (.svg)'),
   ),
-  scene: integer('N', 'run: the scene for --report FILE.svg; the default is the first', 1, 10_000),
+  scene: integer(
+    'N',
+    'run: the scene for --report FILE.svg; the default is the first with operations',
+    1,
+    10_000,
+  ),
   handout: flag('show: print the Markdown file without its solutions, for students'),
   student: text('NAME', 'solve: your name; without it, a terminal asks, and a script has your login name'),
   from: withCompletion(files, text('FILE', 'solve: read the lines that you would type from this file')),
@@ -127,6 +132,7 @@ export const labCommand = defineCommand({
     },
   ],
   ofOthers: true,
+  goesOn: 'The cluster of a lab ends with it. Finished labs stay done.',
   unwindMs: 20_000,
   run(context, { args: { action, names }, options }) {
     const asked: LabAsked = {

@@ -4,7 +4,8 @@ import type { LabAid } from '../aid.ts';
 import type { CourseSettings } from '../course.ts';
 import type { Lab } from '../lab.ts';
 import { findCoursePlace } from '../place.ts';
-import { finishLab } from '../standing.ts';
+import { markLabDone } from '../progress.ts';
+import { tellLabFinished } from '../standing.ts';
 import { Talk, type Talking } from './talk.ts';
 import { TaskSession } from './task-session.ts';
 
@@ -33,7 +34,8 @@ export function practiseTasks(
         yield talk.text(`The tasks of ${lab.name} stay open. To skip a task, type \`done\` in it.`);
         return;
       }
-      yield finishLab(root, lab, aid);
+      markLabDone(root, lab);
+      yield tellLabFinished(root, lab, aid);
       if (talk.isOver || !findCoursePlace(root, lab)?.next) return;
       yield talk.output('Press Enter to open it, or type `quit`.', 'dim');
       if ((await typed.next())?.trim() === '') onGoOn();

@@ -11,7 +11,8 @@ import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/er
 import type { LabAid, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
-import { finishLab } from '../standing.ts';
+import { markLabDone } from '../progress.ts';
+import { tellLabFinished } from '../standing.ts';
 import { warnOfUnreadAnswers } from '../skipped.ts';
 import {
   answerSchema,
@@ -86,7 +87,10 @@ export async function solveLab(
         yield { json: null, text: () => `\nYour answers so far are in ${path}` };
     }
     yield sumUpAnswers(lab, answers, answers === empty ? null : path);
-    if (isThrough || findAnswersExit(answers) === exitCodes.ok) yield finishLab(context.root, lab, aid);
+    if (isThrough || findAnswersExit(answers) === exitCodes.ok) {
+      markLabDone(context.root, lab);
+      yield tellLabFinished(context.root, lab, aid);
+    }
   }
   return { kind: 'stream', items: items(), exit: () => findAnswersExit(answers) };
 }

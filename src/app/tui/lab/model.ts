@@ -96,7 +96,11 @@ export class LabModel {
       answers,
       choice = null,
     } = progress.chapter < course.chapters.length ? progress : noProgress;
-    this.#chapters = course.chapters.map((_, i) => (i === chapter ? { ...unread, choice } : unread));
+    // The lab may have lost an answer since the reader chose it.
+    const isOffered = course.chapters[chapter]?.question?.answers[choice ?? 0] !== undefined;
+    this.#chapters = course.chapters.map((_, i) =>
+      i === chapter && isOffered ? { ...unread, choice } : unread,
+    );
     this.at = chapter;
     this.page = this.pages[0]!;
     this.#answers = answers;
