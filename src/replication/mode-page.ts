@@ -9,12 +9,28 @@ export interface ModePage {
   readonly hasOneLead?: true;
   /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
   countLost?(snapshot: object): number;
-  /**
-   * `events` are those between two resets. The returned function takes the position of a write as a history has it,
-   * and says in a few words how the write was lost. Null: the events do not show that it was.
-   */
-  createLossFinder?(events: readonly SeenEvent[]): (at: string) => string | null;
+  createLossFinder?(life: RecordedLife): LossFinder;
 }
+
+/** A recording between two resets. */
+export interface RecordedLife {
+  readonly events: readonly SeenEvent[];
+  readonly snapshots: readonly { readonly tMs: number }[];
+  readonly writes: readonly PlacedWrite[];
+}
+
+/** An acknowledged write, with its position as a history has it, and its times on the axis of the recording. */
+export interface PlacedWrite {
+  readonly f: string;
+  readonly at: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** `how` has a few words. `doubtful`: a new leader may lack the write. `unknown`: the recording says nothing about it. */
+export type LossFinder = (
+  write: PlacedWrite,
+) => { readonly fate: 'lost'; readonly how: string } | { readonly fate: 'kept' | 'doubtful' | 'unknown' };
 
 /** A number of each replica that changes over time. */
 export interface Gauge {

@@ -5,7 +5,8 @@ import { countBefore } from '../../lib/sorted.ts';
 import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
-import { listEventVersions } from '../report/conflicts.ts';
+import { cutEventKey, listEventVersions } from '../../replication/conflict-event.ts';
+import type { PlacedWrite } from '../../replication/mode-page.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { mostSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
@@ -54,12 +55,20 @@ export class RecordedObserver {
         reason: 'used' as const,
         copies: {},
       }));
-    const findLoss = kind.face.fields.page.createLossFinder?.(past.slice(reset + 1));
+    const findLoss = kind.face.fields.page.createLossFinder?.({
+      events: past.slice(reset + 1),
+      snapshots: snapshots.slice(countUntil(snapshots, past[reset]?.tMs ?? -1), countUntil(snapshots, nowMs)),
+      writes: operations.filter(isAcknowledgedWrite).map(placeWrite),
+    });
     return markAnomalies(
       { kind, snapshot, operations, keys, conflicts: listRecordedConflicts(past.slice(reset + 1), single) },
-      ({ answer }) => answer?.at != null && findLoss?.(answer.at) != null,
+      (write) => findLoss?.(placeWrite(write)).fate === 'lost',
     );
   }
+}
+
+function placeWrite({ f, startMs, answer }: SeenOperation): PlacedWrite {
+  return { f, startMs, at: answer!.at ?? '', endMs: answer!.endMs };
 }
 
 /** The conflicts among these operations in which a write was discarded, the newest first. */
@@ -67,11 +76,13 @@ function listRecordedConflicts(
   events: readonly ClusterEvent[],
   operations: readonly SeenOperation[],
 ): readonly ListedConflict[] {
-  const writes = Map.groupBy(operations.filter(isAcknowledgedWrite), ({ key }) => key);
+  const writes = Map.groupBy(operations.filter(isAcknowledgedWrite), ({ key }) => key && cutEventKey(key));
   return events.toReversed().flatMap((event): readonly ListedConflict[] => {
-    const key = String(event.fields['key']);
-    const own = writes.get(key) ?? [];
-    const listed = own.length === 0 ? [] : listEventVersions(event);
+    const listed = listEventVersions(event);
+    const alike = writes.get(String(event.fields['key'])) ?? [];
+    const key = alike.find(({ answer }) => listed.some(({ at }) => at === answer!.at))?.key;
+    if (key == null) return [];
+    const own = alike.filter((one) => one.key === key);
     const versions = listed.flatMap(({ at, timestamp, isDiscarded }) => {
       const write = own.find(({ answer }) => answer!.at === at);
       const value = write && findWritten(write);

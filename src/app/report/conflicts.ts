@@ -1,11 +1,9 @@
 import type { ClusterEvent } from '../../model/event.ts';
+import { cutEventKey, listEventVersions, type EventVersion } from '../../replication/conflict-event.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 
 /** The part that a write had in a conflict. */
-export interface ConflictPart {
-  /** The time that last-write-wins compared, in milliseconds since 1970; null under other rules. */
-  readonly timestamp: number | null;
-  readonly isDiscarded: boolean;
+export interface ConflictPart extends Omit<EventVersion, 'at'> {
   /** Another write of the conflict, if possible one that stayed. Null: the history has none. */
   readonly rival: Operation | null;
   readonly rivalTimestamp: number | null;
@@ -13,31 +11,12 @@ export interface ConflictPart {
   readonly resolution: string;
 }
 
-/** Events have only the beginning of a long key. */
-const keyLetters = 100;
-
-/** The versions of the event `conflict`; none for any other. Events of older releases name no losers and no timestamps. */
-export function listEventVersions({
-  name,
-  fields,
-}: Pick<ClusterEvent, 'name' | 'fields'>): readonly (Pick<ConflictPart, 'timestamp' | 'isDiscarded'> & {
-  readonly at: string;
-})[] {
-  if (name !== 'conflict') return [];
-  const split = (field: string): readonly string[] => fields[field]?.toString().split(' ') ?? [];
-  return split('versions').map((at, i) => ({
-    at,
-    timestamp: split('timestamps').map(Number)[i] ?? null,
-    isDiscarded: split('losers').includes(at),
-  }));
-}
-
 /** By the line of the write. */
 export function findConflictParts(
   events: readonly ClusterEvent[],
   operations: readonly Operation[],
 ): ReadonlyMap<number, ConflictPart> {
-  const writes = new Map(operations.map((one) => [`${one.at} ${one.key?.slice(0, keyLetters)}`, one]));
+  const writes = new Map(operations.map((one) => [`${one.at} ${cutEventKey(one.key ?? '')}`, one]));
   const parts = new Map<number, ConflictPart>();
   for (const { name, fields } of events) {
     const versions = listEventVersions({ name, fields }).map(({ at, ...own }) => ({

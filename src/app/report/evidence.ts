@@ -1,10 +1,9 @@
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import { listWitnessed } from './contradictions.ts';
-import { knowsAllLosses } from './facts.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
-import type { TimedOperation } from './operations.ts';
+import { isDuring, type TimedOperation } from './operations.ts';
 import type { RunEvidence } from './result.ts';
 import { listOutages, listSplitBrains, type NamedRange, type NodeSpan } from './spans.ts';
 
@@ -27,7 +26,7 @@ export function gatherEvidence(
   const lost = snapshots.map((one) => mode.countLost?.(one) ?? 0);
   return {
     operations,
-    settled: new Set([...judged].flatMap(([index, one]) => (knowsAllLosses(one) ? index : []))),
+    settled: new Set([...judged].flatMap(([index, one]) => (one.knowsAllLosses ? index : []))),
     telling: [...findTellingMessages(operations, messages)],
     splitBrains:
       mode.hasOneLead === true
@@ -50,10 +49,7 @@ export function gatherEvidence(
 /** Two leaders do less harm if only one of them confirms writes, so the alarm says that. */
 function noteRefusals(split: NamedRange, operations: readonly TimedOperation[]): NamedRange {
   const writes = operations
-    .filter(
-      ({ kind, fromMs, toMs }) =>
-        kind === 'write' && fromMs <= split.toMs && (toMs ?? fromMs) >= split.fromMs,
-    )
+    .filter((one) => one.kind === 'write' && isDuring(one, split))
     .map(({ operation }) => operation);
   const [only, ...others] = new Set(writes.filter(({ outcome }) => outcome === 'ok').map(({ node }) => node));
   if (!only || others.length > 0 || writes.every(({ node }) => (node ?? only) === only)) return split;

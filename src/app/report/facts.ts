@@ -66,7 +66,7 @@ export interface RunCounts {
   /** A lower bound, unless `areStaleReadsComplete`. */
   readonly staleReads: number;
   readonly areStaleReadsComplete: boolean;
-  /** A lower bound, unless `areLostWritesComplete`: that needs the final state of all nodes, which only loads record. */
+  /** A lower bound, unless `areLostWritesComplete`. */
   readonly lostWrites: number;
   readonly areLostWritesComplete: boolean;
   readonly messages: Readonly<Record<'all' | MessageFate, number>>;
@@ -94,14 +94,9 @@ export function countRun(
     areStaleReadsComplete:
       judged.length > 0 && judged.every(({ stale, isWhole }) => stale !== null && isWhole),
     lostWrites: countOf(({ loss }) => loss !== null),
-    areLostWritesComplete: judged.length > 0 && judged.every(knowsAllLosses),
+    areLostWritesComplete: judged.length > 0 && judged.every((one) => one.knowsAllLosses),
     messages: byFate,
   };
-}
-
-export function knowsAllLosses({ claims, isWhole }: JudgedHistory): boolean {
-  const { verdict = 'unknown', figures } = claims.find(({ name }) => name === 'lost-writes') ?? {};
-  return isWhole && verdict !== 'unknown' && !figures?.['undecided'] && !figures?.['neverRead'];
 }
 
 export function listTotals({ staleReads, messages, ...counts }: RunCounts): readonly PageFact[] {

@@ -12,15 +12,14 @@ import { someOf } from '../../lib/text.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { createStaleSorter, type StaleRead } from './stale-reads.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
+import { findLifeOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
 
 /** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
 export type CheckRecorded = (history: RecordedHistory) => Promise<CheckReport | string>;
 
 /** The findings about one history. Operations are named by the line of their invocation. */
-export interface JudgedHistory {
+export interface JudgedHistory extends WriteLosses {
   readonly claims: readonly CheckedClaim[];
-  /** The acknowledged writes that are gone, each with the reason. */
-  readonly losses: ReadonlyMap<number, string>;
   /** Null: stale reads have no meaning for this history, or there was no time to find them. */
   readonly stale: ReadonlyMap<number, StaleRead> | null;
   readonly conflicts: ReadonlyMap<number, ConflictPart>;
@@ -36,43 +35,35 @@ const staleBudgetMs = 10_000;
 
 export async function judgeRecorded(
   recorded: RecordedHistory,
-  { events, histories }: Pick<Recording, 'events' | 'histories'>,
+  { events, snapshots, histories }: Pick<Recording, 'events' | 'snapshots' | 'histories'>,
   mode: ModePage,
   check: CheckRecorded,
 ): Promise<JudgedHistory> {
-  const { name, history, beganMs } = recorded;
+  const { name, history } = recorded;
   const { own, keys } = removeForeignKeys(recorded, histories);
   const report = await check(own);
   const isChecked = typeof report !== 'string';
   const hasEnd = (history.logs ?? []).length > 0 || history.operations.some(({ final }) => final);
   const claims = isChecked ? report.claims.filter((claim) => hasEnd || !aboutTheEnd.has(claim.name)) : [];
-  const losses = new Map(
-    claims.flatMap(({ lost }) => lost ?? []).map(({ line }) => [line, 'gone at the end of the load']),
-  );
-  const firstMs = beganMs + (history.operations.find(({ outcome }) => outcome === 'ok')?.endMs ?? 0);
-  const resets = events.filter((event) => event.name === 'reset').map(({ tMs }) => tMs);
-  const lifeFromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
-  const lifeToMs = resets.find((tMs) => tMs > firstMs) ?? Infinity;
-  const ofLife = events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs);
-  const findLoss = mode.createLossFinder?.(ofLife);
+  const isWhole = isChecked && keys.length === 0;
+  const life = findLifeOf(recorded, { events, snapshots });
+  const found = findWriteLosses(recorded, life, mode, { claims, isWhole });
+  const losses = new Map(found.losses);
   // Nodes report only a few conflicts a second, so the losses of a load come from its check alone.
-  const conflicts = findConflictParts(ofLife, name === manualHistory ? history.operations : []);
+  const conflicts = findConflictParts(life.events, name === manualHistory ? history.operations : []);
   const byLine = new Map(history.operations.map((one) => [one.line, one]));
-  for (const { at, line, outcome } of history.operations) {
-    const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
-    if (loss !== null) losses.set(line, loss);
-    else if (outcome === 'ok' && conflicts.get(line)?.isDiscarded === true)
-      losses.set(line, 'discarded in a conflict');
-  }
+  for (const [line, { isDiscarded }] of conflicts)
+    if (isDiscarded) losses.set(line, 'discarded in a conflict');
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
   return {
+    ...found,
     claims,
     losses,
     conflicts,
     byLine,
     stale: isChecked ? findStaleReads(own.history, byLine) : null,
-    isWhole: isChecked && keys.length === 0,
+    isWhole,
     notes: [
       ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
       ...(keys.length === 0

@@ -4,7 +4,7 @@ import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
-import { finalReadsLane, type PageOperation, type PageResult } from '../page/page-data.ts';
+import { finalReadsLane, type PageOperation, type PageResult, type TimeRange } from '../page/page-data.ts';
 import { sayTimestamp, type ConflictPart } from './conflicts.ts';
 import { sayValue } from './plain-words.ts';
 import { staleLabels, type StaleRead } from './stale-reads.ts';
@@ -17,6 +17,8 @@ export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 
   /** The index of its history in the recording. */
   readonly history: number;
   readonly historyName: string;
+  /** A new leader may lack this write. */
+  readonly isDoubtful: boolean;
   readonly isStale: boolean;
   /** Null also if the write that it misses is lost: then the loss is the news. */
   readonly stale: StaleRead | null;
@@ -26,7 +28,7 @@ export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 
 export function timeOperations(
   { name, history, beganMs }: RecordedHistory,
   index: number,
-  { losses, stale, conflicts }: JudgedHistory,
+  { losses, doubtful, stale, conflicts }: JudgedHistory,
 ): readonly TimedOperation[] {
   return history.operations.map((operation) => {
     const { startMs, endMs, line } = operation;
@@ -39,11 +41,16 @@ export function timeOperations(
       toMs: endMs === null ? null : beganMs + endMs,
       kind: isRead(operation) ? 'read' : 'write',
       loss: losses.get(line) ?? null,
+      isDoubtful: doubtful.has(line),
       isStale: found !== undefined,
       stale: found === undefined || losses.has(found.missed.line) ? null : found,
       conflict: conflicts.get(line) ?? null,
     };
   });
+}
+
+export function isDuring({ fromMs, toMs }: TimedOperation, range: TimeRange): boolean {
+  return fromMs <= range.toMs && (toMs ?? fromMs) >= range.fromMs;
 }
 
 /** A transaction that failed has no steps for its reads, so its steps may be empty. */
@@ -111,7 +118,8 @@ function labelOperation(operation: Operation): string {
   return labelOf({ ...operation, node: null });
 }
 
-function remarkOn({ stale, conflict }: TimedOperation): PageResult | null {
+function remarkOn({ stale, conflict, isDoubtful, historyName }: TimedOperation): PageResult | null {
+  if (isDoubtful && historyName === manualHistory) return { text: 'may be lost', tone: 'plain' };
   if (stale !== null) return { text: staleLabels[stale.kind], tone: stale.kind === 'plain' ? 'warn' : 'bad' };
   if (conflict === null || conflict.timestamp === null) return null;
   return { text: `timestamp ${sayTimestamp(conflict.timestamp, conflict.rivalTimestamp)}`, tone: 'plain' };

@@ -6,7 +6,7 @@ import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
 import { printAmount, printCount } from '../page/wording.ts';
 import { sayTimestamp } from './conflicts.ts';
 import type { TellingMessage } from './message-labels.ts';
-import type { TimedOperation } from './operations.ts';
+import { isDuring, type TimedOperation } from './operations.ts';
 import {
   beginSentence,
   namePerson,
@@ -78,7 +78,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   );
   const findings = [
     ...worst,
-    hadTrouble ? tellSafety(part) : null,
+    tellDoubts(part) ?? (hadTrouble ? tellSafety(part) : null),
     failures ?? tellSplitBrains(part),
     tellMessages(part, 'overtaking', 'warn'),
     tellConflict(part) ?? tellOverwritten(part),
@@ -135,10 +135,12 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   }
   const first = lost.find(isTyped);
   if (first !== undefined) {
+    const split = saySplitLoss(part, first, lost);
+    if (split !== null) return ['bad', split];
     const more = lost.length - 1;
     return [
       'bad',
-      sayLoss(part, first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`),
+      sayLoss(first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`),
     ];
   }
   const confirmed = part.operations.filter(isConfirmed);
@@ -147,8 +149,7 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   return ['bad', `${least}${share} ${areLost(lost.length)}`];
 }
 
-function sayLoss(part: RunEvidence, lost: TimedOperation): string {
-  const { operation, conflict, loss } = lost;
+function sayLoss({ operation, conflict, loss }: TimedOperation): string {
   const write = sayWrite(operation);
   if (conflict?.isDiscarded === true) {
     const { rival, timestamp, rivalTimestamp, resolution } = conflict;
@@ -159,19 +160,36 @@ function sayLoss(part: RunEvidence, lost: TimedOperation): string {
     const times = `${sayTimestamp(rivalTimestamp, timestamp)} against ${sayTimestamp(timestamp, rivalTimestamp)}`;
     return `${write} was confirmed, but discarded: ${winner} ${order} the later timestamp (${times})`;
   }
-  const split = part.splitBrains.find((one) => isDuring(lost, one));
-  const rival = split && listRivals(part, lost).find((one) => isDuring(one, split))?.operation;
-  if (rival === undefined) return `${write} was confirmed, but is lost: ${loss}`;
-  const names = new Set([operation, rival].flatMap((one) => namePerson(one) ?? []));
-  const both = names.size === 2 ? `${[...names].join(' and ')} were both told` : 'both answered';
-  return `two nodes led at once, and ${both} "ok" for ${sayKey(operation)}. ${beginSentence(write)} is lost: ${loss}`;
+  return `${write} was confirmed, but is lost: ${loss}`;
 }
 
-function isDuring({ fromMs, toMs }: TimedOperation, range: TimeRange): boolean {
-  return fromMs <= range.toMs && (toMs ?? fromMs) >= range.fromMs;
+/** Null unless another leader confirmed a write of the same key during the split brain in which `first` was made. */
+function saySplitLoss(
+  part: RunEvidence,
+  first: TimedOperation,
+  lost: readonly TimedOperation[],
+): string | null {
+  const { operation } = first;
+  const split = part.splitBrains.find((one) => isDuring(first, one));
+  const rival = split && listRivals(part, first).find((one) => isDuring(one, split))?.operation;
+  if (rival === undefined) return null;
+  const [person, other] = [operation, rival].map(namePerson);
+  const areTwo = person !== null && other !== null && person !== other;
+  const told = `two leaders ${areTwo ? `told both ${person} and ${other}` : 'both said'} "ok" for ${sayKey(operation)}`;
+  if (lost.length === 1) return `${told}, and ${areTwo ? `${person}'s write` : sayWrite(operation)} is lost`;
+  const isOneLoser = areTwo && lost.every((one) => namePerson(one.operation) === person);
+  return `${told}, and ${printAmount(lost.length)} ${isOneLoser ? `of ${person}'s` : 'confirmed'} writes are lost`;
 }
 
-/** Only a load ends with the reads that can prove that nothing is lost. */
+function tellDoubts({ operations }: RunEvidence): News {
+  const doubtful = operations.filter(({ isDoubtful }) => isDoubtful).length;
+  if (doubtful === 0) return null;
+  return [
+    'warn',
+    `${printCount(doubtful, 'confirmed write')} may be lost: the recording does not show it, but "replab lost" asks the leader`,
+  ];
+}
+
 function tellSafety({ operations, settled, outages }: RunEvidence): News {
   const confirmed = operations.filter(isConfirmed);
   const known = confirmed.filter(({ history }) => settled.has(history)).length;

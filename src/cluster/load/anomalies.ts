@@ -30,6 +30,8 @@ export interface Anomalies {
    * Acknowledged writes that can exist only on a node that did not answer, or whose log is from an older epoch.
    */
   readonly undecidedWrites: number | null;
+  /** Acknowledged writes whose loss `lostWrites` would miss: the history has no logs, and they were overwritten. */
+  readonly uncheckedWrites: number | null;
   /** The number of reads that could have shown each anomaly. */
   readonly looks: {
     readonly stale: number | null;
@@ -92,6 +94,7 @@ export function findAnomalies(
           undecidedWrites: of(lostWrites, 'undecided'),
         }
       : lostInLogs(subject)),
+    uncheckedWrites: of(lostWrites, 'overwritten'),
     looks: {
       stale: of(staleness, 'reads'),
       backwards: of(monotonicReads, 'rereads'),

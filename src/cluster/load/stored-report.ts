@@ -6,10 +6,11 @@ import { paths } from '../control/state-dir.ts';
 import type { LoadDocument } from './announced.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
-/** The release f0f1354 did not measure these. */
+/** Earlier releases did not measure these. */
 const unmeasured: Partial<LoadDocument> = {
   doubt: null,
   undecidedWrites: null,
+  uncheckedWrites: null,
   visibleAt: [],
   readsWithSiblings: null,
   siblingsMax: null,

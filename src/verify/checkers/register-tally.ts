@@ -58,12 +58,22 @@ function registerTally(
   const survivals = acknowledged.map((write) => logPositions?.survivalOf(write) ?? null);
   const gone = acknowledged.filter((_, i) => survivals[i] === 'lost');
   const lost = new Set([...gone, ...(older?.lost ?? [])]);
+  // Without logs, a write that was lost and then overwritten looks like one that was only overwritten.
+  const isBlind = logPositions === null && known.replacements === null && older !== null;
+  const last = new Set(ends.map(({ step }) => formatValue(step.value)));
+  const shown = taken.findLast(
+    ({ step }) => step.kind !== 'read' && last.has(formatValue(step.value)),
+  )?.operation;
+  const overwritten = isBlind
+    ? acknowledged.filter((write) => write !== shown && !lost.has(write)).length
+    : 0;
   const figures = {
     total: writes.length,
     acknowledged: acknowledged.length,
     lost: lost.size,
     neverRead: older === null && logPositions === null ? acknowledged.length : 0,
     undecided: acknowledged.filter((write, i) => survivals[i] === 'undecided' && !lost.has(write)).length,
+    ...(overwritten > 0 && { overwritten }),
   };
   const [first] = gone;
   return {

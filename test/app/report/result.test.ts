@@ -75,7 +75,7 @@ test('a split brain names both people, and its contradiction the values and the 
   const timeline = await tell('single-leader', lines, [first, second]);
   expect(timeline.result).toEqual({
     tone: 'bad',
-    text: `Two nodes led at once, and Alice and Bob were both told "ok" for seat. Alice's write seat = Alice is lost: epoch 2@n2 went on without it.`,
+    text: `Two leaders told both Alice and Bob "ok" for seat, and Alice's write is lost.`,
   });
   expect(timeline.contradictions.map(({ why }) => why)).toEqual([
     ["Bob's write seat = Bob was confirmed; 740 ms later Carol's read at n1 still returned Alice."],

@@ -35,6 +35,13 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
     ...stalenessLines(report, style),
     ...(report.limit ? [style.caution(`  ${limitTexts[report.limit]}`)] : []),
     ...undecidedLine(report, style),
+    ...(report.uncheckedWrites
+      ? [
+          style.dim(
+            `  final reads cannot show the loss of ${count(report.uncheckedWrites, 'overwritten write')}`,
+          ),
+        ]
+      : []),
     ...(report.doubt === null ? [] : [style.caution(`  in the end ${report.doubt}`)]),
     ...(report.notBegun > 0
       ? [style.caution(`  ${count(report.notBegun, 'operation')} did not start: all clients were busy`)]
@@ -47,11 +54,11 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
 /** Suggests commands to look at a load's results. */
 export function afterLoad(
   { name: cluster, kind }: ClusterConnection,
-  { id, lostWrites }: LoadReport,
+  { id, lostWrites, uncheckedWrites }: LoadReport,
 ): readonly Advice[] {
   const check = advise('check', cluster, [id]);
   const { losses } = kind.rules;
-  return (lostWrites ?? 0) === 0 || losses === null ? [check] : [check, losses.list(cluster)];
+  return (!lostWrites && !uncheckedWrites) || losses === null ? [check] : [check, losses.list(cluster)];
 }
 
 function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side, more: string): string {
@@ -95,7 +102,7 @@ function anomalyLines(report: LoadReport, style: Style): readonly string[] {
     ['stale reads', staleReads],
     ['non-monotonic reads', readsBackwards],
     ['own writes missing', ownWritesMissing],
-    ['lost acknowledged writes', lostWrites],
+    [report.uncheckedWrites ? 'writes missing in the final reads' : 'lost acknowledged writes', lostWrites],
   ] as const;
   const said = counts.flatMap(([name, number]) =>
     number === null ? [] : [`${name} ${number > 0 ? style.bad(String(number)) : number}`],

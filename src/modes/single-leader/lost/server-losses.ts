@@ -10,12 +10,8 @@ import { manualHistory, paths, historiesOf } from '../../../cluster/control/stat
 import { explainUnseenClients } from '../../../cluster/control/unseen-clients.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
-import { parsePosition } from '../../../replication/position.ts';
-import {
-  findCommonOffset,
-  findPoint,
-  type Lineage,
-} from '../../../replication/single-leader/servers/lineage.ts';
+import type { Lineage } from '../../../replication/single-leader/servers/lineage.ts';
+import { judgeWriteByPoint, type WriteFate } from '../../../replication/single-leader/servers/write-fate.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
@@ -36,8 +32,6 @@ interface Leader {
   readonly end: LogPoint;
   readonly keys: ReadonlyMap<string, string>;
 }
-
-type Fate = 'kept' | 'lost' | 'unknown';
 
 /**
  * replab cannot read the disks of a real engine, so it judges the writes in the histories of its clients. The recorded
@@ -107,7 +101,7 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
   const writes = acknowledged.flatMap((write): LostChange[] => {
     const { key, value, operation, client } = readWrite(history, write.line);
-    let fate = judgeByPoint(write, leader);
+    let fate = judgeWriteByPoint(leader.lineage, leader.end, write.line, [write.floor]);
     if (fate === 'unknown' && key !== null)
       fate = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
     if (fate === 'kept') return [];
@@ -146,24 +140,8 @@ async function readAttempts(file: string, life: string) {
   return { attempts: [...attempts], workload, isDamaged };
 }
 
-/** A write is lost for certain if its branch had already gone past the fork when the write began. */
-function judgeByPoint({ line, floor }: Attempted, { lineage, end }: Leader): Fate {
-  const [point, before] = [line.at, floor].map((text) => {
-    const position = parsePosition(text ?? '');
-    return position && findPoint(lineage, position);
-  });
-  if (!point || lineage.some((one) => one.branch === point.branch && one.isRewritten)) return 'unknown';
-  // On the leader's own branch, a later point is a write that came after the leader was asked.
-  if (point.branch === end.branch) return 'kept';
-  const common = findCommonOffset(lineage, end, point);
-  if (common === null) return 'unknown';
-  if (common >= point.offset) return 'kept';
-  const beganAfterFork = before?.branch === point.branch && before.offset >= common;
-  return beganAfterFork && line.f !== 'delete' && before.offset < point.offset ? 'lost' : 'unknown';
-}
-
 /** `others`: all writes that may have changed the key. */
-function judgeByValue(write: Attempted, now: unknown, others: readonly Attempted[]): Fate {
+function judgeByValue(write: Attempted, now: unknown, others: readonly Attempted[]): WriteFate {
   const { f, value } = write.line;
   if ((f === 'add' || f === 'append') && Array.isArray(now)) return now.includes(value) ? 'kept' : 'lost';
   const left = findValueLeft(write);

@@ -1,3 +1,4 @@
+import { cutEventKey } from '../../conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
 import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../actor.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
@@ -207,7 +208,7 @@ export class Ledger {
     this.#totals.conflicts += 1;
     const { timeOf } = rowOfPolicy(this.#core.settings.policy);
     this.#core.traceSome('conflict', {
-      key: key.slice(0, 100),
+      key: cutEventKey(key),
       versions: record.versions.map(formatDot).join(' '),
       resolution: record.resolution,
       losers: record.losers.join(' '),

@@ -1,14 +1,14 @@
-import { createGauge, type ModePage } from '../../mode-page.ts';
+import { createGauge, type LossFinder, type ModePage, type RecordedLife } from '../../mode-page.ts';
 import type { SeenEvent } from '../../observer.ts';
 import {
   compareEpochs,
   containsAt,
-  formatEpoch,
   formatPosition,
   parsePosition,
   type EpochStart,
   type Position,
 } from '../../position.ts';
+import { epochView } from '../../position-view.ts';
 import { parseShards } from '../../token.ts';
 
 /** `unit`: the plural of what the log counts, such as `entries`. */
@@ -28,12 +28,13 @@ export function createLeaderPage(unit: string): ModePage {
 }
 
 /** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
-function createLossFinder(events: readonly SeenEvent[]): (at: string) => string | null {
+function createLossFinder({ events }: RecordedLife): LossFinder {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields['shard'] ?? 0));
   const finders = new Map([...byShard].map(([shard, own]) => [shard, createShardFinder(own)]));
-  return (at) => {
+  return ({ at }) => {
     const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
-    return position === undefined ? null : (finders.get(shard)?.(position) ?? null);
+    const how = position && finders.get(shard)?.(position);
+    return how ? { fate: 'lost', how } : { fate: 'unknown' };
   };
 }
 
@@ -48,7 +49,7 @@ function createShardFinder(events: readonly SeenEvent[]): (position: Position) =
     const nodes = new Set(discards.get(formatPosition(position))?.map(({ node }) => node));
     return nodes.size > 0
       ? `discarded by ${[...nodes].join(', ')}`
-      : `epoch ${formatEpoch(newest.first.epoch)} went on without it`;
+      : `${epochView(newest.first.epoch).node} took over without it`;
   };
 }
 

@@ -8,6 +8,7 @@ import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
+import { createServerLossFinder } from './write-fate.ts';
 
 /** `3 transactions`, or `1.2 kB` where offsets count bytes. */
 export function formatDistance(distance: number, unit: string): string {
@@ -34,7 +35,7 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
   };
   return {
     ...singleLeaderFields,
-    page: createLeaderPage(pluralOf(unit)),
+    page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
     picture: createLeaderPicture(unit),
     replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
     // With a logical log, no command can make a follower take over.

@@ -1,0 +1,65 @@
+import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
+import type { ModePage, PlacedWrite } from '../../replication/mode-page.ts';
+import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
+
+type Life = Pick<Recording, 'events' | 'snapshots'>;
+
+/** What became of the acknowledged writes of a history, by the lines of their invocations. */
+export interface WriteLosses {
+  /** The writes that are gone, each with the reason. */
+  readonly losses: ReadonlyMap<number, string>;
+  /** The writes that a new leader may lack. */
+  readonly doubtful: ReadonlySet<number>;
+  /** True if no other write can be lost. */
+  readonly knowsAllLosses: boolean;
+}
+
+/** After one of these events, a node may lack what the final reads of a load have seen. */
+const upheavals = new Set(['promoted', 'started', 'wiped', 'disk-restored']);
+
+/** The part of a recording between the resets around a history. */
+export function findLifeOf({ history, beganMs }: RecordedHistory, { events, snapshots }: Life): Life {
+  const firstMs = beganMs + (history.operations.find(({ outcome }) => outcome === 'ok')?.endMs ?? 0);
+  const resets = events.filter(({ name }) => name === 'reset').map(({ tMs }) => tMs);
+  const fromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
+  const toMs = resets.find((tMs) => tMs > firstMs) ?? Infinity;
+  const isInside = ({ tMs }: { readonly tMs: number }): boolean => tMs >= fromMs && tMs < toMs;
+  return { events: events.filter(isInside), snapshots: snapshots.filter(isInside) };
+}
+
+/** Joins the findings of the check with those of the mode. `isWhole`: the check had all keys. */
+export function findWriteLosses(
+  { history, beganMs }: RecordedHistory,
+  life: Life,
+  mode: ModePage,
+  { claims, isWhole }: { readonly claims: readonly CheckedClaim[]; readonly isWhole: boolean },
+): WriteLosses {
+  const losses = new Map(
+    claims.flatMap(({ lost }) => lost ?? []).map(({ line }) => [line, 'gone at the end of the load']),
+  );
+  const acknowledged = history.operations.filter(({ f, outcome }) => f !== 'read' && outcome === 'ok');
+  const writes = acknowledged.flatMap(({ f, at, line, startMs, endMs }): (PlacedWrite & { line: number })[] =>
+    at === undefined
+      ? []
+      : [{ f, at, line, startMs: beganMs + (startMs ?? 0), endMs: beganMs + (endMs ?? 0) }],
+  );
+  const find = mode.createLossFinder?.({ ...life, writes });
+  const doubtful = new Set<number>();
+  let decided = 0;
+  for (const write of writes) {
+    const found = find?.(write);
+    if (found?.fate === 'lost') losses.set(write.line, found.how);
+    if (found?.fate === 'kept' || losses.has(write.line)) decided += 1;
+    else if (found?.fate === 'doubtful') doubtful.add(write.line);
+  }
+  const endMs = beganMs + (history.operations.at(-1)?.startMs ?? 0);
+  const isOutdated = life.events.some(({ name, tMs }) => tMs > endMs && upheavals.has(name));
+  const knowsAllLosses =
+    (decided > 0 && decided === acknowledged.length) || (isWhole && !isOutdated && seesAllLosses(claims));
+  return { losses, doubtful: knowsAllLosses ? new Set() : doubtful, knowsAllLosses };
+}
+
+function seesAllLosses(claims: readonly CheckedClaim[]): boolean {
+  const { verdict = 'unknown', figures } = claims.find(({ name }) => name === 'lost-writes') ?? {};
+  return verdict !== 'unknown' && ['undecided', 'neverRead', 'overwritten'].every((name) => !figures?.[name]);
+}
