@@ -5,7 +5,7 @@ export type News = Pick<HealthFinding, 'level' | 'text'>;
 
 /**
  * The grave findings, the most harmful first. They are known by their words, because the notes of a snapshot are plain
- * text, also in recordings.
+ * text, also in recordings. `test/app/tui/worst-news.test.ts` takes each of them from the code that words it.
  */
 const harms: readonly RegExp[] = [
   /^(at least )?\d+ (acknowledged )?\w+ (is|are) lost/,

@@ -1,0 +1,91 @@
+// The headline knows findings by their words. So each one here comes from the code that words it.
+import { expect, test } from 'vitest';
+import { fitFindings, sortByHarm, type News } from '../../../src/app/tui/worst-news.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { listRegionFindings } from '../../../src/replication/multi-leader/observer/findings.ts';
+import type { RegionRound } from '../../../src/replication/multi-leader/observer/regions.ts';
+import { lossLines } from '../../../src/replication/single-leader/observer/loss-lines.ts';
+import { ServerObserver } from '../../../src/replication/single-leader/servers/observer.ts';
+import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
+import { at, node, ofSecond, sample, silent } from '../../cluster/client/sample.ts';
+import { halved, noLeader, twoLeaders } from './story.ts';
+
+const asNote = (text: string): News => ({ level: 'caution', text });
+const listFindings = ({ health }: Snapshot): readonly News[] => health.shards[0]!.findings;
+const leading = (over: Partial<SingleLeaderStatus>) =>
+  node('n1', { replicas: [at(10, { role: 'leader', ...over })] });
+const judgeFollower = (status: SingleLeaderStatus): News =>
+  listFindings(sample({ nodes: [node('n1'), node('n2', { replicas: [status] })] }))[0]!;
+
+function noteLoss(lost: object): News {
+  const facts = sample();
+  return asNote(lossLines({ ...facts, lost: { ...facts.lost, ...lost } })[0]!);
+}
+
+function noteFailoverOfServers(): News {
+  const observer = new ServerObserver(
+    { shards: 1, options: {}, replaced: [] },
+    { unit: 'byte', electsSafely: false },
+  );
+  observer.memory.load({ ...observer.memory.dump(), uncertain: ['2@n2'] });
+  return asNote(observer.report([], 0).notes[0]!);
+}
+
+function warnOfCatch(): News {
+  const settings = { catch: 'shoot', fencing: 'off' };
+  const successor = node('n2', { replicas: [ofSecond(12, { role: 'leader', settings })] });
+  const nodes = [node('n1', { ...silent, state: 'killed' }), successor];
+  return listFindings(sample({ before: [leading({ settings })], nodes }))[0]!;
+}
+
+const regionStatus = {
+  ...at(10),
+  totals: { have: [[1, 2]], open: 0 },
+  cut: [],
+  trimmed: [],
+  salvaging: 0,
+  stranded: 2,
+};
+const [noRegion, unledRegion, stranded] = listRegionFindings({
+  answered: [{ id: 'n2', status: regionStatus }],
+  regions: [{ name: 'eu', nodes: ['n1', 'n2'], leader: null }],
+  leaders: [],
+  settings: { homes: [] },
+} as unknown as RegionRound);
+const strandedAtNode = asNote(`n2 ${stranded!.text}`);
+const cut = listFindings(halved(5, 900, 0)).find(({ text }) => text.includes('{'))!;
+const [vacancy, deadAhead] = listFindings(noLeader(3, 37, 0));
+
+test.for([
+  ['the network is cut', cut],
+  ['no leader', vacancy!],
+  ['epoch 2@n2 may lack acknowledged writes', noteFailoverOfServers()],
+  ['acknowledged writes may be gone with a disk', noteLoss({ unseen: ['n2.2'] })],
+  ['changes of n2 may be lost', strandedAtNode],
+  ['the safety catch may shut n2 down', warnOfCatch()],
+  ['n1 waits for a majority', listFindings(sample({ nodes: [leading({ established: false })] }))[0]!],
+  ['n2 stays out', judgeFollower(at(10, { keptOut: true }))],
+] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
+  expect(fitFindings([finding], 0, ' ')).toBe(brief);
+});
+
+test('lost writes come first, then a split brain, no leader, and different data', () => {
+  const diverged = judgeFollower(at(10, { digest: { ...at(10).digest, value: 7 } }));
+  for (const unled of [vacancy!, noRegion!]) {
+    const order: readonly News[] = [
+      noteLoss({ acknowledged: 2 }),
+      listFindings(twoLeaders(3, 10, 0))[0]!,
+      unled,
+      diverged,
+      { level: 'bad', text: 'other' },
+    ];
+    expect(sortByHarm(order.toReversed())).toEqual(order);
+  }
+});
+
+test.for([deadAhead!, unledRegion!, strandedAtNode, noteFailoverOfServers(), noteLoss({ unseen: ['n2.2'] })])(
+  'a warning comes before a cut: $text',
+  (warning) => {
+    expect(sortByHarm([cut, warning])).toEqual([warning, cut]);
+  },
+);
