@@ -41,6 +41,7 @@ interface RunDocument {
   readonly exit: number;
   readonly labs: readonly {
     readonly name: string;
+    readonly file: string;
     readonly verdict: string;
     readonly engine: string | null;
     readonly measures: readonly { readonly name: string; readonly value: unknown }[];
@@ -51,6 +52,8 @@ interface RunDocument {
       readonly kind: string;
       readonly line: number;
       readonly verdict: string;
+      readonly exit: number | null;
+      readonly document: object | null;
       readonly said: string;
       readonly busy?: string;
     }[];

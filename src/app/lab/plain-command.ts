@@ -1,18 +1,29 @@
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { splitWords } from '../../lib/shell-words.ts';
+import type { CommandName } from '../commands/commands.ts';
 import type { CommandLine } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
 
 type Words = Pick<CommandLine, 'words'>;
 
+interface AnswerFacts {
+  readonly error?: object;
+  readonly found?: boolean;
+  /** Of `expect-exit`: the exit code and the document of its command. */
+  readonly seen?: number;
+  readonly document?: AnswerFacts | null;
+}
+
 /** A reader runs these commands to read their output. */
-const reporting = new Set(
-  'chaos check conflicts diff events faults hints load log logs lost pbs ring sim sql status'.split(' '),
-);
+const reporting = new Set<string>([
+  ...(['chaos', 'check', 'conflicts', 'diff', 'events', 'faults', 'hints', 'load'] as const),
+  ...(['log', 'logs', 'lost', 'pbs', 'ring', 'sim', 'sql', 'status'] as const),
+] satisfies CommandName[]);
 /** Their output repeats the command line or the picture. */
-const silent = new Set(
-  'up down reset set cut isolate partition link skew limit kill stop start pause resume'.split(' '),
-);
+const silent = new Set<string>([
+  ...(['up', 'down', 'reset', 'set', 'cut', 'isolate', 'partition'] as const),
+  ...(['link', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
+] satisfies CommandName[]);
 
 /** The number of words before the command that `expect-exit` runs. */
 function countWrapping(words: readonly string[]): number {
@@ -57,12 +68,15 @@ export function plainAnswerLines(
     .replace(/^exit \d+, as expected$/m, '')
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const isError = name === 'get' ? /^replab: .*\n +why: /.test(said) : said.startsWith('replab: ');
+  const outer = (document ?? {}) as AnswerFacts;
+  const { seen = exit } = outer;
+  const { error, found } = outer.document ?? outer;
+  // A command line that is not valid leaves no document.
+  const isError = error !== undefined || seen === exitCodes.usage;
   // A value or a row can look like anything.
   const lines = !isError && (name === 'get' || name === 'sql') ? all : dropPlumbing(all);
   const chosen = lines.filter((line) => wanted?.some((text) => line.includes(text)));
   if (chosen.length > 0) return chosen;
-  const { seen = exit, found } = (document ?? {}) as Readonly<Record<string, unknown>>;
   if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
   if (silent.has(name)) return [];
   if (name === 'sql') return lines.map(shortenConfirmation);

@@ -162,11 +162,26 @@ describe('marks', () => {
       undefined,
       ['up 1s', 'NODE  KEYS', 'n1  4'],
     ],
+    ['put', 'ok 1@n1/3, on 1 of 3 nodes', undefined, ['ok, on 1 of 3 nodes']],
+    ['put', 'ok 0@n1/1, confirmed by 2 of 3 replicas (n1 n2)', undefined, ['ok, on n1 n2']],
+    ['get', 'A\nn1 read from 2 of 3 replicas (n1 n3)', undefined, ['A', 'from n1 n3']],
+    ['get', 'replab: a value\n  why: not', undefined, ['replab: a value', '  why: not']],
     ['get', 'event 13', undefined, ['event 13']],
     ['load', 'reads 1\nwrites 2', ['writes'], ['writes 2']],
     ['load', 'reads 1\nwrites 2', ['other'], ['reads 1', 'writes 2']],
   ] as const)('the answer of %s: %j', ([name, said, wanted, lines]) => {
     expect(plainAnswerLines({ words: [name] }, { ...noStep, said }, wanted)).toEqual(lines);
+  });
+
+  test.for([
+    ['x does not exist; from n3', { found: false }, ['nothing', 'from n3']],
+    [
+      'replab: No.\n  why: Cut.\nexit 8, as expected',
+      { seen: 8, document: { error: {} } },
+      ['refused: No.', 'Cut.'],
+    ],
+  ] as const)('the document tells a value from %j', ([said, document, lines]) => {
+    expect(plainAnswerLines({ words: ['get'] }, { ...noStep, said, document })).toEqual(lines);
   });
 });
 

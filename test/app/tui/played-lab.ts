@@ -81,7 +81,7 @@ const outputs: Readonly<Record<string, string>> = {
 const longOutput = Array.from({ length: 24 }, (_, i) => `row ${i + 1}`).join('\n');
 
 function makeStep({ line, text, comment, words }: CommandLine): LabStep {
-  const document = words[0] === 'expect-exit' ? { seen: 8 } : null;
+  const document = words[0] === 'expect-exit' ? { seen: 8, document: { error: {} } } : null;
   return {
     ...noStep,
     line,

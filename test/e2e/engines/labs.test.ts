@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { root } from '../../support/root.ts';
 import { tempDir } from '../../support/until.ts';
 import { bitten, folderOf, labOf, runJson } from '../labs.ts';
-import { expectFailureWithoutFix } from '../own-labs/controls.ts';
+import { expectFailureWithoutFix, findIdleOutputMarks } from '../own-labs/controls.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
@@ -67,6 +67,7 @@ for (const [engine, labs] of Object.entries(expected)) {
       const ran = (await runJson(shell(), lab, '--engine', engine)).labs[0]!;
       expect(ran.steps.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
       expect(ran).toMatchObject({ engine, verdict: 'passed' });
+      expect(findIdleOutputMarks(ran)).toEqual([]);
       expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
     });
 

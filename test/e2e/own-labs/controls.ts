@@ -1,6 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
+import { plainAnswerLines } from '../../../src/app/lab/plain-command.ts';
+import { planLab } from '../../../src/app/lab/plan-slides.ts';
+import { readLab } from '../../../src/app/lab/read-lab.ts';
 import type { ModeName } from '../../../src/replication/modes.ts';
 import { runJson } from '../labs.ts';
 import { shell } from '../replab.ts';
@@ -20,12 +24,37 @@ function wrong({ labs }: Awaited<ReturnType<typeof runJson>>) {
   return labs[0]!.steps.filter(({ verdict }) => verdict !== 'passed');
 }
 
+/** The marks `output:` that match no line of their step. A screen then shows the whole output, and says nothing. */
+export function findIdleOutputMarks({
+  name,
+  file,
+  engine,
+  steps,
+}: Awaited<ReturnType<typeof runJson>>['labs'][number]): readonly string[] {
+  const commands = planLab(readLab(name, file, readFileSync(file, 'utf8'), engine))
+    .flatMap(({ opening, slides }) => [...opening, ...slides])
+    .flatMap(({ items }) => items.filter((item) => item.kind === 'command'));
+  return [...Map.groupBy(commands, ({ output }) => output)].flatMap(([texts = [], marked]) => {
+    if (texts.length === 0) return [];
+    const lines = marked.flatMap(({ command }) =>
+      plainAnswerLines(
+        command,
+        steps.find(({ line }) => line === command.line)!,
+        texts,
+      ),
+    );
+    const matches = lines.some((line) => texts.some((text) => line.includes(text)));
+    return matches ? [] : `${file}:${marked[0]!.command.line}: ${texts.join(' | ')}`;
+  });
+}
+
 /** Both controls of each lab: it holds, and without its fix it does not. */
 export function testControls(names: readonly string[]): void {
   describe.for(names)('%s', { timeout: 180_000 }, (name) => {
     test('holds', async () => {
       const ran = await runJson(shell(), name);
       expect({ exit: ran.exit, wrong: wrong(ran) }).toEqual({ exit: 0, wrong: [] });
+      expect(findIdleOutputMarks(ran.labs[0]!)).toEqual([]);
     });
 
     test('does not without its fix', () => expectFailureWithoutFix(name));
