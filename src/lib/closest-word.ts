@@ -31,3 +31,8 @@ function editDistance(a: string, b: string): number {
 export function didYouMean(meant: string | null): string {
   return meant === null ? '' : ` Did you mean ${meant}?`;
 }
+
+/** True for a message that ends with the text of `didYouMean`. */
+export function endsWithGuess(message: string): boolean {
+  return / Did you mean .+\?$/s.test(message);
+}

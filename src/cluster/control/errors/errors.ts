@@ -15,6 +15,7 @@ import {
   type RequestFact,
   type PublishedFacts,
 } from './facts.ts';
+import { endsWithGuess } from '../../../lib/closest-word.ts';
 
 interface ErrorWith<Code extends ErrorCode> extends Error {
   readonly name: 'ReplabError';
@@ -103,7 +104,7 @@ export function describeBriefly(error: ReplabError): ErrorDescription {
   if (error.code !== 'usage') return full.why === full.what ? { ...full, why: '' } : full;
   // Other messages say what was expected, or end with a guess.
   const { isMalformed, command, usage } = error.given;
-  const needsHelp = (isMalformed === true || !command) && !full.what.endsWith('?');
+  const needsHelp = (isMalformed === true || !command) && !endsWithGuess(full.what);
   const hasArguments = /[A-Z|]/.test(usage ?? '');
   return { ...full, why: needsHelp && hasArguments ? full.why : '', fix: needsHelp ? full.fix : '' };
 }
