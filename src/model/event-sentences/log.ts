@@ -1,13 +1,13 @@
 import { describeBytes } from '../../lib/size.ts';
-import { describeConfig } from '../../replication/single-leader/observer/wording.ts';
+import { listNotableSettings } from '../../replication/single-leader/observer/wording.ts';
 import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from './sentence.ts';
 
 /** The log of a leader on its way to the followers. */
 export const logSentences: EventSentences = {
-  config: (who, fields) =>
-    `${who} logged the settings: ${describeConfig({ ...fields, at: null })
-      .replaceAll(/ (?=[\w-]+=)/g, ', ')
-      .replaceAll('=', ' ')}`,
+  config: (who, fields) => {
+    const settings = listNotableSettings({ ...fields, at: null }).map((name) => `${name} ${fields[name]}`);
+    return `${who} logged the settings: ${settings.join(', ')}`;
+  },
   // A built-in leader reports its follower, and a Redis replica reports its leader.
   subscribed: (who, { follower, from, resync }) =>
     resync

@@ -19,9 +19,15 @@ export function briefSettings(options: ClusterReport['options']): readonly strin
 
 /** A config entry or its event, without the settings that have their defaults: `sync=1 failover=quorum`. */
 export function describeConfig(texts: Texts): string {
+  return listNotableSettings(texts)
+    .map((name) => `${name}=${texts[name]}`)
+    .join(' ');
+}
+
+export function listNotableSettings(texts: Texts): readonly string[] {
   const names = new Set(['sync', ...findChanged(singleLeaderOptions, texts), 'members', 'joining', 'at']);
   if (texts['failover'] === 'quorum' && texts['voters'] !== texts['members']) names.add('voters');
-  return [...names].flatMap((name) => (texts[name] ? [`${name}=${texts[name]}`] : [])).join(' ');
+  return [...names].filter((name) => texts[name]);
 }
 
 function findChanged(options: readonly OptionSpec[], texts: Texts): readonly string[] {
