@@ -25,7 +25,7 @@ import { mistake } from './mistake.ts';
 import { findClusterName, findFirstCluster, renameCluster } from './named-clusters.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { Observation } from '../observe/observation.ts';
-import { findShownKeys } from './plan-slides.ts';
+import { findShownKeys } from './plan-screens.ts';
 import { noStep } from './other-steps.ts';
 import { blankOut, fill } from './placeholders.ts';
 import { makeRunDir, type RunDir } from './run-dir.ts';

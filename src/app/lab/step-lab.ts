@@ -20,8 +20,8 @@ import {
 import { LabRun, type RunSettings } from './lab-run.ts';
 import type { Observation } from '../observe/observation.ts';
 import { nameOfCommand } from './plain-command.ts';
-import { planLab } from './plan-slides.ts';
-import type { Slide } from './slide.ts';
+import { planLab } from './plan-screens.ts';
+import type { StepScreen } from './step-screen.ts';
 import { blankOut } from './placeholders.ts';
 import { isPartShown } from './play.ts';
 import { commentLines, headingPage } from './show.ts';
@@ -74,7 +74,7 @@ class Steps {
   readonly #typed: TypedLines;
   /** The last verdict of each command, by its line. */
   readonly #verdicts = new Map<number, LabVerdict>();
-  readonly #slides: readonly Slide[];
+  readonly #screens: readonly StepScreen[];
   #hasTyped = false;
   /** The last picture, drawn without regard to the one before it. */
   #drawn: { readonly observation: Observation; readonly text: string } | null = null;
@@ -83,7 +83,7 @@ class Steps {
     this.#run = run;
     this.#aid = aid;
     this.#typed = typed;
-    this.#slides = planLab(run.lab).flatMap(({ opening, slides }) => [...opening, ...slides]);
+    this.#screens = planLab(run.lab).flatMap(({ opening, screens }) => [...opening, ...screens]);
   }
 
   get verdict(): LabVerdict {
@@ -203,7 +203,7 @@ class Steps {
   async *#showEffect(command: CommandLine): AsyncGenerator<StreamItem> {
     if (['up', 'reset'].includes(nameOfCommand(command))) this.#drawn = null;
     yield* this.#showPicture(command);
-    const point = this.#slides.find(({ pictureLine }) => pictureLine === command.line)?.point;
+    const point = this.#screens.find(({ pictureLine }) => pictureLine === command.line)?.point;
     // After a command that the reader has skipped, the point may be untrue.
     if (point && this.verdict === 'passed') yield this.#text(`**The point:** ${point}`);
   }

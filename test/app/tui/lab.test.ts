@@ -6,10 +6,10 @@ import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
 import { mistake } from '../../../src/app/lab/mistake.ts';
 import { errorStep, noStep } from '../../../src/app/lab/other-steps.ts';
 import { plainAnswerLines } from '../../../src/app/lab/plain-command.ts';
-import { findShownKeys, planLab } from '../../../src/app/lab/plan-slides.ts';
+import { findShownKeys, planLab } from '../../../src/app/lab/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
 import { hideFolder } from '../../../src/app/lab/run-dir.ts';
-import { commandsOfSlide } from '../../../src/app/lab/slide.ts';
+import { commandsOfScreen } from '../../../src/app/lab/step-screen.ts';
 import { commandLines, outputLines } from '../../../src/app/tui/lab/command-lines.ts';
 import { labLines } from '../../../src/app/tui/lab/frame.ts';
 import { keyFor, labKeys } from '../../../src/app/tui/lab/keys.ts';
@@ -93,11 +93,11 @@ test('shipped labs: the answer is within three screens at 80x24, and no command 
     const own = readLab('one', file, readFileSync(join(root, file), 'utf8'));
     if (blocksOf(own).length === 0) continue;
     const plans = planLab(own);
-    const slides = plans.flatMap((plan) => [...plan.opening, ...plan.slides]);
-    expect(slides.flatMap(commandsOfSlide)).toEqual(blocksOf(own).flatMap(({ commands }) => commands));
+    const screens = plans.flatMap((plan) => [...plan.opening, ...plan.screens]);
+    expect(screens.flatMap(commandsOfScreen)).toEqual(blocksOf(own).flatMap(({ commands }) => commands));
     const shown = [
       ...plans.flatMap(({ intro, lead }) => [...intro, ...lead]),
-      ...slides.flatMap(({ items }) => items),
+      ...screens.flatMap(({ items }) => items),
     ];
     const lost = own.sections
       .flatMap(({ parts }) => (parts.some(({ kind }) => kind === 'block') ? parts : []))
@@ -150,9 +150,9 @@ describe('marks', () => {
     const text = markedLab
       .replace('point:', '')
       .replace('# Another', `${'# One more.\nput y 1\n'.repeat(9)}# Another`);
-    const { slides } = planLab(readLab('one', 'one.md', text))[0]!;
-    expect(slides.findIndex(({ isAnswer }) => isAnswer)).toBe(2);
-    expect(commandsOfSlide(slides[2]!)[0]!.text).toBe('get x --read n3 --save stale');
+    const { screens } = planLab(readLab('one', 'one.md', text))[0]!;
+    expect(screens.findIndex(({ isAnswer }) => isAnswer)).toBe(2);
+    expect(commandsOfScreen(screens[2]!)[0]!.text).toBe('get x --read n3 --save stale');
   });
 
   test.for([

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import { plainAnswerLines } from '../../../src/app/lab/plain-command.ts';
-import { planLab } from '../../../src/app/lab/plan-slides.ts';
+import { planLab } from '../../../src/app/lab/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
 import type { ModeName } from '../../../src/replication/modes.ts';
 import { runJson } from '../labs.ts';
@@ -32,7 +32,7 @@ export function findIdleOutputMarks({
   steps,
 }: Awaited<ReturnType<typeof runJson>>['labs'][number]): readonly string[] {
   const commands = planLab(readLab(name, file, readFileSync(file, 'utf8'), engine))
-    .flatMap(({ opening, slides }) => [...opening, ...slides])
+    .flatMap(({ opening, screens }) => [...opening, ...screens])
     .flatMap(({ items }) => items.filter((item) => item.kind === 'command'));
   return [...Map.groupBy(commands, ({ output }) => output)].flatMap(([texts = [], marked]) => {
     if (texts.length === 0) return [];

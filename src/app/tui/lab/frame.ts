@@ -1,12 +1,12 @@
 import { findClusterName } from '../../lab/named-clusters.ts';
-import { commandsOfSlide } from '../../lab/slide.ts';
+import { commandsOfScreen } from '../../lab/step-screen.ts';
 import { labelCoursePlace } from '../../lab/place.ts';
 import { justify, paintLine, safe, widthOfLine, type Line, type Painter, type Span } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { endPage, explainPage, failurePage, introPage, questionPage, waitingPage } from './pages.ts';
-import { slidePage } from './slide-page.ts';
+import { stepPage } from './step-page.ts';
 import { wrapWhole } from './wrap-whole.ts';
 
 const namedPages = {
@@ -46,7 +46,7 @@ export function labLines(model: LabModel, painter: Painter): readonly string[] {
 function drawBody(model: LabModel, room: number): readonly Line[] {
   const { page } = model;
   if (!model.isReady(page)) return waitingPage(model);
-  return typeof page === 'string' ? namedPages[page].draw(model) : slidePage(model, page, room);
+  return typeof page === 'string' ? namedPages[page].draw(model) : stepPage(model, page, room);
 }
 
 function headLine({ course, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
@@ -66,20 +66,20 @@ function headLine({ course, chapter, at, place, glyphs, size, ascii }: LabModel)
 }
 
 function headingLine(model: LabModel): Line {
-  const { page, slides, chapter, glyphs, ascii } = model;
+  const { page, screens, chapter, glyphs, ascii } = model;
   if (typeof page === 'string') {
     const heading = page === 'question' && chapter.question === null ? null : namedPages[page].heading;
     return labelRule(model, heading === null ? [] : [` ${heading} `], []);
   }
   // The nodes of all clusters have the same names, so the picture alone does not say which one it shows.
   const cluster = findClusterName(
-    commandsOfSlide(page).find(({ line }) => line === page.pictureLine)?.words ?? [],
+    commandsOfScreen(page).find(({ line }) => line === page.pictureLine)?.words ?? [],
   );
   const labels = [page.heading, page.isFix ? 'the fix' : null, cluster && `cluster ${cluster}`].filter(
     (one) => one !== null,
   );
   const left = labels.length === 0 ? [] : [` ${safe(labels.join(` ${glyphs.dot} `), ascii)} `];
-  return labelRule(model, left, [['dim', ` step ${slides.indexOf(page) + 1} of ${slides.length} `]]);
+  return labelRule(model, left, [['dim', ` step ${screens.indexOf(page) + 1} of ${screens.length} `]]);
 }
 
 function labelRule({ glyphs, size }: LabModel, left: Line, right: Line): Line {

@@ -1,5 +1,5 @@
 import { blankOut } from '../../lab/placeholders.ts';
-import { dependsOnRun, type ProseItem } from '../../lab/slide.ts';
+import { dependsOnRun, type ProseItem } from '../../lab/step-screen.ts';
 import type { Line, Paint } from '../line.ts';
 import type { LabModel } from './model.ts';
 import { proseLines } from './prose.ts';

@@ -1,8 +1,8 @@
 import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import type { Course, ChapterResult } from '../../lab/course.ts';
 import type { CoursePlace } from '../../lab/place.ts';
-import { planLab, type ChapterPlan } from '../../lab/plan-slides.ts';
-import { commandsOfSlide, dependsOnRun, type Slide } from '../../lab/slide.ts';
+import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
+import { commandsOfScreen, dependsOnRun, type StepScreen } from '../../lab/step-screen.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { noProgress, type LabProgress } from '../../lab/progress.ts';
@@ -11,7 +11,7 @@ import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 
 /** `question` is the page at which the reader starts the run, also in a lab without a question. */
-export type LabScreenPage = Slide | 'intro' | 'question' | 'explain' | 'failure' | 'end';
+export type LabScreenPage = StepScreen | 'intro' | 'question' | 'explain' | 'failure' | 'end';
 
 /** An action of a key that changes more than the model. */
 export type LabKeyEffect = 'play' | 'open-page' | 'go-on' | 'leave' | 'interrupt' | 'suspend' | 'redraw';
@@ -126,15 +126,15 @@ export class LabModel {
     return this.#plans[this.at]!;
   }
 
-  get slides(): readonly Slide[] {
-    return [...this.plan.opening, ...this.plan.slides];
+  get screens(): readonly StepScreen[] {
+    return [...this.plan.opening, ...this.plan.screens];
   }
 
   /** The pages of this chapter. After a failure, they end before the first step that did not run to its end. */
   get pages(): readonly LabScreenPage[] {
     const { plan, state, chapter } = this;
     const pages: LabScreenPage[] = plan.opening.length > 0 ? ['intro', ...plan.opening] : [];
-    pages.push('question', ...plan.slides);
+    pages.push('question', ...plan.screens);
     if (state.seen !== null && state.seen.verdict !== 'passed') {
       const end = pages.findIndex((page) => !this.isReady(page));
       return [...(end < 0 ? pages : pages.slice(0, end)), 'failure'];
@@ -148,16 +148,16 @@ export class LabModel {
     const { seen, observations } = this.state;
     if (typeof page === 'string') return seen !== null || page === 'intro' || page === 'question';
     const hasValues = page.items.some((item) => item.kind === 'text' && dependsOnRun(item));
-    if (seen === null && (page.isAnswer || (hasValues && this.plan.slides.includes(page)))) return false;
+    if (seen === null && (page.isAnswer || (hasValues && this.plan.screens.includes(page)))) return false;
     return (
       (page.pictureLine === null || observations.has(page.pictureLine)) &&
-      commandsOfSlide(page).every(({ line }) => this.stepAt(line)?.verdict === 'passed')
+      commandsOfScreen(page).every(({ line }) => this.stepAt(line)?.verdict === 'passed')
     );
   }
 
-  /** The observations up to a slide, from the beginning of the lab. */
-  observationsTo(slide: Slide): readonly (Observation | null)[] {
-    const own = this.slides.slice(0, this.slides.indexOf(slide) + 1);
+  /** The observations up to a screen, from the beginning of the lab. */
+  observationsTo(screen: StepScreen): readonly (Observation | null)[] {
+    const own = this.screens.slice(0, this.screens.indexOf(screen) + 1);
     return [
       ...this.#chapters.slice(0, this.at).flatMap(({ observations }) => [...observations.values()]),
       ...own.flatMap(({ pictureLine }) =>
@@ -232,8 +232,8 @@ export class LabModel {
       onChange();
     };
     const seen = await this.course.play(this.at, onStep, {
-      untilLine: isLocked ? undefined : this.plan.opening.flatMap(commandsOfSlide).at(-1)!.line,
-      pictureLines: new Set(this.slides.map(({ pictureLine }) => pictureLine)),
+      untilLine: isLocked ? undefined : this.plan.opening.flatMap(commandsOfScreen).at(-1)!.line,
+      pictureLines: new Set(this.screens.map(({ pictureLine }) => pictureLine)),
       onObserved: (line, observation) => {
         this.change({ observations: new Map(this.state.observations).set(line, observation) });
         onChange();

@@ -2,7 +2,7 @@ import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import type { CoursePlace } from '../../lab/place.ts';
 import { plainCommandText } from '../../lab/plain-command.ts';
-import { commandsOfSlide, type ProseItem } from '../../lab/slide.ts';
+import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
 import { commandLines, outputLines, ranLines, sentenceLines } from './command-lines.ts';
 import { indented, prose, spaced, textOfItem, title, widthOfPage } from './layout.ts';
@@ -52,7 +52,7 @@ export function waitingPage(model: LabModel): readonly Line[] {
   const { course, chapter, state, plan, glyphs } = model;
   const own = state.isLocked
     ? blocksOf(chapter).flatMap(({ commands }) => commands)
-    : plan.opening.flatMap(commandsOfSlide);
+    : plan.opening.flatMap(commandsOfScreen);
   const last = state.steps.at(-1)?.line ?? chapter.sections[0]!.line;
   const earlier = blocksOf({
     sections: course.chapters.slice(0, model.at).flatMap(({ sections }) => sections),
@@ -80,10 +80,10 @@ function drawBar({ glyphs }: LabModel, done: number, total: number): Line {
 
 /** The failures, with nothing folded, and then the commands that led to them. */
 export function failurePage(model: LabModel): readonly Line[] {
-  const { state, slides, course, ascii } = model;
+  const { state, screens, course, ascii } = model;
   const failed = state.steps.filter(({ verdict }) => verdict !== 'passed');
-  const commands = slides
-    .map(commandsOfSlide)
+  const commands = screens
+    .map(commandsOfScreen)
     .find((own) => own.some(({ line }) => line === failed[0]?.line));
   const before = (commands ?? [])
     .flatMap(({ line }) => model.stepAt(line) ?? [])

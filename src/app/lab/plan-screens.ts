@@ -1,26 +1,26 @@
 import { blocksOf, chaptersOf, explanationsOf, type Chapter, type CommandLine, type Lab } from './lab.ts';
 import { withoutLabTitle } from './lab-syntax.ts';
-import { countSlideRows, joinProse, limitSlides } from './merge-slides.ts';
+import { countScreenRows, joinProse, limitScreens } from './merge-screens.ts';
 import { nameOfCommand } from './plain-command.ts';
 import { fieldsInWord, keptNames } from './saved-names.ts';
 import {
-  commandsOfSlide,
+  commandsOfScreen,
   dependsOnRun,
-  emptySlide,
+  emptyStepScreen,
   type ProseItem,
-  type Slide,
-  type SlideItem,
-} from './slide.ts';
+  type StepScreen,
+  type StepScreenItem,
+} from './step-screen.ts';
 
 /** The screens of a chapter, up to its explanation. */
 export interface ChapterPlan {
   /** The text before the first step, if that comes before the question. */
   readonly intro: readonly ProseItem[];
   /** The steps before the question. Only the first chapter can have some. */
-  readonly opening: readonly Slide[];
+  readonly opening: readonly StepScreen[];
   /** The text directly above the question. */
   readonly lead: readonly ProseItem[];
-  readonly slides: readonly Slide[];
+  readonly screens: readonly StepScreen[];
 }
 
 /** The answer to a question is on this screen after it, or earlier. */
@@ -33,18 +33,18 @@ export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
   const chapters = chaptersOf(lab);
   const plans = chapters.map(planChapter);
   for (let i = 1; i < plans.length; i += 1) {
-    const { slides } = plans[i - 1]!;
-    if (explanationsOf(chapters[i - 1]!).length > 0 || !isClosingRemark(slides.at(-1)!)) continue;
-    plans[i - 1] = { ...plans[i - 1]!, slides: slides.slice(0, -1) };
-    plans[i] = { ...plans[i]!, lead: listProse(slides.slice(-1)) };
+    const { screens } = plans[i - 1]!;
+    if (explanationsOf(chapters[i - 1]!).length > 0 || !isClosingRemark(screens.at(-1)!)) continue;
+    plans[i - 1] = { ...plans[i - 1]!, screens: screens.slice(0, -1) };
+    plans[i] = { ...plans[i]!, lead: listProse(screens.slice(-1)) };
   }
   return plans;
 }
 
 /** A few lines at the end of a chapter lead to the next question, and need no screen of their own. */
-function isClosingRemark(slide: Slide): boolean {
-  const isFixed = slide.items.every((item) => item.kind === 'text' && !dependsOnRun(item));
-  return isFixed && !slide.isAnswer && countSlideRows(slide) <= 6;
+function isClosingRemark(screen: StepScreen): boolean {
+  const isFixed = screen.items.every((item) => item.kind === 'text' && !dependsOnRun(item));
+  return isFixed && !screen.isAnswer && countScreenRows(screen) <= 6;
 }
 
 /** The keys that the last `show:` up to this line has chosen. */
@@ -56,10 +56,10 @@ export function findShownKeys(lab: Pick<Lab, 'sections'>, line: number): readonl
 }
 
 function planChapter(chapter: Chapter): ChapterPlan {
-  const cutter = new SlideCutter(findDecidingCommand(chapter));
+  const cutter = new ScreenCutter(findDecidingCommand(chapter));
   const asked = chapter.sections.findIndex(({ kind }) => kind === 'predict');
   const explanations = explanationsOf(chapter);
-  let before: readonly Slide[] = [];
+  let before: readonly StepScreen[] = [];
   for (const [i, section] of chapter.sections.entries()) {
     if (section.kind === 'hints' || (i > asked && explanations.includes(section))) continue;
     if (i === asked) before = cutter.take();
@@ -74,23 +74,23 @@ function planChapter(chapter: Chapter): ChapterPlan {
   if (asked < 0) {
     const first = Math.max(0, after.findIndex(hasCommands));
     const lead = listProse(after.slice(0, first));
-    return { intro: [], opening: [], lead, slides: joinProse(after.slice(first)) };
+    return { intro: [], opening: [], lead, screens: joinProse(after.slice(first)) };
   }
   const [first, end] = [Math.max(0, before.findIndex(hasCommands)), before.findLastIndex(hasCommands) + 1];
   return {
     intro: listProse(before.slice(0, first)),
     opening: joinProse(before.slice(first, end)),
     lead: listProse(before.slice(end)),
-    slides: limitSlides(joinProse(markAnswer(after)), mostToAnswer),
+    screens: limitScreens(joinProse(markAnswer(after)), mostToAnswer),
   };
 }
 
-function hasCommands(slide: Slide): boolean {
-  return commandsOfSlide(slide).length > 0;
+function hasCommands(screen: StepScreen): boolean {
+  return commandsOfScreen(screen).length > 0;
 }
 
-function listProse(slides: readonly Slide[]): readonly ProseItem[] {
-  return slides.flatMap(({ items }) => items.filter((item) => item.kind === 'text'));
+function listProse(screens: readonly StepScreen[]): readonly ProseItem[] {
+  return screens.flatMap(({ items }) => items.filter((item) => item.kind === 'text'));
 }
 
 /** The last command whose result the answers read. There is none if the author has marked a point. */
@@ -105,21 +105,21 @@ function findDecidingCommand(chapter: Chapter): CommandLine | undefined {
 }
 
 /** Without a point, the answers read the cluster as the last command has left it. */
-function markAnswer(slides: readonly Slide[]): readonly Slide[] {
-  const point = slides.findIndex((slide) => slide.point !== null);
-  const at = point >= 0 ? point : slides.findLastIndex(hasCommands);
-  if (at < 0) return [...slides, { ...emptySlide, point: '', isAnswer: true }];
-  return slides.with(at, { ...slides[at]!, point: slides[at]!.point ?? '', isAnswer: true });
+function markAnswer(screens: readonly StepScreen[]): readonly StepScreen[] {
+  const point = screens.findIndex((screen) => screen.point !== null);
+  const at = point >= 0 ? point : screens.findLastIndex(hasCommands);
+  if (at < 0) return [...screens, { ...emptyStepScreen, point: '', isAnswer: true }];
+  return screens.with(at, { ...screens[at]!, point: screens[at]!.point ?? '', isAnswer: true });
 }
 
-/** Cuts prose and commands into slides, in the order of the file. */
-class SlideCutter {
+/** Cuts prose and commands into screens, in the order of the file. */
+class ScreenCutter {
   readonly #deciding: CommandLine | undefined;
-  #slides: Slide[] = [];
+  #screens: StepScreen[] = [];
   #heading: string | null = null;
   /** Set-up that waits for the next step. */
-  #waiting: SlideItem[] = [];
-  /** The items that the last slide can still take. A check with a comment closes a step for all but further checks. */
+  #waiting: StepScreenItem[] = [];
+  /** The items that the last screen can still take. A check with a comment closes a step for all but further checks. */
   #takes: 'prose' | 'commands' | 'checks' | 'nothing' = 'nothing';
   #output: readonly string[] | undefined;
 
@@ -134,7 +134,7 @@ class SlideCutter {
 
   addProse(item: ProseItem): void {
     if (item.markdown === '') return;
-    if (this.#takes !== 'prose') this.#slides.push({ ...emptySlide, heading: this.#heading });
+    if (this.#takes !== 'prose') this.#screens.push({ ...emptyStepScreen, heading: this.#heading });
     this.#takes = 'prose';
     this.#extend([item]);
   }
@@ -157,15 +157,15 @@ class SlideCutter {
     }
   }
 
-  take(): readonly Slide[] {
-    return this.#slides.splice(0);
+  take(): readonly StepScreen[] {
+    return this.#screens.splice(0);
   }
 
   /** Set-up at the end joins the last step, whose picture still shows the cluster before it. */
-  finish(): readonly Slide[] {
-    const at = this.#slides.findLastIndex(hasCommands);
-    const last = this.#slides[at];
-    if (last !== undefined) this.#slides[at] = { ...last, items: [...last.items, ...this.#waiting] };
+  finish(): readonly StepScreen[] {
+    const at = this.#screens.findLastIndex(hasCommands);
+    const last = this.#screens[at];
+    if (last !== undefined) this.#screens[at] = { ...last, items: [...last.items, ...this.#waiting] };
     else if (this.#waiting.length > 0) this.#beginStep();
     return this.take();
   }
@@ -187,7 +187,7 @@ class SlideCutter {
     const isFolded = name === 'expect' || (isHelper && !isTold && marks?.output === undefined);
     if (name === 'down' && isFolded) return this.#addSetUp(command);
     if (this.#isNewStep(command, isFolded, isTold)) this.#beginStep();
-    const last = this.#slides.at(-1)!;
+    const last = this.#screens.at(-1)!;
     const point = marks?.point ?? last.point ?? (command === this.#deciding ? '' : null);
     if (sentence !== '') this.#extend([{ kind: 'sentence', text: sentence }]);
     this.#extend([{ kind: 'command', command, isFolded, output: this.#output }], {
@@ -201,7 +201,7 @@ class SlideCutter {
 
   #isNewStep(command: CommandLine, isFolded: boolean, isTold: boolean): boolean {
     if (this.#takes === 'prose' || this.#takes === 'nothing') return true;
-    const { items, point } = this.#slides.at(-1)!;
+    const { items, point } = this.#screens.at(-1)!;
     if (isFolded) return point !== null && command.marks?.point !== undefined;
     if (
       point === null &&
@@ -214,12 +214,12 @@ class SlideCutter {
   }
 
   #beginStep(): void {
-    this.#slides.push({ ...emptySlide, heading: this.#heading, items: this.#waiting.splice(0) });
+    this.#screens.push({ ...emptyStepScreen, heading: this.#heading, items: this.#waiting.splice(0) });
     this.#takes = 'commands';
   }
 
-  #extend(items: readonly SlideItem[], change: Partial<Slide> = {}): void {
-    const last = this.#slides.pop()!;
-    this.#slides.push({ ...last, ...change, items: [...last.items, ...items] });
+  #extend(items: readonly StepScreenItem[], change: Partial<StepScreen> = {}): void {
+    const last = this.#screens.pop()!;
+    this.#screens.push({ ...last, ...change, items: [...last.items, ...items] });
   }
 }

@@ -1,7 +1,7 @@
 import { count } from '../../../lib/text.ts';
 import { withheldAnswerText } from '../../lab/lab.ts';
 import { isReporting, nameOfCommand, plainAnswerLines, plainCommandText } from '../../lab/plain-command.ts';
-import type { CommandItem, Slide, SlideItem } from '../../lab/slide.ts';
+import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/step-screen.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
 import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
 import { indented, prose, spaced, textOfItem, widthOfPage } from './layout.ts';
@@ -18,32 +18,32 @@ export interface Brevity {
   readonly hidden: number;
 }
 
-export function listShownCommands({ items }: Slide): readonly CommandItem[] {
+export function listShownCommands({ items }: StepScreen): readonly CommandItem[] {
   return items.filter((item): item is CommandItem => item.kind === 'command' && !item.isFolded);
 }
 
 /** The sentences of a step, its commands with their answers, and its point. */
-export function slideText(model: LabModel, slide: Slide, brevity: Brevity): readonly Line[] {
-  const hidden: readonly SlideItem[] = listShownCommands(slide).slice(0, brevity.hidden);
+export function layOutStepText(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
+  const hidden: readonly StepScreenItem[] = listShownCommands(screen).slice(0, brevity.hidden);
   const lines: Line[] = [];
-  const end = slide.items.findLastIndex(({ kind }) => kind !== 'text') + 1;
+  const end = screen.items.findLastIndex(({ kind }) => kind !== 'text') + 1;
   let isAfterProse = false;
-  for (const item of slide.items.slice(0, end)) {
+  for (const item of screen.items.slice(0, end)) {
     if (hidden.includes(item) && item !== hidden.at(-1)) continue;
     const own = hidden.includes(item)
       ? [describeLeftOut(model, count(hidden.length, 'earlier command'))]
-      : itemLines(model, item, slide.point === null ? 'bold' : 'point', brevity);
+      : itemLines(model, item, screen.point === null ? 'bold' : 'point', brevity);
     if (own.length === 0) continue;
     if (lines.length > 0 && (isAfterProse || item.kind === 'text')) lines.push([]);
     isAfterProse = item.kind === 'text';
     lines.push(...own);
   }
-  const point = pointLines(model, slide);
-  const closing = slide.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity));
+  const point = pointLines(model, screen);
+  const closing = screen.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity));
   return spaced(brevity.hasNotes ? spaced(lines, point) : [...lines, ...point], ...closing);
 }
 
-function itemLines(model: LabModel, item: SlideItem, paint: Paint, brevity: Brevity): readonly Line[] {
+function itemLines(model: LabModel, item: StepScreenItem, paint: Paint, brevity: Brevity): readonly Line[] {
   if (item.kind === 'text') return prose(model, textOfItem(model, item));
   if (item.kind === 'command') return item.isFolded ? [] : answeredLines(model, item, paint, brevity);
   if (item.kind === 'set-up') return sentenceLines(model, item.text, ['dim', model.glyphs.more], 'dim');
@@ -98,7 +98,7 @@ function describeLeftOut({ glyphs }: LabModel, what: string): Line {
   return indented([['dim', `${glyphs.more} d shows ${what}`]]);
 }
 
-function pointLines(model: LabModel, { point, isAnswer }: Slide): readonly Line[] {
+function pointLines(model: LabModel, { point, isAnswer }: StepScreen): readonly Line[] {
   const { state, chapter, glyphs } = model;
   const mark = ['point', glyphs.point] as const;
   const told = point ? sentenceLines(model, point, mark, 'point') : [];

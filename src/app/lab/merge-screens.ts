@@ -1,5 +1,5 @@
 import { isReporting, plainCommandText } from './plain-command.ts';
-import type { Slide, SlideItem } from './slide.ts';
+import type { StepScreen, StepScreenItem } from './step-screen.ts';
 
 /** A plan is made for 80×24, so that a step has the same number on every terminal. */
 const columns = 76;
@@ -9,9 +9,9 @@ const rowsOfScreen = 19;
 const rowsOfReport = 3;
 
 /** Puts prose on the screen of the next step of its section, or else of the step before, if the picture keeps its room. */
-export function joinProse(slides: readonly Slide[]): readonly Slide[] {
-  let joined = slides;
-  for (let i = slides.length - 1; i >= 0; i -= 1) {
+export function joinProse(screens: readonly StepScreen[]): readonly StepScreen[] {
+  let joined = screens;
+  for (let i = screens.length - 1; i >= 0; i -= 1) {
     const prose = joined[i]!;
     if (prose.items.some(({ kind }) => kind !== 'text')) continue;
     const at = joined[i + 1]?.heading === prose.heading ? i : i - 1;
@@ -22,11 +22,11 @@ export function joinProse(slides: readonly Slide[]): readonly Slide[] {
   return joined;
 }
 
-/** Merges the shortest neighbours before the answer, until it is on slide number `most` or earlier. */
-export function limitSlides(slides: readonly Slide[], most: number): readonly Slide[] {
-  const merged = [...slides];
-  const rows = slides.map(countSlideRows);
-  for (let answer = slides.findIndex(({ isAnswer }) => isAnswer); answer >= most; answer -= 1) {
+/** Merges the shortest neighbours before the answer, until it is on screen number `most` or earlier. */
+export function limitScreens(screens: readonly StepScreen[], most: number): readonly StepScreen[] {
+  const merged = [...screens];
+  const rows = screens.map(countScreenRows);
+  for (let answer = screens.findIndex(({ isAnswer }) => isAnswer); answer >= most; answer -= 1) {
     const pairs = rows.slice(0, answer - 1).map((own, i) => own + rows[i + 1]!);
     const at = pairs.indexOf(Math.min(...pairs));
     merged.splice(at, 2, mergeTwo(merged[at]!, merged[at + 1]!));
@@ -35,11 +35,11 @@ export function limitSlides(slides: readonly Slide[], most: number): readonly Sl
   return merged;
 }
 
-function mergePair(slides: readonly Slide[], at: number): readonly Slide[] {
-  return slides.toSpliced(at, 2, mergeTwo(slides[at]!, slides[at + 1]!));
+function mergePair(screens: readonly StepScreen[], at: number): readonly StepScreen[] {
+  return screens.toSpliced(at, 2, mergeTwo(screens[at]!, screens[at + 1]!));
 }
 
-function mergeTwo(first: Slide, second: Slide): Slide {
+function mergeTwo(first: StepScreen, second: StepScreen): StepScreen {
   return {
     heading: second.heading ?? first.heading,
     items: [...first.items, ...second.items],
@@ -51,15 +51,15 @@ function mergeTwo(first: Slide, second: Slide): Slide {
   };
 }
 
-function countPairRows(slides: readonly Slide[], at: number): number {
-  return countSlideRows(slides[at]!) + countSlideRows(slides[at + 1]!);
+function countPairRows(screens: readonly StepScreen[], at: number): number {
+  return countScreenRows(screens[at]!) + countScreenRows(screens[at + 1]!);
 }
 
-export function countSlideRows({ items, point, isAnswer }: Slide): number {
+export function countScreenRows({ items, point, isAnswer }: StepScreen): number {
   return items.reduce((sum, item) => sum + countItemRows(item), countRows(point ?? '') + (isAnswer ? 2 : 0));
 }
 
-function countItemRows(item: SlideItem): number {
+function countItemRows(item: StepScreenItem): number {
   if (item.kind === 'text')
     return item.markdown.split(/\n(?=[-*|] |\d+\. )/).reduce((sum, part) => sum + countRows(part), 1);
   if (item.kind !== 'command') return countRows(item.text);

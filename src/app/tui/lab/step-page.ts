@@ -1,10 +1,10 @@
 import { nameOfCommand } from '../../lab/plain-command.ts';
-import { commandsOfSlide, type Slide } from '../../lab/slide.ts';
+import { commandsOfScreen, type StepScreen } from '../../lab/step-screen.ts';
 import type { Line } from '../line.ts';
 import { commandLines, ranLines } from './command-lines.ts';
 import { prose, spaced, title } from './layout.ts';
 import type { LabModel } from './model.ts';
-import { listShownCommands, readAnswerOfItem, slideText, type Brevity } from './slide-text.ts';
+import { listShownCommands, readAnswerOfItem, layOutStepText, type Brevity } from './step-text.ts';
 
 /** The rows of a picture, with the empty line above it. */
 const pictureRows = { least: 10, good: 13, best: 16 } as const;
@@ -12,22 +12,22 @@ const pictureRows = { least: 10, good: 13, best: 16 } as const;
 const steadyRows = 10;
 
 /** One step: its text, and below it the picture of the cluster after it. */
-export function slidePage(model: LabModel, slide: Slide, room: number): readonly Line[] {
-  if (model.view === 'details' && commandsOfSlide(slide).length > 0) return detailLines(model, slide);
+export function stepPage(model: LabModel, screen: StepScreen, room: number): readonly Line[] {
+  if (model.view === 'details' && commandsOfScreen(screen).length > 0) return detailLines(model, screen);
   if (model.view === 'picture')
-    return pictureLines(model, slide, room) ?? prose(model, 'There is no picture of this step.');
-  const text = fitText(model, slide, room);
-  if (slide.isTextOnly) return text;
+    return pictureLines(model, screen, room) ?? prose(model, 'There is no picture of this step.');
+  const text = fitText(model, screen, room);
+  if (screen.isTextOnly) return text;
   const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
-  const picture = room - rows < pictureRows.least ? null : pictureLines(model, slide, room - rows - 1);
+  const picture = room - rows < pictureRows.least ? null : pictureLines(model, screen, room - rows - 1);
   if (picture === null) return text;
   return [...Array.from({ length: rows + 1 }, (_, i) => text[i] ?? []), ...picture];
 }
 
-function fitText(model: LabModel, slide: Slide, room: number): readonly Line[] {
+function fitText(model: LabModel, screen: StepScreen, room: number): readonly Line[] {
   let text: readonly Line[] = [];
-  for (const [brevity, most] of listLayouts(model, slide, room)) {
-    text = slideText(model, slide, brevity);
+  for (const [brevity, most] of listLayouts(model, screen, room)) {
+    text = layOutStepText(model, screen, brevity);
     if (text.length <= most) break;
   }
   return text;
@@ -37,15 +37,19 @@ function fitText(model: LabModel, slide: Slide, room: number): readonly Line[] {
  * The ways to show a step, the best first, each with the rows that its text may take. The picture matters more than
  * early commands, and less than output that is the lesson.
  */
-function* listLayouts(model: LabModel, slide: Slide, room: number): Generator<readonly [Brevity, number]> {
-  const shown = listShownCommands(slide);
+function* listLayouts(
+  model: LabModel,
+  screen: StepScreen,
+  room: number,
+): Generator<readonly [Brevity, number]> {
+  const shown = listShownCommands(screen);
   const whole: Brevity = { hasNotes: true, mostOutput: room, hidden: 0 };
   const brief: Brevity = { ...whole, hasNotes: false };
-  yield [whole, slide.isTextOnly ? room : room - pictureRows.best];
+  yield [whole, screen.isTextOnly ? room : room - pictureRows.best];
   yield [brief, room - pictureRows.least];
   if (
-    slide.point === null &&
-    !slide.isTextOnly &&
+    screen.point === null &&
+    !screen.isTextOnly &&
     !shown.some((item) => readAnswerOfItem(model, item).isLesson)
   )
     for (let hidden = 2; hidden < shown.length; hidden += 1)
@@ -55,29 +59,29 @@ function* listLayouts(model: LabModel, slide: Slide, room: number): Generator<re
   for (let hidden = 1; hidden < shown.length; hidden += 1) yield [{ ...brief, mostOutput: 3, hidden }, room];
 }
 
-/** A slide with only prose keeps the picture of the step before. */
-function pictureLines(model: LabModel, slide: Slide, rows: number): readonly Line[] | null {
-  const [now, ...earlier] = model.observationsTo(slide).toReversed();
-  const next = model.slides[model.slides.indexOf(slide) + 1];
+/** A screen with only prose keeps the picture of the step before. */
+function pictureLines(model: LabModel, screen: StepScreen, rows: number): readonly Line[] | null {
+  const [now, ...earlier] = model.observationsTo(screen).toReversed();
+  const next = model.screens[model.screens.indexOf(screen) + 1];
   // Prose that opens a section speaks of the cluster that comes next.
-  const isIntro = slide.pictureLine === null && next?.heading === slide.heading && startsAnew(next);
+  const isIntro = screen.pictureLine === null && next?.heading === screen.heading && startsAnew(next);
   if (!now || isIntro) return null;
-  const drawn = model.slides
-    .slice(0, model.slides.indexOf(slide) + 1)
+  const drawn = model.screens
+    .slice(0, model.screens.indexOf(screen) + 1)
     .findLast((one) => one.pictureLine !== null);
-  const isNew = startsAnew(drawn ?? slide);
+  const isNew = startsAnew(drawn ?? screen);
   const before = isNew ? null : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
   const size = { columns: model.size.columns, rows };
   return model.draw(now, { size, ascii: model.ascii, before: before ?? undefined });
 }
 
-function startsAnew(slide: Slide): boolean {
-  return commandsOfSlide(slide).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
+function startsAnew(screen: StepScreen): boolean {
+  return commandsOfScreen(screen).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
 }
 
-function detailLines(model: LabModel, slide: Slide): readonly Line[] {
+function detailLines(model: LabModel, screen: StepScreen): readonly Line[] {
   return spaced(
-    commandsOfSlide(slide).flatMap(({ line }) => ranLines(model, model.stepAt(line)!)),
+    commandsOfScreen(screen).flatMap(({ line }) => ranLines(model, model.stepAt(line)!)),
     [
       title('To look at the cluster as it is now, type this in another terminal:', 'dim'),
       ...commandLines(model, `${model.called} watch -c ${model.course.cluster}`, 'dim'),

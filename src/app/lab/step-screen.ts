@@ -1,17 +1,17 @@
 import type { CommandLine, LabPart } from './lab.ts';
 
 /** One screen of a lab. The reader knows it as a step; a `LabStep` is the result of a single command. */
-export interface Slide {
+export interface StepScreen {
   readonly heading: string | null;
-  readonly items: readonly SlideItem[];
-  /** The sentence of a point, which can be empty; null if the slide is no point. */
+  readonly items: readonly StepScreenItem[];
+  /** The sentence of a point, which can be empty; null if the screen is no point. */
   readonly point: string | null;
-  /** The slide tells the answer to the chapter's question. */
+  /** The screen tells the answer to the chapter's question. */
   readonly isAnswer: boolean;
   readonly isFix: boolean;
   /** The picture appears only if the reader asks for it. */
   readonly isTextOnly: boolean;
-  /** The picture shows the cluster after the command in this line; null if the slide has only prose. */
+  /** The picture shows the cluster after the command in this line; null if the screen has only prose. */
   readonly pictureLine: number | null;
 }
 
@@ -25,12 +25,12 @@ export interface CommandItem {
   readonly output?: readonly string[] | undefined;
 }
 
-export type SlideItem =
+export type StepScreenItem =
   | ProseItem
   | CommandItem
   | { readonly kind: 'sentence' | 'set-up'; readonly text: string };
 
-export const emptySlide: Slide = {
+export const emptyStepScreen: StepScreen = {
   heading: null,
   items: [],
   point: null,
@@ -40,7 +40,7 @@ export const emptySlide: Slide = {
   pictureLine: null,
 };
 
-export function commandsOfSlide({ items }: Slide): readonly CommandLine[] {
+export function commandsOfScreen({ items }: StepScreen): readonly CommandLine[] {
   return items.flatMap((item) => (item.kind === 'command' ? [item.command] : []));
 }
 
