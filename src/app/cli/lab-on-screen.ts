@@ -3,11 +3,11 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../lib/fold.ts';
 import type { LabRequest } from '../commands/command.ts';
 import { wordFor } from '../lab/catalogue.ts';
-import type { Course } from '../lab/course.ts';
+import type { LabPlayer } from '../lab/lab-player.ts';
 import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
 import { openLabReport } from '../lab/lab-report.ts';
-import { openCourse } from '../lab/labs.ts';
-import { openPageOfCourse } from '../lab/open-page.ts';
+import { openLabPlayer } from '../lab/labs.ts';
+import { openPageOfPlayer } from '../lab/open-page.ts';
 import { describeCoursePlace, findCoursePlace, findDoneLabs, type CoursePlace } from '../lab/place.ts';
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/progress.ts';
 import { saidWithBusy } from '../lab/step-output.ts';
@@ -25,16 +25,16 @@ export async function runLabOnScreen(
   const { stdin, stdout, env } = process;
   const aid = labAid(signal, output);
   const report = await openLabReport(asked.report, context, asked.scene);
-  const course = await openCourse(asked, context, aid, report);
-  const { lab } = course;
-  if (blocksOf(lab).length === 0 && course.chapters[0]!.question === null) return null;
+  const player = await openLabPlayer(asked, context, aid, report);
+  const { lab } = player;
+  if (blocksOf(lab).length === 0 && player.chapters[0]!.question === null) return null;
   const place = findPlaceOnceDone(context.root, lab, asked.tour);
   let progress = readProgress(context.root)[labelOfLab(lab)] ?? noProgress;
   let predictions: readonly (number | null)[] = [];
   let pageNote: string | null = null;
   let isGoingOn = false;
   try {
-    const ending = await openLabScreen(course, progress, false, {
+    const ending = await openLabScreen(player, progress, false, {
       stdin,
       stdout,
       colour: wantsColour(stdout, env),
@@ -42,7 +42,7 @@ export async function runLabOnScreen(
       place,
       signal,
       onOpen,
-      openPage: async (chosen) => (pageNote = await openPageOfCourse(course, chosen, context)),
+      openPage: async (chosen) => (pageNote = await openPageOfPlayer(player, chosen, context)),
       onEnd(reached, chosen) {
         [progress, predictions] = [reached, chosen];
         saveProgress(context.root, lab, reached);
@@ -54,10 +54,10 @@ export async function runLabOnScreen(
     if (signal.aborted || !(error instanceof ReplabError) || error.code !== 'interrupted') throw error;
     return exitCodes.interrupted;
   } finally {
-    const { dir, left } = await course.close(predictions);
+    const { dir, left } = await player.close(predictions);
     const said = [
-      ...describeLeaving(course, progress, isGoingOn ? null : place, aid.called),
-      ...describeFailures(course, aid.width),
+      ...describeLeaving(player, progress, isGoingOn ? null : place, aid.called),
+      ...describeFailures(player, aid.width),
       dir === null ? null : `What happened is kept in ${dir}`,
       left,
       pageNote,
@@ -66,7 +66,7 @@ export async function runLabOnScreen(
     if (!output.quiet) output.err(`${output.style.dim(said.join('\n'))}\n`);
   }
   if (isGoingOn) onGoOn?.();
-  return course.verdict === 'interrupted' ? exitCodes.ok : exitOf[course.verdict];
+  return player.verdict === 'interrupted' ? exitCodes.ok : exitOf[player.verdict];
 }
 
 function findPlaceOnceDone(root: string, lab: Lab, isTour: boolean): CoursePlace | null {
@@ -76,7 +76,7 @@ function findPlaceOnceDone(root: string, lab: Lab, isTour: boolean): CoursePlace
     : { ...place, done: place.done + 1 };
 }
 
-function describeFailures({ lab, failures }: Course, width: number): readonly string[] {
+function describeFailures({ lab, failures }: LabPlayer, width: number): readonly string[] {
   return failures
     .filter(({ verdict }) => verdict !== 'interrupted')
     .flatMap((step) => [
@@ -88,7 +88,7 @@ function describeFailures({ lab, failures }: Course, width: number): readonly st
 }
 
 function describeLeaving(
-  { lab, chapters }: Course,
+  { lab, chapters }: LabPlayer,
   { chapter, answers }: LabProgress,
   place: CoursePlace | null,
   called: string,

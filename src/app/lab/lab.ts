@@ -104,7 +104,7 @@ export interface AnswerOption {
   readonly expression: string;
 }
 
-/** A step of the course: a question (or none), the commands that answer it, and the explanation. */
+/** A part of a lab: a question (or none), the commands that answer it, and the explanation. */
 export interface Chapter {
   readonly sections: readonly Section[];
   readonly question: Question | null;

@@ -13,7 +13,7 @@ import { checkEach, checkLines } from './check-lines.ts';
 import { requireLabEngines, requireLabOn, spreadOverEngines } from './choose-engines.ts';
 import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
-import { Course, type LabSettingsOf } from './course.ts';
+import { LabPlayer, type LabSettingsOf } from './lab-player.ts';
 import { runGradeAction } from './exercises/grade.ts';
 import { practiseTasks } from './exercises/practice.ts';
 import { solveLab } from './exercises/solve.ts';
@@ -147,15 +147,15 @@ function settingsOf(
 }
 
 /** Opens a lab for a reader, who goes through it chapter by chapter. Throws ReplabError. */
-export async function openCourse(
+export async function openLabPlayer(
   asked: LabAsked,
   context: Context,
   aid: LabAid,
   report: LabReport | null = null,
-): Promise<Course> {
+): Promise<LabPlayer> {
   const lab = await prepareOne(asked, context, aid);
   const again = againOf(lab, asked, context, aid);
-  return new Course(lab, (signal) => ({
+  return new LabPlayer(lab, (signal) => ({
     ...settingsOf(asked, context, aid, signal),
     again,
     onRecorded: report?.add,

@@ -4,7 +4,7 @@ import { describeError, ReplabError } from '../../cluster/control/errors/errors.
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
 import { splitWords } from '../../lib/shell-words.ts';
 import type { Context } from '../commands/command.ts';
-import type { Course } from './course.ts';
+import type { LabPlayer } from './lab-player.ts';
 import { openLabReport } from './lab-report.ts';
 
 /** A program that has not failed by then is taken for a browser that stays open. */
@@ -14,16 +14,16 @@ const startMs = 1000;
  * Writes the page of the run so far, opens it, and returns a message for the reader. Each lab has one file, which
  * outlasts the run, so that the browser can load it again.
  */
-export async function openPageOfCourse(
-  course: Course,
+export async function openPageOfPlayer(
+  player: LabPlayer,
   predictions: readonly (number | null)[],
   context: Context,
 ): Promise<string> {
-  const file = join(context.root, '.lab-pages', `${course.lab.name}.html`);
+  const file = join(context.root, '.lab-pages', `${player.lab.name}.html`);
   try {
     makePrivateDir(dirname(file));
     const report = (await openLabReport(file, context))!;
-    await course.lendRecording(predictions, report.add);
+    await player.lendRecording(predictions, report.add);
     if ((await report.write()) === null) return 'There is no run for a page.';
   } catch (error) {
     if (!(error instanceof ReplabError)) throw error;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { plain } from '../../../src/app/commands/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
-import type { CourseSettings } from '../../../src/app/lab/course.ts';
+import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
 import { runGradeAction } from '../../../src/app/lab/exercises/grade.ts';
 import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
 import { Talk, type Talking } from '../../../src/app/lab/exercises/talk.ts';
@@ -20,7 +20,7 @@ const lab = readLab('behind', 'behind.md', readCourse('labs/behind.md'));
 const task = lab.tasks[0]!;
 
 /** A real cluster cannot miss a goal on demand. Here `isReached` decides the last line of the goal in each run. */
-function scriptGoal(isReached: () => boolean): CourseSettings {
+function scriptGoal(isReached: () => boolean): LabPlayerSettings {
   return {
     root: tempDir(),
     seed: 1,

@@ -18,13 +18,13 @@ import { proseLines } from '../../../src/app/tui/lab/prose.ts';
 import { shellLines } from '../../../src/lib/shell-lines.ts';
 import { plainPainter, lineText, widthOf } from '../../../src/app/tui/line.ts';
 import { root } from '../../support/root.ts';
-import { drawFake, fakeCourse, markedLab } from './played-lab.ts';
+import { drawFake, fakePlayer, markedLab } from './played-lab.ts';
 
 const lab = readLab('one', 'one.md', markedLab);
 
 function modelOf(columns = 80, rows = 24, options: Partial<LabModelOptions> = {}): LabModel {
   return new LabModel({
-    course: fakeCourse(lab),
+    player: fakePlayer(lab),
     place: {
       track: 'course',
       number: 14,
@@ -104,7 +104,7 @@ test('shipped labs: the answer is within three screens at 80x24, and no command 
       .filter((part) => part.kind === 'text' && !part.markdown.startsWith('# '))
       .filter(({ line }) => !shown.some((item) => item.kind === 'text' && item.line === line));
     expect(lost, file).toEqual([]);
-    const model = modelOf(80, 24, { course: fakeCourse(own) });
+    const model = modelOf(80, 24, { player: fakePlayer(own) });
     const distances: number[] = [];
     let since = 0;
     for await (const shot of walk(model)) {
@@ -212,10 +212,10 @@ describe('keys of a lab', () => {
   });
 
   test('back and forward run nothing again, and d shows what is folded', async () => {
-    const course = fakeCourse(lab);
-    const model = modelOf(80, 24, { course });
+    const player = fakePlayer(lab);
+    const model = modelOf(80, 24, { player });
     await press(model, 'enter', 'enter', 's', 'enter');
-    const [point, play] = [screen(model), vi.spyOn(course, 'play')];
+    const [point, play] = [screen(model), vi.spyOn(player, 'play')];
     await press(model, ...Array<string>(4).fill('left'), ...Array<string>(4).fill('right'));
     expect(screen(model)).toBe(point);
     expect(play).not.toHaveBeenCalled();
@@ -234,8 +234,8 @@ test('a reader who comes back finds the answer and the score again, and the firs
 });
 
 test('a mistake that shows only as the lab runs is told with its line', async () => {
-  const course = fakeCourse(lab, () => errorStep(mistake('one.md', 23, 'There is no field "valeu" here.')));
-  const model = modelOf(80, 24, { course });
+  const player = fakePlayer(lab, () => errorStep(mistake('one.md', 23, 'There is no field "valeu" here.')));
+  const model = modelOf(80, 24, { player });
   await press(model, 'enter');
   expect(screen(model)).toMatch(/Correct the file.*one.md:23\s+There is no field "valeu" here./s);
 });
@@ -357,7 +357,7 @@ test('a question without commands has a page for its answer, and none for an exp
     '## Hints',
     '## Predict more\n\nWhat?\n\n- A. <!-- true -->\n- B. <!-- false -->\n\n## Hints',
   );
-  const model = modelOf(80, 24, { course: fakeCourse(readLab('one', 'one.md', text)) });
+  const model = modelOf(80, 24, { player: fakePlayer(readLab('one', 'one.md', text)) });
   await press(model, 'enter', 'enter', 'b', 'enter');
   expect(screen(model)).toContain('You were right: b) The old value.');
   expect(model.progress.chapter).toBe(1);

@@ -1,4 +1,4 @@
-import type { ChapterWish, Course } from '../../../src/app/lab/course.ts';
+import type { ChapterWish, LabPlayer } from '../../../src/app/lab/lab-player.ts';
 import {
   blocksOf,
   chaptersOf,
@@ -93,10 +93,10 @@ function makeStep({ line, text, comment, words }: CommandLine): LabStep {
   };
 }
 
-/** A course without a cluster. The second answer is right, and an observation has only the line after which it was made. */
-export function fakeCourse(lab: Lab, change = (step: LabStep): LabStep => step): LabModelOptions['course'] {
+/** A player without a cluster. The second answer is right, and an observation has only the line after which it was made. */
+export function fakePlayer(lab: Lab, change = (step: LabStep): LabStep => step): LabModelOptions['player'] {
   const chapters = chaptersOf(lab);
-  const play: Course['play'] = async (index, onStep, wish?: ChapterWish) => {
+  const play: LabPlayer['play'] = async (index, onStep, wish?: ChapterWish) => {
     await Promise.resolve();
     const chapter = chapters[index]!;
     const texts = new Map<number, string>();

@@ -4,7 +4,7 @@ import { describeError, ReplabError } from '../../../cluster/control/errors/erro
 import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
-import type { CourseSettings } from '../course.ts';
+import type { LabPlayerSettings } from '../lab-player.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
 import { type RunDir, hideFolder } from '../run-dir.ts';
@@ -52,7 +52,7 @@ const machineErrors: readonly ErrorCode[] = [
  * Runs the set-up, the answer and the goal on a new cluster. The student's check, `lab grade` and `lab run` all use
  * this function. Rejects only if it is interrupted, or for a bug.
  */
-export async function judgeTask(attempt: TaskAttempt, settings: CourseSettings): Promise<JudgedTask> {
+export async function judgeTask(attempt: TaskAttempt, settings: LabPlayerSettings): Promise<JudgedTask> {
   const read = attempt.lines.map(readAnswerLine);
   const commands = read.flatMap((line) => (line.kind === 'acts' ? [line.command] : []));
   const refusal = read.find((line) => line.kind === 'refused')?.why;
@@ -67,7 +67,7 @@ export async function judgeTask(attempt: TaskAttempt, settings: CourseSettings):
 }
 
 /** A run for a task. It has none of the lab's own commands, which may give their cluster a name. */
-export function openTaskRun(lab: Lab, settings: CourseSettings): LabRun {
+export function openTaskRun(lab: Lab, settings: LabPlayerSettings): LabRun {
   return new LabRun({ ...lab, sections: [] }, settings);
 }
 
@@ -88,7 +88,7 @@ export async function runUntilFailure(
 async function judgeOnNewCluster(
   attempt: TaskAttempt,
   commands: readonly CommandLine[],
-  settings: CourseSettings,
+  settings: LabPlayerSettings,
 ): Promise<JudgedTask> {
   const late = new AbortController();
   const run = openTaskRun(attempt.lab, {
@@ -107,7 +107,7 @@ async function judgeOnNewCluster(
 
 /** Turns "wrong" into "cannot tell" if this process stood still meanwhile. */
 async function doubtAfterStall(
-  settings: CourseSettings,
+  settings: LabPlayerSettings,
   judge: () => Promise<JudgedTask>,
 ): Promise<JudgedTask> {
   const delays = settings.delays ?? monitorEventLoopDelay({ resolution: 50 });
@@ -130,7 +130,7 @@ async function runAttempt(
   attempt: TaskAttempt,
   commands: readonly CommandLine[],
   late: AbortController,
-  settings: CourseSettings,
+  settings: LabPlayerSettings,
 ): Promise<JudgedTask> {
   const { signal } = settings;
   const unready = await runUntilFailure(run, attempt.task.setUp, signal);
@@ -153,7 +153,7 @@ async function runAnswer(
   { task: { limits }, pauseMs = 0 }: TaskAttempt,
   commands: readonly CommandLine[],
   late: AbortController,
-  { signal, paceMs = 0 }: CourseSettings,
+  { signal, paceMs = 0 }: LabPlayerSettings,
 ): Promise<JudgedTask | readonly LabStep[]> {
   const within = formatDuration(limits.ms);
   const timer = setTimeout(

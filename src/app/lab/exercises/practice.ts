@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid } from '../aid.ts';
-import type { CourseSettings } from '../course.ts';
+import type { LabPlayerSettings } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
 import { findCoursePlace } from '../place.ts';
 import { markLabDone } from '../progress.ts';
@@ -12,7 +12,7 @@ import { TaskSession } from './task-session.ts';
 /** Gives a reader of the course the tasks of a lab. Unlike `lab solve`, it writes no file. */
 export function practiseTasks(
   lab: Lab,
-  settings: CourseSettings,
+  settings: LabPlayerSettings,
   aid: LabAid,
   onGoOn: () => void,
 ): CommandResult {

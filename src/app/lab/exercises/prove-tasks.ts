@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { CourseSettings } from '../course.ts';
+import type { LabPlayerSettings } from '../lab-player.ts';
 import type { LabRun, LabStep } from '../lab-run.ts';
 import { noStep } from '../other-steps.ts';
 import type { LabVerdict } from '../verdict.ts';
@@ -20,7 +20,7 @@ interface Proof {
  */
 export async function proveTasks(
   { lab, runDir }: LabRun,
-  settings: CourseSettings,
+  settings: LabPlayerSettings,
   add: (step: LabStep) => void,
 ): Promise<void> {
   for (const task of lab.tasks) {

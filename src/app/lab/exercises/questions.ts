@@ -1,5 +1,5 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { Course, type LabSettingsOf } from '../course.ts';
+import { LabPlayer, type LabSettingsOf } from '../lab-player.ts';
 import {
   chaptersOf,
   explanationsOf,
@@ -48,17 +48,17 @@ export async function findRightAnswers(
   lab: Lab,
   settingsOf: LabSettingsOf,
 ): Promise<readonly (number | null)[]> {
-  const course = openQuestions(lab, settingsOf);
+  const player = openQuestions(lab, settingsOf);
   const rights: (number | null)[] = [];
   try {
     for (const i of listQuestions(lab).keys()) {
-      const { right, verdict } = await course.play(i, () => {});
+      const { right, verdict } = await player.play(i, () => {});
       if (verdict !== 'passed') break;
       rights.push(right);
     }
     return rights;
   } finally {
-    await course.close();
+    await player.close();
   }
 }
 
@@ -70,9 +70,9 @@ export async function* askQuestions(
   settingsOf: LabSettingsOf,
   keep: (index: number, answer: AnswerFile['questions'][number]) => void,
 ): Talking {
-  const course = openQuestions(lab, settingsOf);
+  const player = openQuestions(lab, settingsOf);
   try {
-    for (const [i, chapter] of course.chapters.entries()) {
+    for (const [i, chapter] of player.chapters.entries()) {
       if (chapter.question !== null && earlier[i]!.answer !== null) continue;
       yield* talk.pauseAfterVerdict();
       if (talk.isOver) return;
@@ -82,7 +82,7 @@ export async function* askQuestions(
       if (talk.isOver) return;
       if (answer !== null) keep(i, { answer, verdict: 'unknown' });
       const steps: LabStep[] = [];
-      const playing = course.play(i, (step) => steps.push(step));
+      const playing = player.play(i, (step) => steps.push(step));
       const played = yield* talk.during('running the commands of the lab', playing);
       settingsOf().signal.throwIfAborted();
       const judged = judgePrediction(
@@ -101,7 +101,7 @@ export async function* askQuestions(
       talk.holdScreen();
     }
   } finally {
-    await course.close();
+    await player.close();
   }
 }
 
@@ -114,10 +114,10 @@ function* showStep(step: LabStep, talk: Talk): Generator<ReturnType<Talk['output
   yield talk.output(saidWithBusy(step));
 }
 
-function openQuestions(lab: Lab, settingsOf: LabSettingsOf): Course {
+function openQuestions(lab: Lab, settingsOf: LabSettingsOf): LabPlayer {
   const sections = lab.sections.filter(({ kind }) => kind !== 'task');
-  // The course must end when its caller is interrupted too.
-  return new Course({ ...lab, sections }, (leaving) =>
+  // The player must end when its caller is interrupted too.
+  return new LabPlayer({ ...lab, sections }, (leaving) =>
     settingsOf(AbortSignal.any([leaving, settingsOf().signal])),
   );
 }

@@ -9,7 +9,7 @@ import { table } from '../../commands/shared/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
-import type { LabSettingsOf } from '../course.ts';
+import type { LabSettingsOf } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
 import { markLabDone } from '../progress.ts';
 import { tellLabFinished } from '../standing.ts';

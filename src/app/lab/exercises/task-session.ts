@@ -1,6 +1,6 @@
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { count } from '../../../lib/text.ts';
-import type { CourseSettings } from '../course.ts';
+import type { LabPlayerSettings } from '../lab-player.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import type { LabRun, LabStep } from '../lab-run.ts';
 import { headingPage } from '../show.ts';
@@ -25,7 +25,7 @@ export interface TaskSessionOptions {
   readonly lab: Lab;
   readonly task: LabTask;
   readonly talk: Talk;
-  readonly settings: CourseSettings;
+  readonly settings: LabPlayerSettings;
   readonly called: string;
   readonly calledElsewhere: string;
   /** Called after each change, so that an interruption loses nothing. */

@@ -49,14 +49,14 @@ function drawBody(model: LabModel, room: number): readonly Line[] {
   return typeof page === 'string' ? namedPages[page].draw(model) : stepPage(model, page, room);
 }
 
-function headLine({ course, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
-  const question = `question ${at + 1} of ${course.chapters.length}`;
+function headLine({ player, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
+  const question = `question ${at + 1} of ${player.chapters.length}`;
   const where = [
     ...(chapter.question === null ? [] : [question]),
     ...(place === null ? [] : [labelCoursePlace(place)]),
   ];
   // The rest of a title often gives the answer away.
-  const name = safe(course.lab.front.title.split(' - ')[0]!, ascii);
+  const name = safe(player.lab.front.title.split(' - ')[0]!, ascii);
   return justify(
     [' ', ['bold', name]],
     [['dim', `${where.join(` ${glyphs.dot} `)} `]],

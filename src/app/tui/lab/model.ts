@@ -1,5 +1,5 @@
 import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
-import type { Course, ChapterResult } from '../../lab/course.ts';
+import type { LabPlayer, ChapterResult } from '../../lab/lab-player.ts';
 import type { CoursePlace } from '../../lab/place.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
 import { commandsOfScreen, dependsOnRun, type StepScreen } from '../../lab/step-screen.ts';
@@ -46,7 +46,7 @@ const unread: ChapterState = {
 };
 
 export interface LabModelOptions {
-  readonly course: Pick<Course, 'lab' | 'chapters' | 'cluster' | 'play'>;
+  readonly player: Pick<LabPlayer, 'lab' | 'chapters' | 'cluster' | 'play'>;
   /** The place of the lab, with this lab counted as done; null for a user's own file. */
   readonly place: CoursePlace | null;
   readonly progress: LabProgress;
@@ -59,7 +59,7 @@ export interface LabModelOptions {
 
 /** The state of a lab on the screen, and the changes that keys make to it. */
 export class LabModel {
-  readonly course: LabModelOptions['course'];
+  readonly player: LabModelOptions['player'];
   readonly glyphs: Glyphs;
   readonly draw: typeof drawPicture;
   readonly ascii: boolean;
@@ -82,11 +82,11 @@ export class LabModel {
   /** The largest value of `scroll` for the page as it was last drawn. */
   scrollMax = 0;
 
-  constructor({ course, place, progress, ascii, called, size, draw = drawPicture }: LabModelOptions) {
-    this.course = course;
+  constructor({ player, place, progress, ascii, called, size, draw = drawPicture }: LabModelOptions) {
+    this.player = player;
     this.draw = draw;
     this.place = place;
-    this.#plans = planLab(course.lab);
+    this.#plans = planLab(player.lab);
     this.ascii = ascii;
     this.called = called;
     this.glyphs = ascii ? asciiGlyphs : unicodeGlyphs;
@@ -95,10 +95,10 @@ export class LabModel {
       chapter,
       answers,
       choice = null,
-    } = progress.chapter < course.chapters.length ? progress : noProgress;
+    } = progress.chapter < player.chapters.length ? progress : noProgress;
     // The lab may have lost an answer since the reader chose it.
-    const isOffered = course.chapters[chapter]?.question?.answers[choice ?? 0] !== undefined;
-    this.#chapters = course.chapters.map((_, i) =>
+    const isOffered = player.chapters[chapter]?.question?.answers[choice ?? 0] !== undefined;
+    this.#chapters = player.chapters.map((_, i) =>
       i === chapter && isOffered ? { ...unread, choice } : unread,
     );
     this.at = chapter;
@@ -111,7 +111,7 @@ export class LabModel {
   }
 
   get chapter(): Chapter {
-    return this.course.chapters[this.at]!;
+    return this.player.chapters[this.at]!;
   }
 
   get state(): ChapterState {
@@ -168,7 +168,7 @@ export class LabModel {
 
   /** Enter opens this after the lab; null if it only leaves. */
   get following(): 'the tasks' | 'next lab' | null {
-    if (this.course.lab.tasks.length > 0) return 'the tasks';
+    if (this.player.lab.tasks.length > 0) return 'the tasks';
     return this.place?.next ? 'next lab' : null;
   }
 
@@ -182,7 +182,7 @@ export class LabModel {
   }
 
   get isLast(): boolean {
-    return this.at === this.course.chapters.length - 1;
+    return this.at === this.player.chapters.length - 1;
   }
 
   /** The number of right answers, and of questions that were answered. */
@@ -231,7 +231,7 @@ export class LabModel {
       this.change({ steps: [...this.state.steps, step] });
       onChange();
     };
-    const seen = await this.course.play(this.at, onStep, {
+    const seen = await this.player.play(this.at, onStep, {
       untilLine: isLocked ? undefined : this.plan.opening.flatMap(commandsOfScreen).at(-1)!.line,
       pictureLines: new Set(this.screens.map(({ pictureLine }) => pictureLine)),
       onObserved: (line, observation) => {

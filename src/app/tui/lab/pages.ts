@@ -49,13 +49,13 @@ function answers(model: LabModel): readonly Line[] {
 
 /** Stands in for a page until the run has got that far. */
 export function waitingPage(model: LabModel): readonly Line[] {
-  const { course, chapter, state, plan, glyphs } = model;
+  const { player, chapter, state, plan, glyphs } = model;
   const own = state.isLocked
     ? blocksOf(chapter).flatMap(({ commands }) => commands)
     : plan.opening.flatMap(commandsOfScreen);
   const last = state.steps.at(-1)?.line ?? chapter.sections[0]!.line;
   const earlier = blocksOf({
-    sections: course.chapters.slice(0, model.at).flatMap(({ sections }) => sections),
+    sections: player.chapters.slice(0, model.at).flatMap(({ sections }) => sections),
   });
   const isRepeating = earlier.some(({ commands }) => commands.some(({ line }) => line > last));
   if (isRepeating) return prose(model, 'The commands of the earlier questions run first, on a new cluster.');
@@ -80,7 +80,7 @@ function drawBar({ glyphs }: LabModel, done: number, total: number): Line {
 
 /** The failures, with nothing folded, and then the commands that led to them. */
 export function failurePage(model: LabModel): readonly Line[] {
-  const { state, screens, course, ascii } = model;
+  const { state, screens, player, ascii } = model;
   const failed = state.steps.filter(({ verdict }) => verdict !== 'passed');
   const commands = screens
     .map(commandsOfScreen)
@@ -93,7 +93,7 @@ export function failurePage(model: LabModel): readonly Line[] {
       ? 'Correct the file, then start the lab again.'
       : 'Something did not go as expected. r runs it again.';
   const describe = (step: LabStep): readonly Line[] => [
-    title(safe(`${course.lab.file}:${step.line}`, ascii), 'dim'),
+    title(safe(`${player.lab.file}:${step.line}`, ascii), 'dim'),
     ...(step.kind === 'command' ? ranLines(model, step) : outputLines(model, step)),
   ];
   return spaced(
@@ -117,15 +117,15 @@ export function explainPage(model: LabModel): readonly Line[] {
 
 /** The reader's score and place, and the points of the lab once more. */
 export function endPage(model: LabModel): readonly Line[] {
-  const { course, score, place, glyphs } = model;
-  const points = blocksOf(course.lab).flatMap(({ commands }) =>
+  const { player, score, place, glyphs } = model;
+  const points = blocksOf(player.lab).flatMap(({ commands }) =>
     commands.flatMap(({ marks }) => marks?.point || []),
   );
   const scored = score.asked === 0 ? '' : ` Right predictions: ${score.right} of ${score.asked}.`;
   return spaced(
     prose(
       model,
-      `You have finished ${course.lab.tasks.length > 0 ? 'the questions of ' : ''}**${course.lab.front.title}**.${scored}`,
+      `You have finished ${player.lab.tasks.length > 0 ? 'the questions of ' : ''}**${player.lab.front.title}**.${scored}`,
     ),
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
     place === null ? [] : placeLines(model, place),

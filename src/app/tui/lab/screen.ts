@@ -1,4 +1,4 @@
-import type { Course } from '../../lab/course.ts';
+import type { LabPlayer } from '../../lab/lab-player.ts';
 import type { CoursePlace } from '../../lab/place.ts';
 import type { LabProgress } from '../../lab/progress.ts';
 import { ScreenSource } from '../app.ts';
@@ -22,13 +22,13 @@ export interface LabIo extends ScreenIo {
  * the course.
  */
 export async function openLabScreen(
-  course: Course,
+  player: LabPlayer,
   progress: LabProgress,
   ascii: boolean,
   io: LabIo,
 ): Promise<'leave' | 'go-on'> {
   const model = new LabModel({
-    course,
+    player,
     place: io.place,
     progress,
     ascii,

@@ -84,7 +84,7 @@ function detailLines(model: LabModel, screen: StepScreen): readonly Line[] {
     commandsOfScreen(screen).flatMap(({ line }) => ranLines(model, model.stepAt(line)!)),
     [
       title('To look at the cluster as it is now, type this in another terminal:', 'dim'),
-      ...commandLines(model, `${model.called} watch -c ${model.course.cluster}`, 'dim'),
+      ...commandLines(model, `${model.called} watch -c ${model.player.cluster}`, 'dim'),
     ],
   );
 }

@@ -8,14 +8,14 @@ import { worst, type LabVerdict } from './verdict.ts';
 import type { LabEnding } from './transcript.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 
-export interface CourseSettings extends RunSettings {
+export interface LabPlayerSettings extends RunSettings {
   readonly signal: AbortSignal;
   /** Measures the longest stall of this process while a task is judged, in nanoseconds. The default is that of Node.js. */
   readonly delays?: { readonly max: number; enable(): unknown; disable(): unknown };
 }
 
 /** Makes the settings for a run that ends with `signal`; without one, it ends with the command. */
-export type LabSettingsOf = (signal?: AbortSignal) => CourseSettings;
+export type LabSettingsOf = (signal?: AbortSignal) => LabPlayerSettings;
 
 /** The result of a chapter. */
 export interface ChapterResult {
@@ -38,10 +38,10 @@ export interface ChapterWish {
 }
 
 /** Runs a lab chapter by chapter on one cluster. The reader can go back and repeat chapters. */
-export class Course {
+export class LabPlayer {
   readonly lab: Lab;
   readonly chapters: readonly Chapter[];
-  readonly #settings: CourseSettings;
+  readonly #settings: LabPlayerSettings;
   readonly #leaving = new AbortController();
   readonly #plays = new SerialQueue();
   #run: LabRun | null = null;
@@ -54,7 +54,7 @@ export class Course {
   #isPlaying = false;
 
   /** `settings` gets a signal that ends the commands. */
-  constructor(lab: Lab, settings: (signal: AbortSignal) => CourseSettings) {
+  constructor(lab: Lab, settings: (signal: AbortSignal) => LabPlayerSettings) {
     this.lab = lab;
     this.#settings = settings(this.#leaving.signal);
     this.chapters = chaptersOf(lab);
