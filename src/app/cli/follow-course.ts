@@ -2,7 +2,7 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts';
 import { openLab } from '../lab/catalogue.ts';
 import { openLabTasks, runLabAction } from '../lab/labs.ts';
-import { findCoursePlace, findStanding } from '../lab/place.ts';
+import { findCoursePlace, findStanding } from '../lab/standing.ts';
 import { areOnlyTasksLeft } from '../lab/progress.ts';
 import type { Host } from './host.ts';
 import { labAid } from './lab-aid.ts';

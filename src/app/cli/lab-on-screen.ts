@@ -8,7 +8,7 @@ import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
 import { openLabReport } from '../lab/lab-report.ts';
 import { openLabPlayer } from '../lab/labs.ts';
 import { openPageOfPlayer } from '../lab/open-page.ts';
-import { describeCoursePlace, findCoursePlace, findDoneLabs, type CoursePlace } from '../lab/place.ts';
+import { describeCoursePlace, findCoursePlace, findDoneLabs, type CoursePlace } from '../lab/standing.ts';
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/progress.ts';
 import { saidWithBusy } from '../lab/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';

@@ -4,7 +4,7 @@ import { labRoots } from '../../cluster/control/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { findStanding, type CourseStanding } from '../lab/place.ts';
+import { findStanding, type CourseStanding } from '../lab/standing.ts';
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 

@@ -27,7 +27,7 @@ import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
 import { markLabDone } from './progress.ts';
-import { reportStanding, tellLabFinished, tellLabLeft } from './standing.ts';
+import { reportStanding, tellLabFinished, tellLabLeft } from './standing-text.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';

@@ -18,7 +18,7 @@ import { coverageOf, readNotes } from './coverage.ts';
 import { labelOfLab } from './lab.ts';
 import type { LabAid } from './aid.ts';
 import { drawLabList, type ListedLab } from './list-table.ts';
-import { findDoneLabs } from './place.ts';
+import { findDoneLabs } from './standing.ts';
 import { isLabDone, readProgress } from './progress.ts';
 import { findCoursePart, tourLabs } from './syllabus.ts';
 import { escapeControls } from '../../lib/controls.ts';

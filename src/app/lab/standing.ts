@@ -1,87 +1,75 @@
-import { advise } from '../../lib/advice.ts';
-import { fold } from '../../lib/fold.ts';
-import { count } from '../../lib/text.ts';
-import type { DocumentResult, StreamItem } from '../commands/command.ts';
-import type { Style } from '../commands/style.ts';
-import type { LabAid } from './aid.ts';
-import { openLab } from './catalogue.ts';
+import { readFileSync } from 'node:fs';
+import { findLabFile, isOwnLab, ownLabs } from '../commands/shared/lab-names.ts';
 import type { Lab } from './lab.ts';
-import {
-  describeCoursePlace,
-  findCoursePlace,
-  findStanding,
-  labelCoursePlace,
-  type CourseStanding,
-} from './place.ts';
-import { findCoursePart, tourLabs } from './syllabus.ts';
+import { readProgress } from './progress.ts';
+import { courseLabs, findCoursePart, tourLabs } from './syllabus.ts';
 
-const barCells = 30;
+/** How far a reader is in the course, or in the tour. Numbers count from 1, within that track. */
+export interface CourseStanding {
+  readonly track: 'course' | 'tour';
+  readonly total: number;
+  readonly done: number;
+  /** Null if no other lab is left. */
+  readonly next: { readonly name: string; readonly number: number } | null;
+}
 
-/** The answer of `replab lab`, and of `lab next` where it opens nothing: how far the reader is, and which lab comes next. */
-export function reportStanding(
-  root: string,
-  isTour: boolean,
-  { width }: Pick<LabAid, 'width'>,
-): DocumentResult {
-  const standing = findStanding(root, isTour);
-  const next = standing.next === null ? null : describeNextLab(standing.next);
-  const other = findStanding(root, !isTour);
-  const [course, tour] = isTour ? [other, standing] : [standing, other];
-  const sentences = [
-    next === null
-      ? `You have done every lab of the ${standing.track}.`
-      : `Lab ${next.number} of ${standing.total} is next: ${next.name} (${count(next.minutes, 'minute')})`,
-    ...(next === null ? [] : [next.title]),
-    ...(tour.next === null
-      ? []
-      : ['', `The tour shows the main ideas in ${tourLabs.length} labs, in less than an hour.`]),
-  ];
+export interface CoursePlace extends CourseStanding {
+  readonly number: number;
+  readonly part: string;
+}
+
+/** The next lab is the first one that is not done. With `after`, the labs behind that one come first. */
+export function findStanding(root: string, isTour: boolean, after: string | null = null): CourseStanding {
+  const labs = isTour ? tourLabs : courseLabs;
+  const done = findDoneLabs(root);
+  const open = labs.map((name, i) => ({ name, number: i + 1 })).filter(({ name }) => !done.has(name));
+  const here = after === null ? 0 : labs.indexOf(after) + 1;
   return {
-    kind: 'document',
-    json: { schema: 'replab.lab-next/1', ...standing, next } as { readonly schema: string },
-    text: (style) =>
-      [
-        drawStanding(course, style),
-        drawStanding(tour, style),
-        '',
-        ...sentences.map((one) => fold(one, width).join('\n')),
-      ].join('\n'),
-    next: [
-      ...[standing, other]
-        .filter((one) => one.next !== null)
-        .map(({ track }) => advise('lab', null, ['next'], track === 'tour' ? { tour: true } : {})),
-      advise('lab', null, ['list']),
-      advise('help', null, ['lab']),
-    ],
+    track: isTour ? 'tour' : 'course',
+    total: labs.length,
+    done: labs.length - open.length,
+    next: open.find(({ number }) => number > here) ?? open.find(({ number }) => number < here) ?? null,
   };
 }
 
-/** The last lines of a lab that ran in lines: the reader's place. */
-export function tellLabFinished(
+/** Null for a user's own file. */
+export function findCoursePlace(
   root: string,
-  lab: Lab,
-  { called }: Pick<LabAid, 'called'>,
+  { name, file }: Pick<Lab, 'name' | 'file'>,
   isTour = false,
-): StreamItem {
-  const lines = describeCoursePlace(findCoursePlace(root, lab, isTour), called);
-  return { json: null, text: () => (lines.length === 0 ? null : ['', ...lines].join('\n')) };
+): CoursePlace | null {
+  const part = findCoursePart(name);
+  const number = (isTour ? tourLabs : courseLabs).indexOf(name) + 1;
+  if (!isOwnLab(file) || part === null || number === 0) return null;
+  return { ...findStanding(root, isTour, name), number, part };
 }
 
-/** The last lines of `lab step` if the reader leaves before its end. */
-export function tellLabLeft(root: string, lab: Lab, again: string, isTour: boolean): StreamItem {
-  const place = findCoursePlace(root, lab, isTour);
-  const where = place === null ? '' : ` (${labelCoursePlace(place)})`;
-  return { json: null, text: () => `\nYou left ${lab.name}${where}. To begin it again:\n  ${again}` };
+/** Such as "lab 14 of 57" and "tour 3 of 8". */
+export function labelCoursePlace({ track, number, total }: CoursePlace): string {
+  return `${track === 'tour' ? 'tour' : 'lab'} ${number} of ${total}`;
 }
 
-function describeNextLab({ name, number }: NonNullable<CourseStanding['next']>) {
-  const { title, minutes } = openLab(null, name).front;
-  return { name, number, part: findCoursePart(name), title, minutes };
+/** The lines with which a lab ends. `called` is the start of a command line. */
+export function describeCoursePlace(place: CoursePlace | null, called: string): readonly string[] {
+  if (place === null) return [];
+  const { track, number, total, done, next } = place;
+  const here = `This was lab ${number} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
+  if (next !== null)
+    return [here, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
+  return track === 'tour' ? [here, `The whole course: ${called} lab next`] : [here];
 }
 
-function drawStanding({ track, done, total }: CourseStanding, style: Style): string {
-  // The first lab fills a cell, and only the last lab fills the bar.
-  const full = done === 0 ? 0 : Math.max(1, Math.floor((done / total) * barCells));
-  const bar = `${style.good('#'.repeat(full))}${style.dim('-'.repeat(barCells - full))}`;
-  return `${style.bold(track.padEnd(6))}  [${bar}]  ${done} of ${total} labs done`;
+/** The labs of the course that the reader has finished, on any engine. */
+export function findDoneLabs(root: string): ReadonlySet<string> {
+  const names = Object.entries(readProgress(root)).flatMap(([label, { chapter, done }]) => {
+    const name = label.split(' ')[0]!;
+    if (!courseLabs.includes(name)) return [];
+    return (done ?? (name === label && chapter >= countChapters(name))) ? [name] : [];
+  });
+  return new Set(names);
+}
+
+/** For the progress of releases, which lacks `done`. It loads no parser, because a bare `replab` has to be quick. */
+function countChapters(name: string): number {
+  return readFileSync(findLabFile(ownLabs(), name), 'utf8').match(/^## Predict/gm)?.length ?? 1;
 }

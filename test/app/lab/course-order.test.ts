@@ -6,7 +6,7 @@ import { plain } from '../../../src/app/commands/style.ts';
 import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
 import { drawLabList } from '../../../src/app/lab/list-table.ts';
-import { findCoursePlace, findDoneLabs, findStanding } from '../../../src/app/lab/place.ts';
+import { findCoursePlace, findDoneLabs, findStanding } from '../../../src/app/lab/standing.ts';
 import { areOnlyTasksLeft, markLabDone, noProgress, saveProgress } from '../../../src/app/lab/progress.ts';
 import { courseLabs, courseParts, findCoursePart, tourLabs } from '../../../src/app/lab/syllabus.ts';
 import { builtInEngine } from '../../../src/model/spec.ts';

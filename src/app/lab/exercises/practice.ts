@@ -3,9 +3,9 @@ import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid } from '../aid.ts';
 import type { LabPlayerSettings } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
-import { findCoursePlace } from '../place.ts';
+import { findCoursePlace } from '../standing.ts';
 import { markLabDone } from '../progress.ts';
-import { tellLabFinished } from '../standing.ts';
+import { tellLabFinished } from '../standing-text.ts';
 import { Talk, type Talking } from './talk.ts';
 import { TaskSession } from './task-session.ts';
 

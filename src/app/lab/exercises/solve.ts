@@ -12,7 +12,7 @@ import type { LabAid, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
 import { markLabDone } from '../progress.ts';
-import { tellLabFinished } from '../standing.ts';
+import { tellLabFinished } from '../standing-text.ts';
 import { warnOfUnreadAnswers } from '../skipped.ts';
 import {
   answerSchema,

@@ -1,6 +1,6 @@
 import { findClusterName } from '../../lab/named-clusters.ts';
 import { commandsOfScreen } from '../../lab/step-screen.ts';
-import { labelCoursePlace } from '../../lab/place.ts';
+import { labelCoursePlace } from '../../lab/standing.ts';
 import { justify, paintLine, safe, widthOfLine, type Line, type Painter, type Span } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage } from './layout.ts';

@@ -1,6 +1,6 @@
 import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import type { LabPlayer, ChapterResult } from '../../lab/lab-player.ts';
-import type { CoursePlace } from '../../lab/place.ts';
+import type { CoursePlace } from '../../lab/standing.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
 import { commandsOfScreen, dependsOnRun, type StepScreen } from '../../lab/step-screen.ts';
 import type { Observation } from '../../observe/observation.ts';

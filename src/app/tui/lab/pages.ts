@@ -1,6 +1,6 @@
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
-import type { CoursePlace } from '../../lab/place.ts';
+import type { CoursePlace } from '../../lab/standing.ts';
 import { plainCommandText } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';

@@ -1,5 +1,5 @@
 import type { LabPlayer } from '../../lab/lab-player.ts';
-import type { CoursePlace } from '../../lab/place.ts';
+import type { CoursePlace } from '../../lab/standing.ts';
 import type { LabProgress } from '../../lab/progress.ts';
 import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
