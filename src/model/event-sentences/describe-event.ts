@@ -3,8 +3,8 @@ import type { ClusterEvent } from '../event.ts';
 import { clusterSentences } from './cluster.ts';
 import { faultSentences } from './faults.ts';
 import { leaderlessSentences } from './leaderless.ts';
-import { leadershipSentences } from './leadership.ts';
-import { logSentences } from './log.ts';
+import { leadershipSentences } from './single-leader/leadership.ts';
+import { logSentences } from './single-leader/log.ts';
 import { multiLeaderSentences } from './multi-leader.ts';
 
 const sentences = new Map(

@@ -1,6 +1,6 @@
-import { describeBytes } from '../../lib/size.ts';
-import { listNotableSettings } from '../../replication/single-leader/observer/wording.ts';
-import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from './sentence.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { listNotableSettings } from '../../../replication/single-leader/observer/wording.ts';
+import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from '../sentence.ts';
 
 /** The log of a leader on its way to the followers. */
 export const logSentences: EventSentences = {

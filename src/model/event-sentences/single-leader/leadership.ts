@@ -1,5 +1,5 @@
-import { describeVotes } from '../../replication/single-leader/observer/wording.ts';
-import { sayCount, sayEpoch, sayIf, sayNames, sayOrigin, sayTime, type EventSentences } from './sentence.ts';
+import { describeVotes } from '../../../replication/single-leader/observer/wording.ts';
+import { sayCount, sayEpoch, sayIf, sayNames, sayOrigin, sayTime, type EventSentences } from '../sentence.ts';
 
 /** Changes of roles in a single-leader cluster, and within a region of a multi-leader one. */
 export const leadershipSentences: EventSentences = {
