@@ -9,7 +9,7 @@ type Words = Pick<CommandLine, 'words'>;
 interface AnswerFacts {
   readonly error?: object;
   readonly found?: boolean;
-  /** Of `expect-exit`: the exit code and the document of its command. */
+  /** `expect-exit` reports the exit code and the document of its command. */
   readonly seen?: number;
   readonly document?: AnswerFacts | null;
 }
