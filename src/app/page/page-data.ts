@@ -127,6 +127,8 @@ export interface LaneSpan extends TimeRange {
   readonly kind: 'leads' | 'paused' | 'down';
   /** For example `leads in epoch 2@n2`. */
   readonly text: string;
+  /** The text on a slide. */
+  readonly short?: string;
 }
 
 export interface PageEvent {
@@ -137,6 +139,8 @@ export interface PageEvent {
   readonly kind: 'election' | 'crash' | 'loss' | 'command' | 'detail';
   readonly name: string;
   readonly text: string;
+  /** The label of a `loss`, without its reason. */
+  readonly short?: string;
   readonly key: string | null;
 }
 

@@ -21,8 +21,15 @@ export function printElapsed(ms: number): string {
   return ms < 1000 ? `${Number(ms.toPrecision(3))} ms` : `${(ms / 1000).toFixed(2)} s`;
 }
 
+const characters = new Intl.Segmenter();
+
+/** The first `length` units of a text, or fewer, so that an emoji or a letter with its accents stays whole. */
+export function takeWhole(text: string, length: number): string {
+  return text.slice(0, characters.segment(text.slice(0, length + 2)).containing(length)?.index);
+}
+
 export function clipText(text: string, lengthMax: number): string {
-  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1).toWellFormed()}…`;
+  return text.length <= lengthMax ? text : `${takeWhole(text, lengthMax - 1)}…`;
 }
 
 export function nameLane({ lanes }: Timeline, lane: number | null): string {

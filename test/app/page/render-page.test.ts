@@ -7,6 +7,9 @@ import { buildEvenAxis, buildStretchedAxis } from '../../../src/app/page/draw/ti
 import { packTimeline, unpackTimeline, type PackedTimeline } from '../../../src/app/page/packing.ts';
 import type { Timeline } from '../../../src/app/page/page-data.ts';
 import { renderPage, renderSlide } from '../../../src/app/page/render-page.ts';
+import { fitLabel } from '../../../src/app/page/draw/flags.ts';
+import { foldNodes } from '../../../src/app/page/slide/fold-nodes.ts';
+import { clipText } from '../../../src/app/page/wording.ts';
 import { makeLoad, makePage, sampleTimeline } from './sample-page.ts';
 
 const emptyTimeline: Timeline = { ...makeLoad(0), toMs: 0, lanes: [], plots: [] };
@@ -77,7 +80,7 @@ describe('a slide', () => {
   test('can show nothing, and a load on 50 nodes', async () => {
     const slides = [await draw(emptyTimeline), await draw(makeLoad(2000, 50))];
     expect(slides.join('')).not.toMatch(/NaN|Infinity/);
-    expect(slides[1]).toMatch(/>8 clients<[^]*>n50</);
+    expect(slides[1]).toMatch(/>8 clients<[^]*>44 nodes</);
   });
 
   test.for([
@@ -177,4 +180,21 @@ describe('a view of 100,000 events', () => {
     const drawn = targets.filter(({ subject }) => subject.list === 'messages');
     expect(drawn).toHaveLength(load.messages.filter(({ sentMs }) => sentMs <= 60).length);
   });
+});
+
+test('on a slide, the nodes that take no part share a lane', () => {
+  const more = Array.from({ length: 47 }, (_, i) => ({ name: `n${i + 4}`, kind: 'node' as const }));
+  const operations = [{ ...sampleTimeline.operations[0]!, node: 40 }];
+  const folded = foldNodes(
+    { ...sampleTimeline, lanes: [...sampleTimeline.lanes, ...more], operations },
+    { fromMs: 0, toMs: 1500 },
+  );
+  expect(folded.lanes.map(({ name }) => name)).toEqual(['alice', 'n1', 'n40', '48 nodes']);
+  expect(folded.operations[0]!.node).toBe(2);
+});
+
+test('no text is cut inside an emoji', () => {
+  const text = 'key=👨‍👩‍👧‍👦 and more';
+  for (let length = 5; length < 16; length += 1)
+    expect([clipText(text, length), fitLabel(text, length * 7)]).toEqual(['key=…', 'key=…']);
 });

@@ -1,4 +1,5 @@
 import { tag, type Markup } from '../markup.ts';
+import { takeWhole } from '../wording.ts';
 import { printSubject, type Viewport, type PageSubject } from './view.ts';
 
 /** A label above a lane, on a pole that stands at its time. */
@@ -44,7 +45,7 @@ export function fitLabel(text: string, width: number): string {
   if (measureLabel(text) <= width) return text;
   let start = text.slice(0, Math.max(0, Math.floor(width / 6.65)));
   while (start !== '' && measureLabel(`${start}…`) > width) start = start.slice(0, -1);
-  return start.length < 3 ? '' : `${start.toWellFormed()}…`;
+  return start.length < 3 ? '' : `${takeWhole(text, start.length)}…`;
 }
 
 /** Stacks the flags of one lane so that none overlaps another or leaves its scene, and leaves out those without room. */

@@ -55,7 +55,7 @@ export function collectFlags(view: FigureView, viewport: Viewport, visible: Visi
     // In a crowd, labels would cover the bars of a client. So a lost write has its label at its node.
     if (visible.operations.crowd.length === 0 || isFollowed || visible.isOnQuietLane(index)) add(lane, flag);
     else if (loss !== null && node !== null)
-      add(node, { ...flag, x: findTurn(operation, viewport)[0], remark: ` ${loss}` });
+      add(node, { ...flag, x: findTurn(operation, viewport)[0], remark: ` lost: ${loss}` });
   }
 
   for (const [lane, flag] of listMessageFlags(view, viewport, visible)) add(lane, flag);
@@ -106,12 +106,12 @@ function listEventFlags(
   });
   return [...groups.values()].flatMap((group): [number, LaneFlag][] => {
     const index = group[0]!;
-    const { lane, atMs, kind, name, text } = timeline.events[index]!;
+    const { lane, atMs, kind, name, text, short = text } = timeline.events[index]!;
     const isSelected = isChosen(index);
     if (kind === 'detail' && !isSelected && !hasRoomForDetails) return [];
     const flag: LaneFlag = {
       x: viewport.toX(atMs),
-      text: kind === 'loss' && group.length === 1 ? text.split(': ')[0]! : name,
+      text: kind === 'loss' && group.length === 1 ? short : name,
       remark: group.length > 1 ? ` ×${group.length}` : '',
       style: `event ${kind}${isSelected ? ' followed' : ''}`,
       priority: flagPriorities[isSelected ? 'selected' : eventPriorities[kind]],

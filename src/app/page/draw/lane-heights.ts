@@ -10,6 +10,8 @@ export interface DiagramRows {
   readonly lanes: readonly number[];
   /** The lanes stand close together, and the labels of clients have no poles. */
   readonly isTight: boolean;
+  /** Keeps the labels of tight lanes off the marks. A slide needs that, because it has no zoom. */
+  readonly clearance: number;
   /** More space above each lane, with which a diagram fills the height of its view. */
   readonly padding: number;
 }
@@ -46,7 +48,13 @@ export function fitRows(
     const lanes = wanted.map((rows, i) =>
       Math.min(rows, timeline.lanes[i]?.kind === 'node' ? ofNode : ofClient),
     );
-    return [false, true].map((isTight) => ({ troubles, lanes, isTight, padding: 0 }));
+    return [false, true].map((isTight) => ({
+      troubles,
+      lanes,
+      isTight,
+      clearance: height === undefined ? 0 : 4,
+      padding: 0,
+    }));
   });
   const findSpare = (rows: DiagramRows): number => (height ?? heightMax) - stackLanes(timeline, rows).height;
   const chosen = choices.find((rows) => findSpare(rows) >= 0) ?? choices.at(-1)!;
@@ -56,8 +64,11 @@ export function fitRows(
 }
 
 export function stackLanes({ lanes }: Timeline, rows: DiagramRows): StackedLanes {
-  const lowering = (lane: number): number => (rows.isTight && lanes[lane]?.kind === 'client' ? 6 : 0);
-  const gaps = rows.isTight ? { node: bandHeight, client: 0 } : { node: bandHeight + 20, client: 10 };
+  const lowering = (lane: number): number =>
+    rows.isTight && lanes[lane]?.kind === 'client' ? 6 - rows.clearance : 0;
+  const gaps = rows.isTight
+    ? { node: bandHeight, client: rows.clearance }
+    : { node: bandHeight + 20, client: 10 };
   let y = rows.troubles * (bandHeight + 2) + 2;
   // The lane of the whole cluster is the top one, if it has events.
   const hasClusterLane = rows.lanes.at(-1)! > 0;

@@ -1,5 +1,6 @@
 import { finalReadsLane, type TimeRange, type Timeline } from '../page-data.ts';
 import { showsLoad } from '../scenes.ts';
+import { foldNodes } from './fold-nodes.ts';
 
 /** Leaves out what only a reader of the page can use, so that the rest can be large. */
 export function simplifyScene(timeline: Timeline, range: TimeRange): Timeline {
@@ -11,14 +12,16 @@ export function simplifyScene(timeline: Timeline, range: TimeRange): Timeline {
   );
   const isLoad = showsLoad(timeline, range);
   const isThinned = !isLoad && hasElection && telling.some(({ sentMs }) => isInside(sentMs));
-  return {
+  const simple = {
     ...(isLoad ? joinLoadLanes(dropFinalReads(timeline), isInside) : timeline),
     ...(isThinned ? { messages: telling } : {}),
     notes: [...(isThinned ? ['Some messages are left out.'] : []), ...timeline.notes],
     events: timeline.events.filter(({ kind }) => kind === 'crash' || kind === 'loss'),
     // Their numbers refer to a list of the page.
     contradictions: [],
+    states: timeline.states.map((one) => ({ ...one, text: one.short ?? one.text })),
   };
+  return foldNodes(simple, range);
 }
 
 function dropFinalReads(timeline: Timeline): Timeline {
