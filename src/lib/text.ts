@@ -61,6 +61,11 @@ export function count(number: number, noun: string): string {
   return `${number} ${number === 1 ? noun : pluralOf(noun)}`;
 }
 
+/** `a, b and c`. */
+export function joinWithAnd(names: readonly string[]): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}
+
 /** Up to four names; of a longer list, the first three and the number of the others. */
 export function someOf(ids: readonly string[]): string {
   return ids.length <= 4 ? ids.join(' ') : `${ids.slice(0, 3).join(' ')} and ${ids.length - 3} more`;

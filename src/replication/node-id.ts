@@ -1,4 +1,5 @@
 import { assert } from '../lib/assert.ts';
+import { joinWithAnd } from '../lib/text.ts';
 
 /** The name of a node, for the life of the cluster: `n1`, `n2`, … */
 export type NodeId = string;
@@ -64,8 +65,5 @@ export function compareNodes(a: NodeId, b: NodeId): number {
 
 /** `n1, n2 and n3`, for sentences. */
 export function nodeList(nodes: readonly NodeId[]): string {
-  const sorted = nodes.toSorted(compareNodes);
-  const last = sorted.pop();
-  if (last === undefined) return 'none';
-  return sorted.length === 0 ? last : `${sorted.join(', ')} and ${last}`;
+  return joinWithAnd(nodes.toSorted(compareNodes)) || 'none';
 }

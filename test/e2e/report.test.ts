@@ -91,7 +91,7 @@ describe('report', () => {
       [['--from', '1h', '-o', file], 3, /leave no time/],
       [['out.html'], 4, /Did you mean `.*report .*-o out\.html`/],
       [['split-brain'], 4, /lab run split-brain --ci --report split-brain\.html/],
-      [['-o', file, '--scene', '1'], 3, /--scene needs a picture/],
+      [['-o', file, '--scene', '1'], 3, /--scene needs a slide/],
       [['-o', join(dir, 'run.svg'), '--scene', '2'], 3, /There is no scene 2\. This run has 1 scene\./],
       [['-o', dir], 3, /is a folder/],
       [['-o', join(dir, 'notes.md')], 3, /ends in \.html/],
@@ -99,6 +99,9 @@ describe('report', () => {
     ] as const;
     for (const [words, exit, says] of refusals)
       expect(await say(['report', ...words])).toMatchObject({ exit, stderr: expect.stringMatching(says) });
+    expect((await say(['lab', 'run', 'split-brain', '--report', file, '--junit', file])).stderr).toContain(
+      'name the same file',
+    );
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
 });

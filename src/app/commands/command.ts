@@ -284,7 +284,7 @@ export interface LabAsked {
   readonly junit: string | null;
   /** The file for the page of the run. */
   readonly report: string | null;
-  /** The number of the scene, if `report` is a picture. */
+  /** The number of the scene, if `report` is a slide. */
   readonly scene: number | null;
   readonly handout: boolean;
   readonly student: string | null;

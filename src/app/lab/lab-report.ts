@@ -3,7 +3,7 @@ import { escapeControls } from '../../lib/controls.ts';
 import type { Context } from '../commands/command.ts';
 import type { PageRun } from '../page/page-data.ts';
 
-/** The page or the pictures of `lab run --report`. */
+/** The page or the slides of `lab run --report`. */
 export interface LabReport {
   /** Adds the run in this folder. */
   readonly add: (dir: string) => Promise<void>;
@@ -37,7 +37,7 @@ export async function openLabReport(
         try {
           lines.push((await writeReportFile('lab', name, [runs[i]!], scene)).line);
         } catch (error) {
-          // A missing scene must not hide that a lab failed before it, or cost the other labs their pictures.
+          // A missing scene must not hide that a lab failed before it, or cost the other labs their slides.
           const isOnlyNews = runs.length === 1 && runs[0]!.verdict?.tone === 'good';
           if (isOnlyNews || !(error instanceof ReplabError && error.code === 'usage')) throw error;
           lines.push(escapeControls(`did not write ${name}: ${String(error.facts['message'])}`));
@@ -48,7 +48,7 @@ export async function openLabReport(
   };
 }
 
-/** A picture shows one run. Several get a file each, named after what tells them apart, such as `out-redis.svg`. */
+/** A slide shows one run. Several get a file each, named after what tells them apart, such as `out-redis.svg`. */
 export function nameSlideFiles(file: string, runs: readonly Pick<PageRun, 'facts'>[]): string[] {
   const differing = ['lab', 'engine']
     .map((fact) => runs.map(({ facts }) => facts.find(({ name }) => name === fact)?.value ?? ''))

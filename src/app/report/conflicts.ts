@@ -29,15 +29,33 @@ export function findConflictParts(
       const rival = others.find(({ isDiscarded }) => !isDiscarded) ?? others[0];
       parts.set(write.line, {
         ...own,
-        // Nothing is lost if both wrote the same.
-        isDiscarded: own.isDiscarded && rival?.write?.input !== write.input,
         rival: rival?.write ?? null,
         rivalTimestamp: rival?.timestamp ?? null,
         resolution: String(fields['resolution']),
       });
     }
   }
-  return parts;
+  return new Map(
+    operations.flatMap((write) =>
+      parts.has(write.line) ? [[write.line, followToWinner(write, parts)] as const] : [],
+    ),
+  );
+}
+
+/** Nodes meet three writes in pairs, so the winner of one pair can lose the next. */
+function followToWinner(write: Operation, parts: ReadonlyMap<number, ConflictPart>): ConflictPart {
+  const own = parts.get(write.line)!;
+  if (!own.isDiscarded) return own;
+  // Nodes that have diverged can each discard the other's write.
+  const passed = new Set<Operation | null>([write]);
+  let { rival, rivalTimestamp } = own;
+  for (;;) {
+    const next = rival === null ? undefined : parts.get(rival.line);
+    if (next?.isDiscarded !== true || passed.add(rival).has(next.rival)) break;
+    ({ rival, rivalTimestamp } = next);
+  }
+  // Nothing is lost if the winner has the same value.
+  return { ...own, rival, rivalTimestamp, isDiscarded: rival?.input !== write.input };
 }
 
 /** In UTC, with as many digits as a reader needs to compare it with `other`. */

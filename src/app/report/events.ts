@@ -46,6 +46,7 @@ export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> 
     kind,
     name,
     text: typeof text === 'string' ? text : label,
+    short: name === 'conflict' ? `conflict on ${key}` : name === 'discarded' ? label : name,
     key: typeof key === 'string' ? key : null,
   };
 }

@@ -27,6 +27,7 @@ export function gatherEvidence(
   return {
     operations,
     settled: new Set([...judged].flatMap(([index, one]) => (one.knowsAllLosses ? index : []))),
+    hasLeaders: mode.isLeading !== undefined,
     telling: [...findTellingMessages(operations, messages)],
     splitBrains:
       mode.hasOneLead === true

@@ -1,14 +1,11 @@
 import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { CheckedClaim, CheckReport } from '../../verify/checkers/check-report.ts';
-import { deadline } from '../../verify/checkers/checker.ts';
-import { reasonNotApplicable } from '../../verify/checkers/judge.ts';
-import { partsOf } from '../../verify/checkers/parts.ts';
-import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
-import { kinds } from '../../verify/checkers/subject.ts';
-import type { History, Operation } from '../../verify/history/operation.ts';
+import type { Operation } from '../../verify/history/operation.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
+import { AnswerDetails } from './answer-details.ts';
+import { listMissedWrites, type MissedWrite } from './missed-writes.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { createStaleSorter, type StaleRead } from './stale-reads.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
@@ -31,7 +28,6 @@ export interface JudgedHistory extends WriteLosses {
 
 /** Without final reads or logs, the checkers of these claims would take a stale read for the final state. */
 const aboutTheEnd = new Set(['lost-writes', 'convergence']);
-const staleBudgetMs = 10_000;
 
 export async function judgeRecorded(
   recorded: RecordedHistory,
@@ -54,6 +50,8 @@ export async function judgeRecorded(
   const byLine = new Map(history.operations.map((one) => [one.line, one]));
   for (const [line, { isDiscarded }] of conflicts)
     if (isDiscarded) losses.set(line, 'discarded in a conflict');
+  const details = new AnswerDetails(recorded);
+  const missed = isChecked ? listMissedWrites(own.history, details) : null;
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
   return {
@@ -62,7 +60,7 @@ export async function judgeRecorded(
     losses,
     conflicts,
     byLine,
-    stale: isChecked ? findStaleReads(own.history, byLine) : null,
+    stale: missed && sortStaleReads(missed, { byLine, losses }, details),
     isWhole,
     notes: [
       ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
@@ -74,16 +72,13 @@ export async function judgeRecorded(
   };
 }
 
-function findStaleReads(history: History, byLine: JudgedHistory['byLine']): JudgedHistory['stale'] {
-  const kind = kinds.find((one) => one === history.header.model);
-  const outOfTime = deadline(() => performance.now(), staleBudgetMs);
-  const reads = partsOf(history, kind === undefined ? {} : { kind })
-    .parts.filter(({ subject }) => reasonNotApplicable(staleness, subject) === null)
-    .map(({ subject }) => judgeReads(subject, outOfTime));
-  if (reads.length === 0 || reads.includes(null)) return null;
-  const stale = reads.flatMap((part) => part!.filter(isStaleForClient));
-  const sort = createStaleSorter(stale.length === 0 ? [] : [...byLine.values()]);
+function sortStaleReads(
+  all: readonly MissedWrite[],
+  { byLine, losses }: Pick<JudgedHistory, 'byLine' | 'losses'>,
+  details: AnswerDetails,
+): JudgedHistory['stale'] {
+  const sort = createStaleSorter(all.length === 0 ? [] : [...byLine.values()], losses, details);
   return new Map(
-    stale.map(({ read, first }) => [read.line, sort(byLine.get(read.line)!, byLine.get(first!.line)!)]),
+    all.map(({ read, missed }) => [read.line, sort(byLine.get(read.line)!, byLine.get(missed.line)!)]),
   );
 }

@@ -5,8 +5,9 @@ import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
 import { finalReadsLane, type PageOperation, type PageResult, type TimeRange } from '../page/page-data.ts';
+import { clipText } from '../page/wording.ts';
 import { sayTimestamp, type ConflictPart } from './conflicts.ts';
-import { sayValue } from './plain-words.ts';
+import { listDeletedKeys, sayValue } from './plain-words.ts';
 import { staleLabels, type StaleRead } from './stale-reads.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
@@ -100,7 +101,7 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
     toMs,
     kind,
     keys: listKeys(operation),
-    text: labelOperation(operation).slice(0, mostLetters),
+    text: clipText(labelOperation(operation), mostLetters),
     remark: remarkOn(timed),
     outcome: outcomeWords[outcome],
     loss,
@@ -113,8 +114,9 @@ function labelOperation(operation: Operation): string {
   const { f, key, input, output, outcome } = operation;
   if (key !== null && f === 'read')
     return outcome === 'ok' ? `read ${key} → ${sayValue(output)}` : `read ${key}`;
-  if (key !== null && f === 'write')
-    return input === null ? `delete ${key}` : `write ${key}=${sayValue(input)}`;
+  const deleted = listDeletedKeys(operation);
+  if (deleted.length > 0) return `delete ${deleted.join(', ')}`;
+  if (key !== null && f === 'write') return `write ${key}=${sayValue(input)}`;
   return labelOf({ ...operation, node: null });
 }
 

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../lib/duration.ts';
+import { joinWithAnd } from '../../lib/text.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf, type KeyStep } from '../../verify/history/steps.ts';
 import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
@@ -15,7 +16,7 @@ export function namePerson({ session, process, final }: Operation): string | nul
 
 /** Names such as `n1` and `u3` keep their case. */
 export function beginSentence(text: string): string {
-  return text.replace(/^\p{Ll}(?=\p{Ll}*(?:-\p{Ll}+)?(?: |$))/u, (letter) => letter.toUpperCase());
+  return text.replace(/^\p{Ll}(?=\p{Ll}*(?:-\p{Ll}+)?(?:[ :]|$))/u, (letter) => letter.toUpperCase());
 }
 
 export function sayValue(value: Value): string {
@@ -49,8 +50,18 @@ export function sayPlace({ node }: Operation): string {
 export function sayWrite(write: Operation): string {
   const person = namePerson(write);
   const steps = stepsOf(write).filter(({ kind }) => kind !== 'read');
-  const what = steps.length === 1 ? nameChange(steps[0]!) : 'transaction';
+  const deleted = listDeletedKeys(write);
+  const many = deleted.length > 0 ? `deletion of ${sayKey({ key: joinWithAnd(deleted) })}` : 'transaction';
+  const what = steps.length === 1 ? nameChange(steps[0]!) : many;
   return `${person === null ? 'the' : `${person}'s`} ${what}`;
+}
+
+/** Empty unless the operation only deletes, as `del x y` does. */
+export function listDeletedKeys(operation: Operation): readonly string[] {
+  const steps = stepsOf(operation);
+  return steps.every(({ kind, value }) => kind === 'write' && value === null)
+    ? steps.map(({ key }) => key)
+    : [];
 }
 
 function nameChange(step: KeyStep): string {
@@ -61,9 +72,9 @@ function nameChange(step: KeyStep): string {
 }
 
 /** `Bob's read at n1`, or `a read at n1`. */
-export function sayRead(read: Operation): string {
+export function sayRead(read: Operation, noun = 'read'): string {
   const person = namePerson(read);
-  return `${person === null ? 'a' : `${person}'s`} ${read.final ? 'final ' : ''}read${sayPlace(read)}`;
+  return `${person === null ? 'a' : `${person}'s`} ${read.final ? 'final ' : ''}${noun}${sayPlace(read)}`;
 }
 
 /** `Bob read x = 1 and wrote y = 2 at n1`. */

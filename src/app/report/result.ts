@@ -1,5 +1,6 @@
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
+import { joinWithAnd } from '../../lib/text.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { isSiblings } from '../../verify/history/value.ts';
 import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
@@ -19,7 +20,7 @@ import {
   sayWrite,
 } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
-import { sayStaleRead, showsWrite, staleLabels, type StaleRead } from './stale-reads.ts';
+import { sayStaleRead, showsWrite, staleLabels, staleTerms, type StaleRead } from './stale-reads.ts';
 
 /** All that a result can speak of. */
 export interface RunEvidence {
@@ -27,6 +28,7 @@ export interface RunEvidence {
   /** The indexes of the histories in which every lost write is known. */
   readonly settled: ReadonlySet<number>;
   readonly telling: readonly (readonly [RecordedMessage, TellingMessage])[];
+  readonly hasLeaders: boolean;
   readonly splitBrains: readonly NamedRange[];
   readonly outages: readonly Outage[];
   /** The findings of checkers, each at the time of its last operation. */
@@ -67,7 +69,8 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
 
 function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
-  const worst = [loss, tellViolation(part, true), stale?.[0] === 'bad' ? stale : null, tellOutages(part)];
+  const isNoticed = (findWorstStale(part.operations)?.kind ?? 'plain') !== 'plain';
+  const worst = [loss, tellViolation(part, true), isNoticed ? stale : null, tellOutages(part)];
   // Refusals and stale reads are side effects then, and would hide the loss.
   if (loss !== null) return worst;
   const failures = tellFailures(part);
@@ -96,7 +99,7 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
   const has = (ms: number): boolean => ms >= fromMs && ms <= toMs;
   const overlaps = (one: TimeRange): boolean => one.toMs > fromMs && one.fromMs < toMs;
   return {
-    settled: whole.settled,
+    ...whole,
     operations: whole.operations.filter((one) => has(one.fromMs) && !one.operation.final),
     telling: whole.telling.filter(([{ arrivedMs, sentMs }]) => has(arrivedMs ?? sentMs)),
     splitBrains: whole.splitBrains.filter(overlaps),
@@ -235,24 +238,30 @@ function tellSplitBrains({ splitBrains, operations }: RunEvidence): News {
   ];
 }
 
-function tellStaleReads({ operations }: RunEvidence): News {
+function findWorstStale(operations: readonly TimedOperation[]): StaleRead | undefined {
   const all = operations.filter(({ stale }) => stale !== null);
   const pool = all.some(isTyped) ? all.filter(isTyped) : all;
   const [worst] = Object.keys(staleLabels).flatMap(
     (kind) => pool.find(({ stale }) => stale!.kind === kind)?.stale ?? [],
   );
+  return worst;
+}
+
+function tellStaleReads({ operations }: RunEvidence): News {
+  const worst = findWorstStale(operations);
   if (worst === undefined) return null;
+  const all = operations.filter(({ stale }) => stale !== null);
+  const told = `${staleTerms[worst.kind]}: ${sayStaleRead(worst)}`;
+  if (all.every(isTyped)) return ['bad', told + sayOwnReads(operations, worst)];
   const tone = worst.kind === 'plain' ? 'warn' : 'bad';
-  if (all.every(isTyped)) return [tone, sayStaleRead(worst) + sayOwnReads(operations, worst)];
   const [loads, affected] = [operations, all].map(
     (list) => new Set(list.filter((one) => !isTyped(one)).map(({ history }) => history)).size,
   );
   // A lab compares settings with one load for each, and their sum would say nothing.
-  if (loads! > 1)
-    return [tone, `${sayStaleRead(worst)}. The check found stale reads in ${affected} of ${loads} loads`];
+  if (loads! > 1) return [tone, `${told}. The check found stale reads in ${affected} of ${loads} loads`];
   const reads = operations.filter(({ kind, operation }) => kind === 'read' && operation.outcome === 'ok');
   const share = `${printAmount(all.length)} of ${printCount(reads.length, 'read')}`;
-  return [tone, `${sayStaleRead(worst)}. The check found ${share} stale`];
+  return [tone, `${told}. The check found ${share} stale`];
 }
 
 /** Empty unless the author of the missed write saw it in each later read. */
@@ -298,16 +307,16 @@ function tellConflict({ operations }: RunEvidence): News {
     const { rival, resolution } = write.conflict!;
     return ['plain', `${sayWrite(write.operation)} was in conflict with ${sayWrite(rival!)}: ${resolution}`];
   }
-  const read = operations.findLast((one) => isTyped(one) && isSiblings(one.operation.output))?.operation;
-  if (read === undefined) return null;
-  return [
-    'plain',
-    `${sayRead(read)} returned concurrent values of ${sayKey(read)}: ${sayValue(read.output)}`,
-  ];
+  const shown = operations.filter((one) => isTyped(one) && isSiblings(one.operation.output));
+  const last = shown.findLast(({ kind }) => kind === 'read') ?? shown.at(-1);
+  if (last === undefined) return null;
+  const { kind, operation } = last;
+  const deed = kind === 'read' ? `${sayRead(operation)} returned` : `${sayWrite(operation)} left`;
+  return ['plain', `${deed} concurrent values of ${sayKey(operation)}: ${sayValue(operation.output)}`];
 }
 
 /** People who wrote a key at different nodes without reading it, of whose values a read then showed one. */
-function tellOverwritten({ operations }: RunEvidence): News {
+function tellOverwritten({ operations, hasLeaders }: RunEvidence): News {
   const byKey = Map.groupBy(
     operations.filter(isTyped),
     ({ history, operation }) => `${history} ${operation.key}`,
@@ -324,12 +333,11 @@ function tellOverwritten({ operations }: RunEvidence): News {
     const shown = writes.filter((one) => showsWrite(read.operation, one));
     if (people.length < 2 || shown.length !== 1 || writes.every(({ node }) => node === shown[0]!.node))
       continue;
-    const who =
-      people.length > 4
-        ? `${people.length} people`
-        : `${people.slice(0, -1).join(', ')} and ${people.at(-1)}`;
+    const who = people.length > 4 ? `${people.length} people` : joinWithAnd(people);
     const then = `${sayRead(read.operation)} then returned only ${sayValue(read.operation.output)}`;
-    return ['plain', `${who} were each told "ok" for ${sayKey(read.operation)}; ${then}`];
+    const text = `${who} were each told "ok" for ${sayKey(read.operation)}; ${then}`;
+    // Leaders put such writes in order, or report a conflict.
+    return hasLeaders ? ['plain', text] : ['bad', `overwritten: ${text}`];
   }
   return null;
 }

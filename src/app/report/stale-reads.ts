@@ -1,21 +1,28 @@
 import { precedes, type Operation } from '../../verify/history/operation.ts';
 import { formatValue, isList, valuesIn } from '../../verify/history/value.ts';
 import { findBoundary } from '../../lib/sorted.ts';
+import type { AnswerDetails } from './answer-details.ts';
+import type { MissedWrite } from './missed-writes.ts';
 import { namePerson, sayDeed, sayKey, sayRead, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 
 /** The label of each kind of stale read, the worst first. A client can notice all but the last by itself. */
 export const staleLabels = {
-  order: 'out of order',
+  order: 'wrong order',
   own: 'misses own write',
   back: 'back in time',
   plain: 'stale',
 } as const;
 
-export interface StaleRead {
+/** The terms with which `watch` begins its sentence. */
+export const staleTerms = {
+  order: 'wrong order',
+  own: 'stale read',
+  back: 'back in time',
+  plain: 'stale read',
+} as const;
+
+export interface StaleRead extends MissedWrite {
   readonly kind: keyof typeof staleLabels;
-  readonly read: Operation;
-  /** The first write that it lacks, although that was acknowledged before it began. */
-  readonly missed: Operation;
   /** For `order` and `back`: the earlier read of the same person that showed more. */
   readonly before?: Operation;
 }
@@ -31,27 +38,50 @@ export function showsWrite(read: Operation, { key, input }: Operation): boolean 
 /** Returns a function that finds the kind of a stale read among these operations of one history. */
 export function createStaleSorter(
   operations: readonly Operation[],
+  losses: ReadonlyMap<number, string>,
+  details: AnswerDetails,
 ): (read: Operation, missed: Operation) => StaleRead {
   const reads = Map.groupBy(
     operations.filter((one) => one.f === 'read' && one.outcome === 'ok' && namePerson(one) !== null),
     ({ session }) => session,
   );
-  const writes = Map.groupBy(
-    operations.filter(({ f, input }) => f === 'write' && input !== null),
-    ({ key, input }) => formatValue([key, input]),
+  const writes = operations.filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
+  const byValue = Map.groupBy(
+    writes.filter(({ f }) => f === 'write' || f === 'delete' || f === 'incr'),
+    (one) => formatValue([one.key, one.f === 'incr' ? Number(details.findResult(one)) : one.input]),
   );
+  const byAuthor = Map.groupBy(
+    writes.filter(({ outcome, line }) => outcome === 'ok' && !losses.has(line)),
+    ({ key, session }) => formatValue([key, session]),
+  );
+  /** True if the read shows `missed` or a later write. A value can be written twice, so the value alone is no proof. */
+  const hasPassed = (read: Operation, missed: Operation): boolean => {
+    if (isList(read.output)) return showsWrite(read, missed);
+    const isNewer = (write: Operation): boolean => write === missed || precedes(missed, write);
+    return (read.output === null ? [null] : valuesIn(read.output)).some((value) => {
+      const sources = (byValue.get(formatValue([read.key, value])) ?? []).filter(
+        (one) => !precedes(read, one),
+      );
+      if (value !== null && sources.length > 0 && sources.every(isNewer)) return true;
+      return sources.some(
+        (one) =>
+          isNewer(one) && (details.hasApplied(read, one) || (one.node === read.node && precedes(one, read))),
+      );
+    });
+  };
   return (read, missed) => {
     const own = reads.get(read.session);
     if (own === undefined) return { kind: 'plain', read, missed };
     if (missed.session === read.session) return { kind: 'own', read, missed };
+    const written = byAuthor.get(formatValue([read.key, read.session])) ?? [];
+    const last = written[findBoundary(written, (one) => precedes(one, read)) - 1];
+    if (last !== undefined && precedes(missed, last) && !showsWrite(read, last))
+      return { kind: 'own', read, missed: last };
     const end = findBoundary(own, ({ start }) => start < read.start);
-    const earlier = own.slice(Math.max(0, end - mostEarlier), end).filter((one) => precedes(one, read));
-    const same = earlier.findLast((one) => showsWrite(one, missed));
-    if (same !== undefined) return { kind: 'back', read, missed, before: same };
-    const before = earlier.findLast(
-      ({ key, output }) =>
-        !isList(output) && writes.get(formatValue([key, output]))?.every((one) => precedes(missed, one)),
-    );
+    const ahead = own
+      .slice(Math.max(0, end - mostEarlier), end)
+      .filter((one) => precedes(one, read) && hasPassed(one, missed));
+    const before = ahead.findLast(({ key }) => key === read.key) ?? ahead.at(-1);
     if (before === undefined) return { kind: 'plain', read, missed };
     return { kind: before.key === read.key ? 'back' : 'order', read, missed, before };
   };
@@ -64,7 +94,7 @@ export function sayStaleRead({ kind, read, missed, before }: StaleRead): string 
   // Without quotes, a value such as `old` would read as a word of the sentence.
   const value = sayValue(read.output).replace(/^(?!nothing$)\p{Ll}+$/u, '"$&"');
   if (before === undefined) {
-    const reader = kind === 'own' ? sayRead(read).replace("'s read", "'s own read") : sayRead(read);
+    const reader = sayRead(read, kind === 'own' ? 'own read' : 'read');
     return `${sayWrite(missed)} was confirmed; ${later} ${reader} still ${isWhole ? `returned ${value}` : 'lacked it'}`;
   }
   if (kind === 'back') return `${sayDeed(before)}; ${later} ${sayRead(read)} went back to ${value}`;

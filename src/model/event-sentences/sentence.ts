@@ -1,5 +1,5 @@
 import { formatDuration } from '../../lib/duration.ts';
-import { count, someOf } from '../../lib/text.ts';
+import { count, joinWithAnd, someOf } from '../../lib/text.ts';
 import type { ClusterEvent } from '../event.ts';
 
 type Fields = ClusterEvent['fields'];
@@ -39,8 +39,7 @@ export function sayOrigin(text: EventField): string {
 /** `n1,n2,n3` is `n1, n2 and n3`. */
 export function sayNames(list: EventField): string {
   const names = String(list).split(/[, ]/);
-  if (names.length === 1 || names.length > 4) return someOf(names);
-  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  return names.length > 4 ? someOf(names) : joinWithAnd(names);
 }
 
 /** A part of a sentence that needs a field which may be absent, empty or zero. */

@@ -1,4 +1,8 @@
 import { expect, test } from 'vitest';
+import { describeHeld } from '../../../src/app/commands/checks/claim-words.ts';
+import { findWriteLosses } from '../../../src/app/report/write-losses.ts';
+import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
+import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { createLeaderPage } from '../../../src/replication/single-leader/observer/page.ts';
 import { tellEvents, type Told } from './events.ts';
 
@@ -43,4 +47,32 @@ test('each shard has its own epochs', () => {
     null,
     'n2 took over without it',
   ]);
+});
+
+test.each([
+  [['B'], [], true, 'no acknowledged write is lost (1 write)'],
+  [['B'], [first, second], false, 'no acknowledged write is lost (1 write)'],
+  [['A', 'B'], [], false, 'each key ended with its last write'],
+])('a final read speaks only of the last write, and of its own time: %j', (values, later, isKnown, held) => {
+  const text = [...values.map((value) => ({ f: 'write', value })), { f: 'read', value: 'B', final: true }]
+    .flatMap((one) => ['invoke', 'ok'].map((type) => JSON.stringify({ ...one, type, key: 'x', process: 0 })))
+    .join('\n');
+  const request = {
+    file: '',
+    text,
+    format: null,
+    kind: null,
+    initial: undefined,
+    budgetMs: 1,
+    exported: false,
+  };
+  const { claims } = checkHistory(
+    { ...request, claims: ['lost-writes'] },
+    () => 0,
+    () => {},
+  ).report;
+  const recorded = { name: 'l1', text, history: readHistory(text), beganMs: 0 };
+  const life = { events: tellEvents(...later), snapshots: [] };
+  const { knowsAllLosses } = findWriteLosses(recorded, life, { gauges: [] }, { claims, isWhole: true });
+  expect([knowsAllLosses, describeHeld(claims[0]!)]).toEqual([isKnown, held]);
 });

@@ -2,26 +2,41 @@ import { expect, test } from 'vitest';
 import { buildTimeline } from '../../../src/app/report/timeline.ts';
 import type { RecordedMessage, Recording } from '../../../src/cluster/recording/recording.ts';
 import { leaderlessNotes } from '../../../src/replication/leaderless/message-notes.ts';
+import { parseEpoch } from '../../../src/replication/position.ts';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 
 type Happened = readonly [tMs: number, node: string | null, name: string, fields?: object];
 
-/** Each line is `SESSION F KEY VALUE NODE [POSITION]`, and `-` is no value. Line i lasts from i + 1 seconds for 260 ms. */
+/** Each line is `SESSION F KEY VALUE NODE [POSITION [RESULT]]`, and `-` is no value. Line i lasts from i + 1 seconds for 260 ms. */
 function tell(
   mode: string,
   lines: readonly string[],
   events: readonly Happened[] = [],
   messages: readonly RecordedMessage[] = [],
+  more: object = {},
 ) {
   const text = lines
     .flatMap((line, process) => {
-      const [session, f, key, word, node, at] = line.split(' ');
-      const common = { process, session, f, key, node, value: word === '-' ? null : word };
+      const [session, f, key, word, node, at, result] = line.split(' ');
+      const common = {
+        process,
+        session,
+        f,
+        key: key === '-' ? undefined : key,
+        node,
+        value: word === '-' ? null : /^[\d[]/.test(word!) ? (JSON.parse(word!) as unknown) : word,
+      };
       const time = (process + 1) * 1e9;
       return [
         { ...common, type: 'invoke', time, ...(f === 'read' && { value: null }) },
-        { ...common, type: 'ok', time: time + 260e6, at },
+        {
+          ...common,
+          type: 'ok',
+          time: time + 260e6,
+          [f === 'read' ? 'readAt' : 'at']: at,
+          ...(result?.includes('/') ? { value: { siblings: result.split('/') } } : { result }),
+        },
       ];
     })
     .map((one) => `${JSON.stringify(one)}\n`)
@@ -34,20 +49,31 @@ function tell(
     gaps: [],
     histories: [{ name: 'manual', text, history: readHistory(text), beganMs: 0 }],
     readMessages: () => messages,
+    ...more,
   } as unknown as Recording;
-  const request = { file: '', text, format: null, kind: null, initial: undefined, claims: null };
-  const { report } = checkHistory(
-    { ...request, budgetMs: 1, exported: false },
-    () => 0,
-    () => {},
-  );
+  const request = {
+    file: '',
+    format: null,
+    kind: null,
+    initial: undefined,
+    claims: null,
+    budgetMs: 1,
+    exported: false,
+  };
   return buildTimeline({
     recording,
     load: null,
     fromMs: 0,
     toMs: 20_000,
     most: 100,
-    check: () => Promise.resolve(report),
+    check: (own) =>
+      Promise.resolve(
+        checkHistory(
+          { ...request, text: own.text },
+          () => 0,
+          () => {},
+        ).report,
+      ),
   });
 }
 
@@ -144,4 +170,95 @@ test('a contradiction without a stale read tells its operations in order', async
   expect(contradictions[0]!.why[0]).toBe(
     'Bob read x = 1 at n2; 740 ms later Ann wrote x = 1 at n1. A single copy of the data could not have answered like this.',
   );
+});
+
+test.each([
+  [
+    'stale',
+    'al write x A n1; al write x B n1; bo read x B n1; al write x A n1; al write x B n1; bo read x A n3',
+  ],
+  ['back in time', 'al write x A n1; al write x B n1; bo read x B n1; al write x C n1; bo read x A n3'],
+  ['back in time', 'al write x A n1; al delete x - n1; bo read x - n1; bo read x A n3'],
+  ['stale', 'al write x A n1; al delete x - n1; bo read x - n2; bo read x A n3'],
+  ['wrong order', 'al write x A n1; al write y B n1; bo read y B n2; bo read x - n3'],
+  ['misses own write', 'al write x A n1; al write x B n1; bo write x C n1; bo read x A n3'],
+  ['stale', 'al incr c 1 n1 1@n1/2 1; al incr c 1 n1 1@n1/3 2; bo read c 1 n3 1@n1/2'],
+  [undefined, 'al incr c 1 n1 1@n1/2 1; al incr c 1 n1 1@n1/3 2; bo read c 2 n3'],
+  ['stale', 'al write x A n1 1@n1/4; bo read x - n3 1@n1/3'],
+])('the last read has the label %s: %s', async (label, script) => {
+  const { operations } = await tell('single-leader', script.split('; '));
+  expect(operations.at(-1)!.remark?.text).toBe(label);
+});
+
+test('a read beyond the position of a write shows the work of another client', async () => {
+  const { counts, contradictions } = await tell('single-leader', [
+    'al write x A n1 1@n1/4',
+    'al read x - n1 1@n1/6',
+  ]);
+  expect([counts.staleReads, contradictions]).toEqual([0, []]);
+});
+
+test.each([
+  [
+    'plain',
+    /^Bo's write x = B left concurrent values of x: A and B/,
+    'al write x A n1; bo write x B n1 - A/B',
+  ],
+  ['bad', /^Overwritten: Al and Bo/, 'al write x A n1; bo write x B n2; cy read x B n1'],
+  [
+    'bad',
+    /^Stale read: Al's deletion of x and y /,
+    'al write x A n1; al txn - [["w","x",null],["w","y",null]] n1; bo read x A n3',
+  ],
+])('a result is %s and says %s', async (tone, text, script) => {
+  expect((await tell('leaderless', script.split('; '))).result).toEqual({
+    tone,
+    text: expect.stringMatching(text),
+  });
+});
+
+test('a conflict of three names the last winner, and a write of its value is not lost', async () => {
+  const { result, counts } = await tell(
+    'multi-leader',
+    ['al write x A n1 1@n1/1', 'bo write x B n2 1@n2/1', 'cy write x A n3 1@n3/1'],
+    [
+      [4000, 'n2', 'conflict', { key: 'x', versions: '1@n1/1 1@n2/1', losers: '1@n1/1', timestamps: '1 2' }],
+      [4001, 'n2', 'conflict', { key: 'x', versions: '1@n2/1 1@n3/1', losers: '1@n2/1', timestamps: '2 3' }],
+    ],
+  );
+  expect(result.text).toMatch(/^Bo's write x = B was confirmed, but discarded: Cy's write x = A/);
+  expect(counts.lostWrites).toBe(1);
+});
+
+test.each([
+  [77, /No confirmed write is lost \(0 of 2\)/, true],
+  [50, /^Bo's write x = B was confirmed, but is lost: n2 took over without it/, true],
+  [60, /^1 confirmed write may be lost/, false],
+  [null, /^2 confirmed writes may be lost/, false],
+])('the log of a real engine forks at %s', async (offset, text, isKnown) => {
+  const branches = [
+    { branch: 'a', epoch: parseEpoch('1@n1'), parent: null },
+    { branch: 'b', epoch: parseEpoch('2@n2'), parent: offset && { branch: 'a', offset } },
+  ];
+  const leaders = [{ id: 'n2', epoch: branches[1]!.epoch, newest: true }];
+  const { result, counts } = await tell(
+    'single-leader',
+    ['al write x A n1 1@n1/50', 'bo write x B n1 1@n1/77'],
+    [],
+    [],
+    {
+      spec: {
+        name: 'c1',
+        engine: 'redis',
+        mode: 'single-leader',
+        nodes: ['n1', 'n2'],
+        shards: 1,
+        options: {},
+      },
+      snapshots: [
+        { schema: '', tMs: 5000, branches, leaders, nodes: [], options: {}, health: { notes: [] } },
+      ],
+    },
+  );
+  expect([result.text, counts.areLostWritesComplete]).toEqual([expect.stringMatching(text), isKnown]);
 });

@@ -35,7 +35,8 @@ const lossClaims: readonly ClaimName[] = ['lost-writes', 'lost-updates'];
 const mixedEvidence: readonly string[] = ['linearizable', 'sequential', 'lost-updates'] satisfies ClaimName[];
 
 /** `users saw their own writes (12 reads)`. The number counts what could have shown a violation. */
-export function describeHeld({ name, seen, of }: CheckedClaim): string {
+export function describeHeld({ name, seen, of, figures }: CheckedClaim): string {
+  if (figures?.['overwritten']) return 'each key ended with its last write';
   const evidence = mixedEvidence.includes(name) ? count(seen!, 'operation') : `${seen} ${of.split(' ')[0]}`;
   return `${gists[name as ClaimName]} (${evidence})`;
 }
@@ -45,6 +46,7 @@ const figureWords: Readonly<Record<string, string>> = {
   total: '# written',
   survivors: '# present at the end',
   recovered: '# present without an acknowledgement',
+  overwritten: '# overwritten and so not checked (with one leader, `replab lost` checks them)',
   readsOfOwn: '# read after an own write',
   missing: '# without it',
   rereads: '# read again',

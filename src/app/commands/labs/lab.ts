@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { defineCommand, labActions, type LabAction, type LabAsked } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
@@ -167,7 +168,7 @@ function actionOf(word: string): LabAction {
 }
 
 function checkAsked(
-  { action, names, all, engines, coverage, tour, dir }: LabAsked,
+  { action, names, all, engines, coverage, tour, dir, report, junit }: LabAsked,
   options: Readonly<Record<Flag, unknown>>,
 ): void {
   const isGiven = (name: Flag): boolean => options[name] !== labOptions[name].parse(undefined);
@@ -178,6 +179,8 @@ function checkAsked(
   if (wrong !== undefined) throw usage(`--${wrong} is no option of \`lab ${action}\`.`);
   if (action !== 'run' && engines.length > 1) throw usage(`\`lab ${action}\` takes one engine.`);
   if (coverage && engines.length > 0) throw usage('Give --coverage or --engine, not both.');
+  if (report !== null && junit !== null && resolve(report) === resolve(junit))
+    throw usage('--report and --junit name the same file. Give each its own.');
   if (coverage && tour) throw usage('Give --coverage or --tour, not both.');
   if (dir !== null && (tour || action === 'status' || action === 'next'))
     throw usage('The course and the tour have only the labs that come with replab. Leave out --dir.');

@@ -7,7 +7,7 @@ import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { renderPage, renderSlide } from '../../page/render-page.ts';
-import { findOpeningScene, findScene, listScenes } from '../../page/scenes.ts';
+import { findOpeningScene, findScene, listScenes, numberScene, placeScenes } from '../../page/scenes.ts';
 import { replaceUserFile } from './user-file.ts';
 
 interface WrittenReport {
@@ -30,7 +30,7 @@ export function requireReportFile(
 ): void {
   if (scene !== null && !isSlideFile(file ?? '')) {
     const option = command === 'lab' ? '--report' : '-o';
-    throw usageError(command, `--scene needs a picture: \`${option} slide.svg\`. A page has all scenes.`);
+    throw usageError(command, `--scene needs a slide: \`${option} slide.svg\`. A page has all scenes.`);
   }
   if (file === null) return;
   if (existsSync(file) && statSync(file).isDirectory())
@@ -42,7 +42,7 @@ export function requireReportFile(
       : '';
     throw usageError(
       command,
-      `The name of a page ends in .html, and that of a picture in .svg. ${file} does neither.${advice}`,
+      `The name of a page ends in .html, and that of a slide in .svg. ${file} does neither.${advice}`,
     );
   }
   try {
@@ -84,23 +84,24 @@ export async function writeReportFile(
 
 function chooseScene(
   command: string,
-  { timelines }: PageRun,
+  run: PageRun,
   asked: number | null,
 ): NonNullable<WrittenReport['scene']> & { readonly timeline: number; readonly index: number } {
+  const { timelines } = run;
   const all = timelines.flatMap((one, timeline) =>
     listScenes(one).map((index) => ({ timeline, index, title: findScene(one, index).title })),
   );
   if (all.length === 0)
     throw usageError(
       command,
-      'This run recorded no cluster, so it has no picture. A page (.html) has its text.',
+      'This run recorded no cluster, so it has no slide. A page (.html) has its text.',
     );
   const busy = Math.max(
     0,
     timelines.findIndex(({ operations }) => operations.length > 0),
   );
   const opening = findOpeningScene(timelines[busy]!);
-  const number = asked ?? all.findIndex(({ timeline, index }) => timeline === busy && index === opening) + 1;
+  const number = asked ?? numberScene(timelines[busy]!, placeScenes(run)[busy]!, opening)!;
   if (number <= all.length) return { ...all[number - 1]!, number, total: all.length };
   const titles =
     all.length > 1 && all.length <= 12

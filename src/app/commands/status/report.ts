@@ -7,12 +7,12 @@ import { adviseOnLab, findRun, runSummary, runWords } from './find-run.ts';
 
 export const reportCommand = defineCommand({
   name: 'report',
-  summary: 'write a run as an HTML page with a diagram and plots, or one scene as an SVG picture',
+  summary: 'write a run as an HTML page with a diagram and plots, or one scene as an SVG slide',
   notes: [
     'A cluster records its events, its state, the messages between its nodes, and the operations of `put`, `get`, `load` and the like. `down` removes the recording, and `down --keep` keeps it. The operations of other clients, and SQL, are not recorded.',
     'The page needs no network and no server. It contains the keys and values of the run, so think of that before you pass it on. `replab help pages` explains what it shows.',
     '`replab lab run NAME --report FILE` writes the page of a lab, with its text and its numbers.',
-    'A file that ends in .svg gets one scene as a picture for a slide. A scene is a section of a lab, or the time between two resets.',
+    'A file that ends in .svg gets one scene as a slide. A scene is a section of a lab, or the time between two resets.',
   ],
   args: { run: withCompletion(runWords, optional('RUN', `${runSummary}; the default is the cluster`)) },
   options: {
@@ -30,7 +30,7 @@ export const reportCommand = defineCommand({
   examples: [
     { run: 'replab report', does: 'write c1.html, with all that has happened since `up`' },
     { run: 'replab report l1 -o load.html', does: 'write only the time and the operations of load l1' },
-    { run: 'replab report -o slide.svg --scene 1', does: 'write the first scene as a picture for a slide' },
+    { run: 'replab report -o slide.svg --scene 1', does: 'write the first scene as a slide' },
   ],
   waitMs: () => 600_000,
   async run(context, { args, options }) {
