@@ -71,6 +71,15 @@ export function someOf(ids: readonly string[]): string {
   return ids.length <= 4 ? ids.join(' ') : `${ids.slice(0, 3).join(' ')} and ${ids.length - 3} more`;
 }
 
+export function capitalize(text: string): string {
+  return text.replace(/^./u, (letter) => letter.toUpperCase());
+}
+
+/** Like `capitalize`, but names such as `n1` and `u3` keep their case. */
+export function beginSentence(text: string): string {
+  return /^\p{Ll}+(?:-\p{Ll}+)?[,:]?(?: |$)/u.test(text) ? capitalize(text) : text;
+}
+
 /** The message of an error, or any other thrown value as text. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);

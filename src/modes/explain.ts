@@ -22,6 +22,7 @@ import {
 } from '../cluster/client/trouble.ts';
 import { advise } from '../lib/advice.ts';
 import type { ErrorFacts } from '../cluster/control/errors/facts.ts';
+import { joinWithAnd } from '../lib/text.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
 const ofLeader: readonly ErrorCode[] = [...errorsWithoutLeader, 'selector-empty', 'still-joining'];
@@ -170,7 +171,7 @@ function suspectTrouble(
   if (down.length > 1) {
     const ids = down.map(({ id }) => id);
     return {
-      because: `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)} are down`,
+      because: `${joinWithAnd(ids)} are down`,
       remedy: advise('start', snapshot.cluster, [ids]),
     };
   }

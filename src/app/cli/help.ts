@@ -8,6 +8,7 @@ import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
 import { groupModeOptions, listModesFor, listWordLimits } from '../commands/mode-help.ts';
+import { capitalize } from '../../lib/text.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
 export interface HelpLayout {
@@ -22,7 +23,7 @@ export function commandHelp(command: Command, page: HelpLayout): string {
   const args = Object.values(command.args);
   const modes = listModesFor(command.name);
   const parts = [
-    `${style.bold(typedAs('replab ', called))}${usageLine(command)}\n\n${foldAt(capital(`${command.summary}.`), 0, width)}`,
+    `${style.bold(typedAs('replab ', called))}${usageLine(command)}\n\n${foldAt(capitalize(`${command.summary}.`), 0, width)}`,
     modes === null ? '' : foldAt(`On the built-in nodes, it needs the mode ${modes.join(' or ')}.`, 0, width),
     ...(command.notes ?? []).map((note) =>
       typedAs(note, called)
@@ -163,10 +164,6 @@ function section(
 
 function foldAt(text: string, indent: number, width: number): string {
   return fold(text, width, indent).join('\n');
-}
-
-function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function labelOption(name: string, { short, placeholder }: GlobalOption): string {

@@ -7,6 +7,7 @@ import { meantByExtra, meantByValue, meantOption } from './meant.ts';
 import { globalsOfCommand, type GlobalName } from './global-options.ts';
 import { explainPastedOption, explainPastedSplit } from './pasted-words.ts';
 import { respellLine } from './respell-line.ts';
+import { capitalize } from '../../lib/text.ts';
 
 export interface ParsedCommand {
   readonly input: AnyInput;
@@ -174,6 +175,6 @@ function shortOptionsOf(command: Command): readonly string[] {
 /** `error: something` as a sentence. */
 function sentence(message: string): string {
   const text = message.replace(/^error: /, '').replaceAll('\n', ' ');
-  const said = text.charAt(0).toUpperCase() + text.slice(1);
+  const said = capitalize(text);
   return /[.)]$/.test(said) ? said : `${said}.`;
 }

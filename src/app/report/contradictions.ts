@@ -1,10 +1,10 @@
-import { count, someOf } from '../../lib/text.ts';
+import { count, someOf, beginSentence } from '../../lib/text.ts';
 import { ranOutOfTime, type CheckedClaim } from '../../verify/checkers/check-report.ts';
 import type { Contradiction } from '../page/page-data.ts';
 import type { ClaimName } from '../../verify/checkers/checkers.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import type { JudgedHistory } from './judge-histories.ts';
-import { beginSentence, sayDeed, sayWrite } from './plain-words.ts';
+import { sayDeed, sayWrite } from './plain-words.ts';
 import { sayGap, sayStaleRead, type StaleRead } from './stale-reads.ts';
 
 /** A contradiction whose operations are named by the lines of their history, in rising order. */

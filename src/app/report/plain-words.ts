@@ -1,5 +1,5 @@
 import { formatDuration } from '../../lib/duration.ts';
-import { joinWithAnd } from '../../lib/text.ts';
+import { joinWithAnd, beginSentence } from '../../lib/text.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf, type KeyStep } from '../../verify/history/steps.ts';
 import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
@@ -12,11 +12,6 @@ const mostElements = 4;
 export function namePerson({ session, process, final }: Operation): string | null {
   if (final || session === String(process)) return null;
   return clipText(/^\p{Ll}+$/u.test(session) ? beginSentence(session) : session, mostLetters);
-}
-
-/** Names such as `n1` and `u3` keep their case. */
-export function beginSentence(text: string): string {
-  return text.replace(/^\p{Ll}(?=\p{Ll}*(?:-\p{Ll}+)?(?:[ :]|$))/u, (letter) => letter.toUpperCase());
 }
 
 export function sayValue(value: Value): string {

@@ -1,6 +1,6 @@
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
-import { joinWithAnd } from '../../lib/text.ts';
+import { joinWithAnd, beginSentence } from '../../lib/text.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { isSiblings } from '../../verify/history/value.ts';
 import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
@@ -9,7 +9,6 @@ import { sayTimestamp } from './conflicts.ts';
 import type { TellingMessage } from './message-labels.ts';
 import { isDuring, type TimedOperation } from './operations.ts';
 import {
-  beginSentence,
   namePerson,
   sayDeed,
   sayKey,

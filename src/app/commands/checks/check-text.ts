@@ -7,7 +7,7 @@ import {
   type CheckedClaim,
   type CheckReport,
 } from '../../../verify/checkers/check-report.ts';
-import { count } from '../../../lib/text.ts';
+import { count, capitalize } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 import { listVisibility } from './visibility-text.ts';
@@ -164,9 +164,7 @@ function claimLines(claim: CheckedClaim, width: number, style: Style, columns?: 
     ...lines,
     style.dim(indented(`The claim: ${claim.claim}`)),
     ...(standing === 'violated' && promise !== null ? [indented(`This was promised: ${promise.why}.`)] : []),
-    ...witness.why
-      .map(escapeControls)
-      .map((sentence) => indented(`${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`)),
+    ...witness.why.map(escapeControls).map((sentence) => indented(`${capitalize(sentence)}.`)),
     '',
     ...witness.lanes.map((lane) => `            ${lane}`),
     ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),

@@ -2,6 +2,7 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { endCause } from '../../control/errors/error-row.ts';
 import { findingTrouble } from '../trouble.ts';
+import { capitalize } from '../../../lib/text.ts';
 
 /** A server with several sources can halt for each of them. */
 type HaltingNode = NodeView & { readonly sources?: readonly { readonly halt: string | null }[] | null };
@@ -18,9 +19,6 @@ export function adviseOnHalt(id: NodeId | null, snapshot: Snapshot): string | nu
   const { findings } = snapshot.health.shards[0]!;
   const finding = findings.find((one) => one.node === id && one.manualFix !== undefined);
   const own = finding?.manualFix ?? 'remove the cause that its log names';
-  const advice = endCause(
-    { remedy: findingTrouble(node.id, snapshot)?.remedy },
-    `${own[0]!.toUpperCase()}${own.slice(1)}.`,
-  );
+  const advice = endCause({ remedy: findingTrouble(node.id, snapshot)?.remedy }, `${capitalize(own)}.`);
   return `${id} has halted, and does not catch up by itself. ${advice}`;
 }

@@ -3,6 +3,7 @@ import { quoteWord } from '../../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { advise, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { RowFacts } from './facts.ts';
+import { capitalize } from '../../../lib/text.ts';
 
 export interface ErrorRow<Name extends string> {
   readonly exit: ExitCode;
@@ -41,7 +42,7 @@ export function detail(facts: RowFacts, otherwise: string): string {
   const given = facts.detail;
   if (typeof given !== 'string' || given === '') return otherwise;
   // Capitalizes a word, but not the name of a file or a node.
-  const sentence = /^[a-z]+[ ,]/.test(given) ? given.charAt(0).toUpperCase() + given.slice(1) : given;
+  const sentence = /^[a-z]+[ ,]/.test(given) ? capitalize(given) : given;
   return /[.!?]$/.test(sentence) ? sentence : `${sentence}.`;
 }
 

@@ -1,5 +1,5 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
-import { someOf } from '../../../lib/text.ts';
+import { someOf, beginSentence } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findElectionFinding } from '../../../replication/single-leader/observer/leadership-findings.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
@@ -13,7 +13,7 @@ export function findElectionTrouble(snapshot: Snapshot): Trouble | null {
   const finding = findElectionFinding(snapshot.health.shards[0]?.findings ?? []);
   if (finding === null || finding.next === null) return null;
   const cut = finding.kind === 'election-runs' ? findCuts(snapshot) : null;
-  const text = finding.text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase());
+  const text = beginSentence(finding.text);
   return cut ?? troubleIn({ ...finding, text }, snapshot);
 }
 

@@ -1,4 +1,4 @@
-import { count } from '../../../../lib/text.ts';
+import { count, beginSentence } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { isAcknowledgedWrite } from '../../../observe/anomalies.ts';
 import { safe } from '../../line.ts';
@@ -91,10 +91,7 @@ export function tellFinding({ shards, ascii }: PictureStory, level: Remark['leve
   if (shard === undefined) return null;
   const { text } = shard.findings.find((one) => one.level === level)!;
   // The name of a node keeps its small letter.
-  const sentence =
-    shards.length > 1
-      ? `Shard ${shard.shard}: ${text}`
-      : text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase());
+  const sentence = shards.length > 1 ? `Shard ${shard.shard}: ${text}` : beginSentence(text);
   return { level, text: `${safe(sentence, ascii)}.` };
 }
 
