@@ -4,7 +4,7 @@ import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
 
 type Life = Pick<Recording, 'events' | 'snapshots'>;
 
-/** What became of the acknowledged writes of a history, by the lines of their invocations. */
+/** The fates of the acknowledged writes of a history, by the lines of their invocations. */
 export interface WriteLosses {
   /** The writes that are gone, each with the reason. */
   readonly losses: ReadonlyMap<number, string>;
