@@ -34,6 +34,8 @@ test('leaderless: a look repairs nothing, and the repair by a read is an arrow',
     /─ read repair: x ─+►.*Read repair: n3/,
   );
   expect(await step()).toContain('Siblings: x has "a" and "b"');
+  await step('kill n2 n3', 'wait suspects');
+  expect(await step('expect-exit 8 -- put x c --at n1')).toMatch(/Refused: .*1 of 3 replicas can be reached/);
 });
 
 test('multi-leader: regions are frames, and a conflict names both versions, also in a replay', async () => {
@@ -47,6 +49,7 @@ test('multi-leader: regions are frames, and a conflict names both versions, also
   expect(apart).toMatch(/ eu ╌.* us ╌.*Draft ≠ by al.*Final ≠ by bo.*clock 45m ahead.*✕ cut/);
   const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", written earlier/;
   expect(await step('heal', 'wait converged')).toMatch(lost);
+  expect((await own.run(['watch', '--once'])).stdout).toMatch(/^ ▲ at least 1 acknowledged write is lost/);
   await own.ok('down', '--keep');
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(lost);
 });

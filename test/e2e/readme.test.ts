@@ -39,7 +39,7 @@ test('the commands of the README work from top to bottom, at human speed', { tim
 
   const outputOf = (start: string): string | undefined =>
     stdout.split(/^>>> /m).find((part) => part.startsWith(start));
-  const course = lines.find((line) => line.startsWith('replab lab run'));
+  const course = lines.find((line) => line.startsWith('replab lab next'));
   expect(outputOf('npm run demo')).toMatch(/^hello$/m);
   expect(outputOf('npm run demo')?.trimEnd().split('\n').at(-1)).toBe(`  ${course}`);
   expect(outputOf('replab put seat Alice')).toMatch(/^ok 1@n1\//m);

@@ -28,7 +28,11 @@ function openLine(state: ViewState, words: readonly string[]): Pressed {
 }
 
 function listKeyWords({ state, observed }: Scene): readonly string[] {
-  const key = state.used.key ?? (observed && findLastCommand(observed.now)?.key) ?? 'color';
+  const key =
+    state.used.key ??
+    (observed && findLastCommand(observed.now)?.key) ??
+    observed?.now.keys[0]?.key ??
+    'color';
   return key.startsWith('-') ? ['--', key] : [key];
 }
 

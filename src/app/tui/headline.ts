@@ -32,12 +32,19 @@ export function findingsOf(scene: Scene): readonly News[] {
     return [{ level: 'bad', text: `NO ANSWER from the supervisor for ${silentS}s: this screen is old` }];
   }
   if (snapshot.phase !== 'ready') return [{ level: 'caution', text: health.summary }];
-  const more = [slowText(scene), waitingText(scene), ...health.notes].flatMap((text): readonly News[] =>
-    text === null ? [] : [{ level: 'caution', text }],
+  const more = [describeLosses(scene), slowText(scene), waitingText(scene), ...health.notes].flatMap(
+    (text): readonly News[] => (text === null ? [] : [{ level: 'caution', text }]),
   );
   const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
   if (all.every(({ level }) => level === 'good')) return [{ level: 'good', text: health.summary }];
   return sortByHarm(all);
+}
+
+/** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
+function describeLosses({ observed, health }: Scene): string | null {
+  const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
+  if (lost === 0 || 'lost' in health.facts) return null;
+  return `at least ${count(lost, 'acknowledged write')} ${lost === 1 ? 'is' : 'are'} lost`;
 }
 
 function isOut({ state }: NodeView): boolean {

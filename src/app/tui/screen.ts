@@ -142,7 +142,9 @@ class Screen {
   #lookCloser(): void {
     const { snapshot } = this.#model.seen;
     const { view, zoomed } = this.#model.state;
-    this.#observer.follow(view === 'map' && !zoomed ? this.#whole : null);
+    // The first line of every view counts these losses, so their end must be seen too.
+    const hasLoss = this.#model.seen.observed?.now.operations.some(({ isLost }) => isLost) === true;
+    this.#observer.follow((view === 'map' && !zoomed) || hasLoss ? this.#whole : null);
     const isShown = view === 'keys' && !zoomed;
     if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.look(snapshot);
   }
@@ -186,7 +188,7 @@ async function invoked(
   return {
     ok: true,
     exit,
-    text: linesOf(exit === exitCodes.ok ? out : out + err).join('  ') || nothingSaid(found),
+    text: linesOf(exit === exitCodes.ok ? out : out + err).join(' | ') || nothingSaid(found),
   };
 }
 

@@ -1,7 +1,8 @@
 import { sayCount, sayOrigin, sayTime, type EventSentences } from './sentence.ts';
 
 export const multiLeaderSentences: EventSentences = {
-  conflict: (who, { key, resolution }) => `${who} found a conflict on ${key}: ${resolution}`,
+  conflict: (who, fields) =>
+    `${who} ${'losers' in fields && fields['losers'] !== '' ? 'discarded a write in' : 'found'} a conflict on ${fields['key']}: ${fields['resolution']}`,
   'handler-failed': (who, { key, error }) => `The conflict handler of ${who} failed on ${key}: ${error}`,
   rerouted: (who, { origin, via }) => `${who} asked ${via} for the changes of ${sayOrigin(origin)}`,
   'hop-limit': (who, { change, hops }) =>

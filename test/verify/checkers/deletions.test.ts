@@ -89,7 +89,7 @@ test('a deletion that found nothing wrote nothing, so it cannot be lost', () => 
   const finding = judgeHistory(lostWrites, subjectOf(history, { kind: 'multi-value-register' }), never);
   expect(finding).toMatchObject({
     verdict: 'unknown',
-    reason: expect.stringContaining('0 writes that had to stay'),
+    reason: expect.stringContaining('no write that had to stay'),
   });
 });
 

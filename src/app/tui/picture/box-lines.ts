@@ -100,10 +100,7 @@ export function describeLog({ view, sketch: { log } }: StoryNode, width: number,
     ? [['bad', 'forked']]
     : behind === 0
       ? []
-      : [
-          ['caution', `${lag} behind`],
-          ['caution', `-${lag}`],
-        ];
+      : [['caution', `${lag} behind`]];
   if (log.unit === 'byte') {
     const position: readonly Span[] = [
       ['dim', `at byte ${log.length}`],
@@ -134,7 +131,9 @@ export function describeLog({ view, sketch: { log } }: StoryNode, width: number,
   ];
   if (words.length === 0)
     return firstFitting(width, [...bar, ['dim', from > 0 ? ` ${log.length}` : '']], bar);
-  return firstFitting(width, ...words.map((word) => [...bar, ' ', word]), [words.at(-1)!]);
+  return firstFitting(width, [...bar, ' ', ...words], words, [
+    log.isForked ? words[0]! : ['caution', `-${lag}`],
+  ]);
 }
 
 /** Whatever else is unusual about a node, the most important first. */

@@ -34,6 +34,7 @@ export const mapView: View = (scene, { columns, rows }) => {
     left < leastEventRows || scene.events.length === 0
       ? top
       : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
+    replay === undefined ? 'arrows select a node' : '',
   );
 };
 

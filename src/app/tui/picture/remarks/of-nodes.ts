@@ -63,7 +63,7 @@ export function tellHeldBack({ nodes }: PictureStory): Remark | null {
   if (node === undefined) return null;
   return {
     level: 'caution',
-    text: `${node.id} holds ${count(node.sketch.heldBack!, 'change')} back until the changes before arrive.`,
+    text: `${node.id} holds ${count(node.sketch.heldBack!, 'change')} back, because an earlier one has not arrived.`,
   };
 }
 

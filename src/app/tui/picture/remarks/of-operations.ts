@@ -1,4 +1,5 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
+import { count } from '../../../../lib/text.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
 import {
   findWritten,
@@ -10,6 +11,7 @@ import {
 } from '../../../observe/anomalies.ts';
 import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../observe/observation.ts';
 import { safe } from '../../line.ts';
+import { sortByHarm } from '../../worst-news.ts';
 import type { PictureStory } from '../story.ts';
 import { showText } from '../words.ts';
 import {
@@ -81,7 +83,7 @@ export function tellRepair(story: PictureStory): Remark | null {
   const rest = left.length === 0 ? '' : `; it still differs in ${left.slice(0, 2).join(' and ')}`;
   return {
     level: 'good',
-    text: `Read repair: ${node} had missed ${keys}, and a read brought it up to date${rest}.`,
+    text: `Read repair: ${node} had missed a write of ${keys}, and a read brought it up to date${rest}.`,
     about: reads,
     key: reads[0]!.key,
   };
@@ -126,28 +128,37 @@ export function tellConflict(story: PictureStory): Remark | null {
 }
 
 export function tellLostWrite(story: PictureStory): Remark | null {
+  const asked = new Set(story.news.filter(({ f }) => f === 'read').map(({ key }) => key));
   const lost =
-    listRecent(story).findLast(({ isLost }) => isLost) ??
-    story.operations.findLast(
-      ({ isLost, key }) => isLost && story.news.some((one) => one.f === 'read' && one.key === key),
-    );
+    story.operations.findLast(({ isLost, key }) => isLost && asked.has(key)) ??
+    listRecent(story).findLast(({ isLost }) => isLost);
   if (lost === undefined) return null;
   const others = story.operations.filter(({ isLost }) => isLost).length - 1;
   const text = `Lost write: ${lost.answer!.node} confirmed ${nameSeenWrite(lost, story)} for ${nameSeenKey(lost, story)}, but the cluster went on without it`;
   return {
     level: 'bad',
-    text: `${text}${others > 0 ? `, and without ${others} more` : ''}.`,
+    text: `${text}${others > 0 ? ` and ${count(others, 'other write')}` : ''}.`,
     about: [lost],
     key: lost.key,
   };
 }
 
 export function tellFailure(story: PictureStory): Remark | null {
-  const failed = story.news.slice(-2).findLast(({ answer }) => answer?.error != null);
+  // The command after an unknown outcome may have shown what became of it.
+  const failed = story.news
+    .slice(-2)
+    .findLast(
+      (one) => one.answer?.error != null && (one.answer.outcome === 'fail' || one === story.news.at(-1)),
+    );
   if (failed === undefined) return null;
   const { f, answer } = failed;
   const what = `${nameWho(failed, story)}'s ${f === 'read' ? 'read' : 'write'} of ${nameSeenKey(failed, story)}${answer!.node === null ? '' : ` at ${answer!.node}`}`;
-  const why = showText(answer!.error!.replaceAll('-', ' '), 30, story);
+  const findings = story.shards[0]!.findings.filter(
+    ({ node, level }) => level !== 'good' && (node ?? answer!.node) === answer!.node,
+  );
+  // This code alone does not say which replicas are missing.
+  const finding = answer!.error === 'unavailable' ? sortByHarm(findings)[0] : undefined;
+  const why = showText(finding?.text ?? answer!.error!.replaceAll('-', ' '), 100, story);
   const text =
     answer!.outcome === 'info'
       ? `Unknown outcome: ${what} may or may not take effect`

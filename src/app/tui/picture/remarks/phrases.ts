@@ -41,8 +41,10 @@ export function quoteWritten(write: SeenOperation, story: PictureStory): string 
   return value == null ? `a ${value === null ? 'deletion' : 'change'}` : quoteSeen([value], story);
 }
 
-/** `bob's "Final"`, or only the value if the client has no name. */
+/** `bob's "Final"`, or only the value if the client has no name, or the value is its name. */
 export function nameSeenWrite(write: SeenOperation, story: PictureStory): string {
   const written = quoteWritten(write, story);
-  return write.client === null ? written : `${nameWho(write, story)}'s ${written.replace(/^a /, '')}`;
+  return write.client === null || written.toLowerCase() === `"${write.client.toLowerCase()}"`
+    ? written
+    : `${nameWho(write, story)}'s ${written.replace(/^a /, '')}`;
 }
