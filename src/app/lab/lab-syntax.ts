@@ -1,5 +1,5 @@
 /** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
-import { Lexer, type Token, type TokensList } from 'marked';
+import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 import { Lexer as YamlLexer, Parser as YamlParser } from 'yaml';
 import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
 import { mistake } from './mistake.ts';
@@ -41,6 +41,19 @@ export function checkYamlDepth(file: string, line: number, yaml: string): void {
     if (parser.stack.filter((open) => 'items' in open).length > inputLimits.lab.depth)
       throw mistake(file, at, `The YAML ${tooDeep}`);
   }
+}
+
+/**
+ * Without its closing fence, a block swallows the prose after it, and the first error would point into that prose. The end of
+ * the file may close a block, as in all Markdown. Throws `bad-lab`.
+ */
+export function checkFenceClosed(file: string, line: number, { lang = '', raw, text }: Tokens.Code): void {
+  const fence = /^ {0,3}(`{3,}|~{3,})/.exec(raw)?.[1];
+  if (fence === undefined || !/^(replab|yaml limits)(\s|$)/.test(lang)) return;
+  const hasNextBlock = text.split('\n').some((one) => one.startsWith(fence));
+  const hasNextSection = !raw.trimEnd().endsWith(fence) && /\n\n## .*\n\n/.test(text);
+  if (hasNextBlock || hasNextSection)
+    throw mistake(file, line, `This block is not closed. Add a line with ${fence} at its end.`);
 }
 
 /** Removes the title of the lab from the start of a text, for a screen or a page that shows it elsewhere. */

@@ -3,7 +3,7 @@ import { ExpressionError, parse } from '../../cluster/client/expectation/ast.ts'
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from './exercises/read-tasks.ts';
-import { lexMarkdown } from './lab-syntax.ts';
+import { checkFenceClosed, lexMarkdown } from './lab-syntax.ts';
 import { putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront } from './front-matter.ts';
 import {
@@ -97,6 +97,7 @@ class BodyReader {
   }
 
   private add(section: OpenSection, token: Token, line: number, condition: string | null): void {
+    if (token.type === 'code') checkFenceClosed(this.file, line, token as Tokens.Code);
     // `readTasks` reads the blocks of a task.
     if (token.type === 'code' && section.kind !== 'task') {
       const block = this.block(token as Tokens.Code, line);

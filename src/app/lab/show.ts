@@ -3,7 +3,7 @@ import { fold } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid } from './aid.ts';
 import { wordFor } from './catalogue.ts';
-import { listHandoutSections, writeHandout } from './exercises/handout.ts';
+import { listHandoutSections, removeSolutions, writeHandout } from './exercises/handout.ts';
 import { introduceBlock, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
 import { advise } from '../../lib/advice.ts';
@@ -15,7 +15,7 @@ export function describeLab(
 ): DocumentResult {
   const { name, file, front, engine } = lab;
   const sections = listHandoutSections(lab);
-  const source = writeHandout(lab);
+  const source = removeSolutions(lab);
   return {
     kind: 'document',
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {

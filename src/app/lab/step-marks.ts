@@ -58,6 +58,20 @@ export function readComments(lines: readonly string[]): {
   return { comment, marks };
 }
 
+/** Removes the sentence of each point from a text. The bare mark stays, so the steps are the same. */
+export function blankPoints(text: string): string {
+  let isInPoint = false;
+  const lines = text.split('\n').flatMap((line) => {
+    const [, start, comment] = /^(\s*#+\s*)(.*)$/.exec(line) ?? [];
+    const name = markedLine.exec(comment ?? '')?.[1];
+    if (name === 'show' || name === 'output') return [line];
+    if (comment !== undefined && name === undefined) return isInPoint ? [] : [line];
+    isInPoint = name === 'point';
+    return [isInPoint ? `${start}point:` : line];
+  });
+  return lines.join('\n');
+}
+
 function joinTexts(first = '', second = ''): string {
   return `${first} ${second}`.trim();
 }

@@ -45,3 +45,19 @@ test.for([
   const line = (labTemplate.slice(0, labTemplate.indexOf(right)) + wrong).split('\n').length;
   expect(() => read(labTemplate.replace(right, wrong))).toThrow(`one.md:${line} `);
 });
+
+test('each missing closing fence is reported at the start of its block', () => {
+  const lines = labTemplate.split('\n');
+  const ends = [...lines.keys()].filter((i) => lines[i] === '```');
+  expect(ends).toHaveLength(8);
+  for (const end of ends) {
+    const line = lines.slice(0, end).findLastIndex((one) => one.startsWith('```')) + 1;
+    const facts = expect.objectContaining({ line, detail: expect.stringContaining('block is not closed') });
+    expect(() => read(lines.toSpliced(end, 1).join('\n'))).toThrow(expect.objectContaining({ facts }));
+  }
+});
+
+test('a handout keeps the mark of a point, but no line of its sentence', () => {
+  const longer = read(labTemplate.replace(/# point: .*/, '$&\n# show: x\n# It is stale.'));
+  expect(writeHandout(longer)).toContain('\n# point:\n# show: x\nget x');
+});

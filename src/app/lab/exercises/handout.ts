@@ -1,8 +1,14 @@
 import { createHash } from 'node:crypto';
 import { chaptersOf, listPlainExplanations, type Lab, type LabPart, type Section } from '../lab.ts';
+import { blankPoints } from '../step-marks.ts';
+
+/** The file for students. It also lacks the sentences of points, because they answer the questions above them. */
+export function writeHandout(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>): string {
+  return blankPoints(removeSolutions(lab));
+}
 
 /** The Markdown of a lab without the example answers of its tasks, and without the ticks and explanations of plain questions. */
-export function writeHandout({
+export function removeSolutions({
   source,
   tasks,
   sections,
@@ -48,9 +54,12 @@ export function digestLab(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>): stri
   );
 }
 
-/** In answer files from before 0.2.0, the digest includes trailing spaces. */
+/** In older answer files, the digest includes the sentences of points, and before 0.2.0 also trailing spaces. */
 export function isDigestOf(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>, digest: string): boolean {
-  return digest === digestLab(lab) || digest === digestLines(writeHandout(lab).split('\n'));
+  const lines = removeSolutions(lab).split('\n');
+  return [digestLab(lab), digestLines(lines), digestLines(lines.map((line) => line.trimEnd()))].includes(
+    digest,
+  );
 }
 
 function digestLines(lines: readonly string[]): string {
