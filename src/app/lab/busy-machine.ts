@@ -77,8 +77,8 @@ export class BusyWatch {
     // Without load, a stall can also come from Ctrl-Z or from a laptop that slept.
     const state = worst === undefined ? 'busy or asleep' : 'busy';
     const busy =
-      `This machine was ${state}: ${facts.join(', and ')}. That slows nodes down and fires timeouts, so it may be the cause. ` +
-      'Try the lab again when the machine is quieter.';
+      `This machine was ${state}: ${facts.join(', and ')}. That slows nodes down and fires timeouts. ` +
+      'If this step depends on timing, try the lab again when the machine is quieter.';
     return { busy };
   }
 }

@@ -6,6 +6,8 @@ import type { LabAid } from '../../../src/app/lab/aid.ts';
 import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
 import { runGradeAction } from '../../../src/app/lab/exercises/grade.ts';
 import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
+import { proveTasks } from '../../../src/app/lab/exercises/prove-tasks.ts';
+import type { LabRun } from '../../../src/app/lab/lab-run.ts';
 import { Talk, type Talking } from '../../../src/app/lab/exercises/talk.ts';
 import { TaskSession } from '../../../src/app/lab/exercises/task-session.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
@@ -101,11 +103,21 @@ test.for([true, false])('a check advises `wait` only if pauses reach the goal: %
   expect(text.includes('add a `wait`')).toBe(helps);
 });
 
-test('a terminal pauses once after a verdict, and keeps a line that is typed then', async () => {
-  const talk = openTalk(['put x 1']);
+test('a terminal pauses once after a verdict, and takes no answer from a line that is typed then', async () => {
+  const talk = openTalk(['b', 'put x 1']);
   expect(await print(talk.pauseAfterVerdict())).toBe('');
   talk.verdict({ verdict: 'right', why: null });
-  expect(await print(talk.pauseAfterVerdict())).toBe('Press Enter to go on.');
+  expect(await print(talk.pauseAfterVerdict())).toBe(
+    'Press Enter to go on.\n"b" does not count as an answer.',
+  );
   expect(await print(talk.pauseAfterVerdict())).toBe('');
   expect(await talk.ask().next()).toEqual({ done: true, value: 'put x 1' });
+});
+
+test('a solution that misses its goal is not blamed on the load of the machine', async () => {
+  const settings = { ...scriptGoal(() => false), meter: () => () => ({ load: 30, cores: 2, stallMs: 0 }) };
+  const texts: string[] = [];
+  await proveTasks({ lab, runDir: { dir: tempDir() } } as LabRun, settings, ({ said }) => texts.push(said));
+  expect(texts.at(-1)).toContain('wrong; expected right');
+  expect(texts.at(-1)).not.toContain('busy');
 });

@@ -39,7 +39,8 @@ export async function proveTasks(
               `${subject}${lines.length > 0 && judged.step !== null ? ` in line ${line}` : ''}: ${answerWords[judged.verdict]}; expected ${expected}`,
               judged.why,
               judged.step?.said,
-              judged.step?.busy,
+              // The judge has ruled out a stall before it calls an answer wrong.
+              judged.verdict === 'unknown' ? judged.step?.busy : null,
             ];
       const ms = Math.round(performance.now() - began);
       const at = verdict === 'passed' ? line : (judged.step?.line ?? line);

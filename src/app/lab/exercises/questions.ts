@@ -1,6 +1,7 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { LabPlayer, type LabSettingsOf } from '../lab-player.ts';
 import {
+  blocksOf,
   chaptersOf,
   explanationsOf,
   findTickedAnswer,
@@ -12,6 +13,7 @@ import {
 } from '../lab.ts';
 import type { LabStep } from '../lab-run.ts';
 import { saidWithBusy } from '../step-output.ts';
+import { plainAnswerLines, plainCommandText } from '../plain-command.ts';
 import { blankOut } from '../placeholders.ts';
 import { headingPage } from '../show.ts';
 import { answerLetters, type AnswerFile } from './answer-file.ts';
@@ -96,7 +98,7 @@ export async function* askQuestions(
         : talk.verdict(judged);
       if (steps.length > 0) yield* talk.pauseAfterVerdict('Press Enter to see why.');
       if (talk.isOver) return;
-      for (const step of steps) yield* showStep(step, talk);
+      for (const step of steps) yield* showStep(lab, step, talk);
       for (const { heading, text } of played.after) yield talk.text(`${headingPage(heading)}\n\n${text}`);
       talk.holdScreen();
     }
@@ -106,12 +108,16 @@ export async function* askQuestions(
 }
 
 /** A check that has passed shows only the author's sentence. */
-function* showStep(step: LabStep, talk: Talk): Generator<ReturnType<Talk['output']>> {
+function* showStep(lab: Lab, step: LabStep, talk: Talk): Generator<ReturnType<Talk['output']>> {
   const { text, comment, verdict } = step;
   if (comment !== null) yield talk.output(`# ${comment}`, 'dim');
   if (verdict === 'passed' && text.startsWith('expect ')) return;
-  yield talk.output(`$ ${text}`, 'dim');
-  yield talk.output(saidWithBusy(step));
+  const command = blocksOf(lab)
+    .flatMap(({ commands }) => commands)
+    .find(({ line }) => line === step.line);
+  const isPlain = talk.isTerminal && verdict === 'passed' && command !== undefined;
+  yield talk.output(`$ ${isPlain ? plainCommandText(command) : text}`, 'dim');
+  yield talk.output(isPlain ? plainAnswerLines(command, step).join('\n') : saidWithBusy(step));
 }
 
 function openQuestions(lab: Lab, settingsOf: LabSettingsOf): LabPlayer {

@@ -27,8 +27,6 @@ export class Talk {
   isOver = false;
   /** The student has typed nothing since the last verdict. */
   #isVerdictNew = false;
-  /** A line that the student typed during a pause. */
-  #ahead: string | null = null;
 
   constructor(aid: LabAid, typed: TypedLines, signal: AbortSignal) {
     this.#aid = aid;
@@ -45,7 +43,10 @@ export class Talk {
     if (!this.#isVerdictNew || !this.isTerminal || this.isOver) return;
     this.#isVerdictNew = false;
     yield this.output(prompt, 'dim');
-    this.#ahead = (await this.#readLine()) || null;
+    // The student has not seen the next question yet, so this line cannot be its answer.
+    const line = await this.#readLine();
+    if (line && line !== 'quit')
+      yield this.output(`${JSON.stringify(line)} does not count as an answer.`, 'dim');
   }
 
   /** Makes the next pause wait as it does after a verdict. */
@@ -54,10 +55,9 @@ export class Talk {
   }
 
   async #readLine(): Promise<string | null> {
-    const typed = this.#ahead ?? (await this.#typed.next())?.trim();
+    const typed = (await this.#typed.next())?.trim();
     // A single word is never a key or a value.
     const line = typed?.replace(/^[a-z]+$/i, lowerAscii) ?? null;
-    this.#ahead = null;
     this.#signal.throwIfAborted();
     this.isOver = line === null || line === 'quit';
     return line;
