@@ -3,7 +3,7 @@ import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts
 import { openLab } from '../lab/catalogue.ts';
 import { openLabTasks, runLabAction } from '../lab/labs.ts';
 import { findCoursePlace, findStanding } from '../lab/standing.ts';
-import { areOnlyTasksLeft } from '../lab/progress.ts';
+import { areOnlyTasksLeft, saveTourChoice } from '../lab/progress.ts';
 import type { Host } from './host.ts';
 import { labAid } from './lab-aid.ts';
 import type { Output } from './output.ts';
@@ -27,6 +27,7 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
     await outlets.print(await runLabAction(one, context, aid));
   if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
 
+  if (asked.action === 'next') saveTourChoice(root, asked.tour);
   // An engine and a report belong to the lab that the user has named.
   const askFor = (next: { readonly name: string } | null): LabAsked | null =>
     next === null

@@ -4,7 +4,7 @@ import { labRoots } from '../../cluster/control/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { findStanding, type CourseStanding } from '../lab/standing.ts';
+import { findStanding, isOnTour, numberInTrack, type CourseStanding } from '../lab/standing.ts';
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 
@@ -21,7 +21,7 @@ export function readWelcome(findRoot: () => string, page: HelpLayout): string {
   return welcomeText(
     findClusters(findRoot),
     page,
-    tryOr(() => findStanding(findRoot(), false), null),
+    tryOr(() => findStanding(findRoot(), isOnTour(findRoot())), null),
   );
 }
 
@@ -113,9 +113,10 @@ function suggestions(
 
 function courseSuggestion(standing: CourseStanding | null): readonly [string, string] {
   if (standing === null) return ['replab lab next', 'start the course'];
-  const { done, total, next } = standing;
+  const { track, done, total, next } = standing;
   if (next === null) return ['replab lab list', `you have done all ${total} labs of the course`];
-  const place = `lab ${next.number} of ${total}, ${next.name}`;
+  const place = `${numberInTrack(track, next.number)} of ${total}, ${next.name}`;
+  if (track === 'tour') return ['replab lab next --tour', `go on with ${place}`];
   return ['replab lab next', done === 0 ? `start the course: ${place}` : `go on with ${place}`];
 }
 

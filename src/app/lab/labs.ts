@@ -27,6 +27,7 @@ import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
 import { markLabDone } from './progress.ts';
+import { isOnTour } from './standing.ts';
 import { reportStanding, tellLabFinished, tellLabLeft } from './standing-text.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
@@ -58,7 +59,11 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
   switch (action) {
     case 'status':
     case 'next':
-      return reportStanding(context.root, asked.tour, aid);
+      return reportStanding(
+        context.root,
+        asked.tour || (asked.action === 'status' && isOnTour(context.root)),
+        aid,
+      );
     case 'list':
       return asked.coverage
         ? listCoverage(dir ?? ownLabs(), aid.columns)

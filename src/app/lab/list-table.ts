@@ -35,7 +35,10 @@ export function drawLabList(labs: readonly ListedLab[], layout: ListLayout): str
       ...(hasParts ? [style.bold(drawPartHeading(members))] : []),
       ...members.flatMap((one) => lines.get(one) ?? []),
     ]);
-  const sum = `${labs.filter(({ done }) => done).length} of ${count(labs.length, 'lab')} done, ${sumMinutes(labs.filter(({ done }) => !done))} left.`;
+  // The user's own labs are no part of the course, and their heading counts them.
+  const counted = hasParts ? labs.filter(({ part }) => part !== null) : labs;
+  const left = counted.filter(({ done }) => !done);
+  const sum = `${counted.length - left.length} of ${count(counted.length, 'lab')} done, ${sumMinutes(left)} left.`;
   const all = drawLabRows(labs, next, layout, fold);
   const whole = [
     all.head,

@@ -9,6 +9,7 @@ type Words = Pick<CommandLine, 'words'>;
 interface AnswerFacts {
   readonly error?: object;
   readonly found?: boolean;
+  readonly moved?: readonly unknown[];
   /** `expect-exit` reports the exit code and the document of its command. */
   readonly seen?: number;
   readonly document?: AnswerFacts | null;
@@ -39,6 +40,12 @@ export function nameOfCommand({ words }: Words): string {
 export function isReporting(command: Words): boolean {
   const name = nameOfCommand(command);
   return reporting.has(name) || (['sink', 'token'].includes(name) && command.words.includes('show'));
+}
+
+/** A node refused the command, or a read had to move on to another node. */
+export function wasTurnedAway({ exit, document }: Pick<LabStep, 'exit' | 'document'>): boolean {
+  const { seen = exit, moved } = (document ?? {}) as AnswerFacts;
+  return seen === exitCodes.refused || Boolean(moved?.length);
 }
 
 /** The line as a person would type it: without `!`, `expect-exit` and `--save`. */

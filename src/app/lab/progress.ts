@@ -1,8 +1,9 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
 
 /** The progress of a reader in a lab. */
@@ -97,6 +98,22 @@ export function saveProgress(
     // The disk may be full or read-only.
     rmSync(temporary, { force: true });
   }
+}
+
+/** This empty file exists while the last `lab next` was one with `--tour`. */
+const tourMark = '.lab-tour';
+
+export function hasChosenTour(root: string): boolean {
+  return existsSync(join(root, tourMark));
+}
+
+/** Ignores write errors, as `saveProgress` does. */
+export function saveTourChoice(root: string, isTour: boolean): void {
+  tryOr(() => {
+    if (!isTour) return rmSync(join(root, tourMark), { force: true });
+    makePrivateDir(root);
+    writeFileSync(join(root, tourMark), '', { mode: 0o600 });
+  }, undefined);
 }
 
 /** The file is beside the directories of clusters, and no cluster can have its name. */

@@ -1,6 +1,6 @@
 import { advise } from '../../lib/advice.ts';
 import { fold } from '../../lib/fold.ts';
-import { count } from '../../lib/text.ts';
+import { capitalize, count } from '../../lib/text.ts';
 import type { DocumentResult, StreamItem } from '../commands/command.ts';
 import type { Style } from '../commands/style.ts';
 import type { LabAid } from './aid.ts';
@@ -11,6 +11,7 @@ import {
   findCoursePlace,
   findStanding,
   labelCoursePlace,
+  numberInTrack,
   type CourseStanding,
 } from './standing.ts';
 import { findCoursePart, tourLabs } from './syllabus.ts';
@@ -30,7 +31,7 @@ export function reportStanding(
   const sentences = [
     next === null
       ? `You have done every lab of the ${standing.track}.`
-      : `Lab ${next.number} of ${standing.total} is next: ${next.name} (${count(next.minutes, 'minute')})`,
+      : `${capitalize(numberInTrack(standing.track, next.number))} of ${standing.total} is next: ${next.name} (${count(next.minutes, 'minute')})`,
     ...(next === null ? [] : [next.title]),
     ...(tour.next === null
       ? []

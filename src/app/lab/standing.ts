@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { findLabFile, isOwnLab, ownLabs } from '../commands/shared/lab-names.ts';
 import type { Lab } from './lab.ts';
-import { readProgress } from './progress.ts';
+import { hasChosenTour, readProgress } from './progress.ts';
 import { courseLabs, findCoursePart, tourLabs } from './syllabus.ts';
 
 /** How far a reader is in the course, or in the tour. Numbers count from 1, within that track. */
@@ -32,6 +32,16 @@ export function findStanding(root: string, isTour: boolean, after: string | null
   };
 }
 
+/** The reader has chosen the tour, and has not finished it. */
+export function isOnTour(root: string): boolean {
+  return hasChosenTour(root) && findStanding(root, true).next !== null;
+}
+
+/** Such as "lab 14" and "stop 3". A lab has only its number in the course, which `lab run` takes, so the tour counts stops. */
+export function numberInTrack(track: CourseStanding['track'], number: number): string {
+  return `${track === 'tour' ? 'stop' : 'lab'} ${number}`;
+}
+
 /** Null for a user's own file. */
 export function findCoursePlace(
   root: string,
@@ -53,7 +63,7 @@ export function labelCoursePlace({ track, number, total }: CoursePlace): string 
 export function describeCoursePlace(place: CoursePlace | null, called: string): readonly string[] {
   if (place === null) return [];
   const { track, number, total, done, next } = place;
-  const here = `This was lab ${number} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
+  const here = `This was ${numberInTrack(track, number)} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
   if (next !== null)
     return [here, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
   return track === 'tour' ? [here, `The whole course: ${called} lab next`] : [here];

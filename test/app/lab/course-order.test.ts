@@ -1,13 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readWelcome } from '../../../src/app/cli/welcome.ts';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
 import { drawLabList } from '../../../src/app/lab/list-table.ts';
 import { findCoursePlace, findDoneLabs, findStanding } from '../../../src/app/lab/standing.ts';
-import { areOnlyTasksLeft, markLabDone, noProgress, saveProgress } from '../../../src/app/lab/progress.ts';
+import {
+  areOnlyTasksLeft,
+  markLabDone,
+  noProgress,
+  saveProgress,
+  saveTourChoice,
+} from '../../../src/app/lab/progress.ts';
 import { courseLabs, courseParts, findCoursePart, tourLabs } from '../../../src/app/lab/syllabus.ts';
 import { builtInEngine } from '../../../src/model/spec.ts';
 import { tempDir } from '../../support/until.ts';
@@ -111,4 +118,23 @@ test.for(courseParts)('in the part $title, the list and its advice fit 80×24', 
   expect(text.split('\n').length).toBeLessThanOrEqual(21);
   expect(text).not.toMatch(/.{81}/);
   for (const word of [...part.labs, ...courseParts.map(({ title }) => title)]) expect(text).toContain(word);
+});
+
+test('a bare `replab` offers the tour until the reader finishes it or chooses the course', () => {
+  const root = tempDir();
+  const welcomeAfter = (isTour: boolean): string => {
+    saveTourChoice(root, isTour);
+    return readWelcome(() => root, { style: plain, width: 80, called: 'replab' });
+  };
+  markLabDone(root, labs[0]!);
+  expect(welcomeAfter(true)).toContain(`lab next --tour  go on with stop 2 of 8, ${tourLabs[1]}`);
+  expect(welcomeAfter(false)).toContain('go on with lab 2 of');
+  for (const name of tourLabs) markLabDone(root, openLab(null, name));
+  expect(welcomeAfter(true)).toContain('go on with lab 2 of');
+});
+
+test("the sum of the course leaves out the user's own labs", () => {
+  const own = { lab: labs[0]!, number: null, part: null, done: true, progress: null };
+  const layout = { columns: 80, rows: null, hasParts: true, style: plain };
+  expect(drawLabList([{ ...own, number: 1, part: 'One' }, own], layout)).toContain('1 of 1 lab done');
 });

@@ -74,7 +74,8 @@ export const labKeys: readonly LabKey[] = [
       return null;
     },
   },
-  { keys: ['b', 'left', 'backspace'], footer: 'back', applies: canGoBack, press: back },
+  // The footer names Left, because `b` is an answer at an open question.
+  { keys: ['left', 'b', 'backspace'], footer: 'back', applies: canGoBack, press: back },
   {
     keys: ['d'],
     footer: ({ view }) => (view === 'details' ? 'fold' : 'details'),

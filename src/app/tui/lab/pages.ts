@@ -1,6 +1,6 @@
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
-import type { CoursePlace } from '../../lab/standing.ts';
+import { numberInTrack, type CoursePlace } from '../../lab/standing.ts';
 import { plainCommandText } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
@@ -125,7 +125,7 @@ export function endPage(model: LabModel): readonly Line[] {
   return spaced(
     prose(
       model,
-      `You have finished ${player.lab.tasks.length > 0 ? 'the questions of ' : ''}**${player.lab.front.title}**.${scored}`,
+      `You have finished ${player.lab.tasks.length > 0 ? 'the questions of ' : ''}"**${player.lab.front.title}**".${scored}`,
     ),
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
     place === null ? [] : placeLines(model, place),
@@ -135,12 +135,17 @@ export function endPage(model: LabModel): readonly Line[] {
 
 function placeLines(model: LabModel, { track, number, total, done, part }: CoursePlace): readonly Line[] {
   return [
-    ...prose(model, `This was lab ${number} of ${total} in the ${track}, from the part "${part}".`),
+    ...prose(
+      model,
+      `This was ${numberInTrack(track, number)} of ${total} in the ${track}, from the part "${part}".`,
+    ),
     indented([...drawBar(model, done, total), `  ${done} of ${total} done`]),
   ];
 }
 
 function describeFollowing({ following, place }: LabModel): string {
   if (following === 'the tasks') return 'Enter goes on to the tasks of this lab.';
-  return place?.next ? `Enter goes on to lab ${place.next.number}, **${place.next.name}**.` : '';
+  return place?.next
+    ? `Enter goes on to ${numberInTrack(place.track, place.next.number)}, **${place.next.name}**.`
+    : '';
 }

@@ -1,6 +1,12 @@
 import { count } from '../../../lib/text.ts';
 import { withheldAnswerText } from '../../lab/lab.ts';
-import { isReporting, nameOfCommand, plainAnswerLines, plainCommandText } from '../../lab/plain-command.ts';
+import {
+  isReporting,
+  nameOfCommand,
+  plainAnswerLines,
+  plainCommandText,
+  wasTurnedAway,
+} from '../../lab/plain-command.ts';
 import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/step-screen.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
 import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
@@ -79,9 +85,12 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
     const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(note, ascii)})`]];
     return widthOfLine(noted) <= size.columns ? [...answered.slice(0, -1), noted] : null;
   };
-  const below = brevity.hasNotes
-    ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
-    : null;
+  // At a point, the reason for a refusal or a detour is often the answer to the question.
+  const isNeeded = paint === 'point' && wasTurnedAway(model.stepAt(item.command.line)!);
+  const below =
+    brevity.hasNotes || isNeeded
+      ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
+      : null;
   return addNote(notes.join('; ')) ?? below ?? addNote(notes[0]!.split('; ')[0]!) ?? answered;
 }
 
