@@ -114,16 +114,18 @@ export class LabTranscript {
     };
   }
 
-  /** The commands before the first heading only prepare the cluster, so they are no scene. */
+  /** The commands before the first heading only prepare the cluster, so they are no scene. A repeated heading continues its scene. */
   #listScenes(): LabPage['scenes'] {
     const timesOf = ({ commands }: Block): readonly TimeRange[] =>
       commands.flatMap(({ line }) => this.#commands.get(line)?.during ?? []);
-    return this.#lab.sections.flatMap(({ heading, parts }) => {
+    const scenes: LabPage['scenes'][number][] = [];
+    for (const { heading, parts } of this.#lab.sections) {
       const times = parts.flatMap((part) => (part.kind === 'block' ? timesOf(part.block) : []));
-      return heading === null || times.length === 0
-        ? []
-        : [{ title: heading, fromMs: times[0]!.fromMs, toMs: times.at(-1)!.toMs }];
-    });
+      if (heading === null || times.length === 0) continue;
+      const { fromMs } = scenes.at(-1)?.title === heading ? scenes.pop()! : times[0]!;
+      scenes.push({ title: heading, fromMs, toMs: times.at(-1)!.toMs });
+    }
+    return scenes;
   }
 }
 

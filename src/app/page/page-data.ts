@@ -138,6 +138,8 @@ export interface PageEvent {
   /** `detail` events are many, and get a label only if there is room after all others. */
   readonly kind: 'election' | 'crash' | 'loss' | 'command' | 'detail';
   readonly name: string;
+  /** The name in plain words. */
+  readonly title?: string;
   readonly text: string;
   /** The label of a `loss`, without its reason. */
   readonly short?: string;

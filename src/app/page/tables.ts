@@ -143,14 +143,14 @@ function writeHappenings(timeline: Timeline, id: string): MarkupChild {
   const spans = (['faults', 'alarms', 'states'] as const).flatMap((list) =>
     timeline[list].map((span, index) => ({ lane: null, ...span, subject: { list, index } })),
   );
-  const events = timeline.events.flatMap(({ atMs, kind, lane, name, text }, index) =>
+  const events = timeline.events.flatMap(({ atMs, kind, lane, name, title = name, text }, index) =>
     kind === 'detail'
       ? []
       : {
           fromMs: atMs,
           toMs: null,
           lane,
-          text: text.startsWith(name) ? text : `${name} ${text}`,
+          text: text.startsWith(title) ? text : `${title}: ${text}`,
           subject: { list: 'events' as const, index },
         },
   );

@@ -1,3 +1,4 @@
+import { sayEpoch } from '../../model/event-sentences/sentence.ts';
 import { faultKinds } from '../../faults/faults.ts';
 import { describeEvent } from '../../model/event-sentences/describe-event.ts';
 import { processEndings, type ClusterEvent } from '../../model/event.ts';
@@ -22,9 +23,9 @@ const kindByName = new Map(
 
 /** A label in the diagram has little room. Other events get their whole sentence. */
 const labels: Readonly<Record<string, (fields: ClusterEvent['fields']) => string>> = {
-  promoted: ({ epoch }) => `takes over as ${epoch}`,
+  promoted: ({ epoch }) => `takes over in ${sayEpoch(epoch)}`,
   'stepped-down': ({ why }) => (why === undefined ? 'steps down' : `steps down: ${why}`),
-  'failover-detected': () => 'timeout',
+  'failover-detected': () => 'hears no leader',
   killed: () => 'killed',
   stopped: () => 'stopped',
   paused: () => 'paused',
@@ -36,17 +37,40 @@ const labels: Readonly<Record<string, (fields: ClusterEvent['fields']) => string
   'load-stopped': ({ id }) => `load ${id} ends`,
 };
 
+/** The words on a flag, for names that are no plain English even without their hyphens. */
+const titles = new Map(
+  Object.entries({
+    config: 'new settings',
+    set: 'settings changed',
+    designated: 'new synchronous follower',
+    expired: 'fault ended',
+    'failover-chosen': 'chosen as leader',
+    'failover-detected': 'hears no leader',
+    'failover-reconfigured': 'failover done',
+    layout: 'keys move',
+    members: 'members changed',
+    'split-brain-seen': 'sees another leader',
+    'stamp-ignored': 'distrusts a clock',
+    subscribed: 'follower connected',
+    suspected: 'suspects a node',
+    unsuspected: 'hears a node again',
+    'write-unknown': 'outcome unknown',
+  }),
+);
+
 export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> {
   const { name, tMs, fields } = event;
   const { key, text } = fields;
   const kind = kindByName.get(name) ?? 'detail';
   const label = Object.hasOwn(labels, name) ? labels[name]!(fields) : describeEvent(event);
+  const title = titles.get(name) ?? name.replaceAll('-', ' ');
   return {
     atMs: tMs,
     kind,
     name,
+    title,
     text: typeof text === 'string' ? text : label,
-    short: name === 'conflict' ? `conflict on ${key}` : name === 'discarded' ? label : name,
+    short: name === 'conflict' ? `conflict on ${key}` : name === 'discarded' ? label : title,
     key: typeof key === 'string' ? key : null,
   };
 }

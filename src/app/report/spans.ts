@@ -1,3 +1,4 @@
+import { sayEpoch } from '../../model/event-sentences/sentence.ts';
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { faultKinds } from '../../faults/faults.ts';
 import { processEndings, type ClusterEvent } from '../../model/event.ts';
@@ -110,7 +111,7 @@ class NodeTracker {
       this.#endLead(node, shard, tMs);
       const ofShard = 'shard' in fields ? ` shard ${shard}` : '';
       if (name === 'promoted')
-        this.#beginLead(node, shard, tMs, `leads${ofShard} in epoch ${fields['epoch']}`);
+        this.#beginLead(node, shard, tMs, `leads${ofShard} in ${sayEpoch(fields['epoch'])}`);
     }
   }
 

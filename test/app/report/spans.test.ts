@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { describePageEvent } from '../../../src/app/report/events.ts';
 import { listFaultRanges, listNodeSpans, listSplitBrains } from '../../../src/app/report/spans.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { createLeaderPage } from '../../../src/replication/single-leader/observer/page.ts';
@@ -31,9 +32,9 @@ describe('the states of nodes', () => {
       ),
     );
     expect(lines).toEqual([
-      'n1 leads in epoch 1@n1 0-400',
+      'n1 leads in epoch 1 0-400',
       'n1 paused 100-300',
-      'n2 leads in epoch 2@n2 200-500',
+      'n2 leads in epoch 2 200-500',
       'n2 killed 500-1000',
     ]);
     expect(listSplitBrains(spans, 1)).toEqual([{ fromMs: 200, toMs: 400, text: '2 nodes lead: n1, n2' }]);
@@ -55,7 +56,7 @@ describe('the states of nodes', () => {
   test('a snapshot shows a leader that has restarted, but an answer from before the restart does not', () => {
     const events = tellEvents(['n1', 'promoted', { epoch: '1@n1' }], ['n1', 'killed'], ['n1', 'started']);
     expect(listSpans(events, [answeredAt(50, 250), answeredAt(290, 300)]).lines).toEqual([
-      'n1 leads in epoch 1@n1 0-100',
+      'n1 leads in epoch 1 0-100',
       'n1 killed 100-200',
       'n1 leads 300-1000',
     ]);
@@ -75,4 +76,17 @@ test('a fault ends when it is healed or replaced, at a reset, or with the record
     ({ text, fromMs, toMs }) => `${text} ${fromMs}-${toMs}`,
   );
   expect(ranges).toEqual(['a 0-300', 'b 100-200', 'c 200-400', 'd 500-1000']);
+});
+
+test('a page names events and epochs in plain words', () => {
+  const events = tellEvents(
+    ['n1', 'split-brain-seen'],
+    ['n1', 'lease-lapsed'],
+    ['n1', 'promoted', { epoch: '5@n1.3' }],
+  );
+  expect(events.map(describePageEvent)).toMatchObject([
+    { title: 'sees another leader' },
+    { title: 'lease lapsed' },
+    { text: 'takes over in epoch 5' },
+  ]);
 });

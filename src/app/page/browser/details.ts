@@ -21,9 +21,9 @@ export function describeSubject(timeline: Timeline, { list, index }: PageSubject
       return [message.text, describeJourney(timeline, message), timeline.messageClasses[message.class]!.name];
     }
     case 'events': {
-      const { name, text, lane, atMs } = timeline.events[index]!;
+      const { name, title = name, text, lane, atMs } = timeline.events[index]!;
       return [
-        name,
+        title,
         `${lane === null ? '' : `on ${nameLane(timeline, lane)} `}at ${printInstant(atMs)}`,
         text,
       ];

@@ -106,12 +106,12 @@ function listEventFlags(
   });
   return [...groups.values()].flatMap((group): [number, LaneFlag][] => {
     const index = group[0]!;
-    const { lane, atMs, kind, name, text, short = text } = timeline.events[index]!;
+    const { lane, atMs, kind, name, title = name, text, short = text } = timeline.events[index]!;
     const isSelected = isChosen(index);
     if (kind === 'detail' && !isSelected && !hasRoomForDetails) return [];
     const flag: LaneFlag = {
       x: viewport.toX(atMs),
-      text: kind === 'loss' && group.length === 1 ? short : name,
+      text: kind === 'loss' && group.length === 1 ? short : title,
       remark: group.length > 1 ? ` ×${group.length}` : '',
       style: `event ${kind}${isSelected ? ' followed' : ''}`,
       priority: flagPriorities[isSelected ? 'selected' : eventPriorities[kind]],
