@@ -162,8 +162,8 @@ describe('past a limit', () => {
     ['YAML in blocks', '[]', `\n${nest('- ', '', 20_000)}`],
     ['quotations', 'What it is about', nest('>', '', 5000)],
     ['emphasis', 'What it is about', nest('*', '*', 200)],
-    ['brackets of an expression', 'cut.event', nest('(', ')', 20_000)],
-    ['operators of an expression', 'cut.event', nest('1+', '', 300)],
+    ['brackets of an expression', 'write.at.text', nest('(', ')', 20_000)],
+    ['operators of an expression', 'write.at.text', nest('1+', '', 300)],
   ] as const)('a lab is refused for nested %s', async ([, plain, deep]) => {
     expect(await refusalOf(() => readLab('one', 'one.md', skeleton.replace(plain, deep)))).toMatch(
       /^3 .*nested too deeply/,

@@ -67,11 +67,11 @@ n3 is cut off from the others, and a client writes x. What does another client r
 
 \`\`\`replab weak
 # What the others send to n3 is held back. Clients still reach n3.
-isolate n3 --save cut
+isolate n3
 put x new --save write
 # point: The write was confirmed, and n3 still returns the old value.
 get x --read n3 --save stale
-# n3 still answers with the old value, because one entry of the log has not arrived.
+# One entry of the log has not arrived at n3.
 expect 'stale.value = "old" and nodes[id="n3"].lag.entries = 1'
 \`\`\`
 
@@ -95,7 +95,7 @@ expect 'fresh.value = "new"'
 
 ## Explain
 
-n3 was cut off (event {{ cut.event }}) when x became "new" at {{ write.at.text }}. It answered with what it had,
+n3 was cut off when x became "new" at {{ write.at.text }}. It answered with what it had,
 "{{ stale.value }}": a follower that hears nothing cannot know that it is behind. When the connection was back, n3 received
 the missing entry, and answered "{{ fresh.value }}".
 

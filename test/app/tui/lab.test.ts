@@ -364,3 +364,9 @@ test('a question without commands has a page for its answer, and none for an exp
   await press(model, 'enter');
   expect(model).toMatchObject({ at: 1, page: 'question' });
 });
+
+test('a point keeps the reason for a refusal, also where room is short', async () => {
+  const own = readLab('one', 'one.md', readFileSync(join(root, 'labs/leader-follower.md'), 'utf8'));
+  const shots = await Array.fromAsync(walk(modelOf(80, 20, { player: fakePlayer(own) })));
+  expect(shots.find((shot) => shot.includes('The answer is'))).toContain('It is a follower.');
+});
