@@ -45,6 +45,6 @@ test('the commands of the README work from top to bottom, at human speed', { tim
   expect(outputOf('replab put seat Alice')).toMatch(/^ok 1@n1\//m);
   expect(outputOf('replab put seat Bob')).toMatch(/^ok 2@n2\//m);
   expect(outputOf('replab heal')).toContain('1 acknowledged write is lost');
-  expect(outputOf('replab heal')).toContain('the loss happened before this command');
+  expect(outputOf('replab heal')).toContain('the leader already lacked this write before this command');
   expect(await json('ls')).toMatchObject({ clusters: [] });
 });

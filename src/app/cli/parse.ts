@@ -68,7 +68,9 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     const message = describeMistake(command, error, parser.args);
-    throw new ReplabError('usage', { command: command.name, message, isMalformed: true });
+    // After a list of the words to choose from, the usage says nothing new.
+    const hasChoices = error.code === 'commander.missingArgument' && /(, [\w-]+){3}/.test(message);
+    throw new ReplabError('usage', { command: command.name, message, isMalformed: !hasChoices });
   }
   return { input: inputOf(command, parser), words, globals: globalsOf(command, parser) };
 }

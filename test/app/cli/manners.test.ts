@@ -98,3 +98,8 @@ test('options alone are no command', async () => {
   });
   expect((await say()).exit).toBe(0);
 });
+
+test('a missing argument gets its choices or the usage, but not both', async () => {
+  expect((await say('load', '--for', '2s')).err).toMatch(/^replab: WHAT is missing: .*register.*\n$/);
+  expect((await say('put')).err).toContain('The usage is');
+});

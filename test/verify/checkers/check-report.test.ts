@@ -113,3 +113,17 @@ test('keys of several kinds are judged apart, and one of no kind leaves the whol
     model: 'register',
   });
 });
+
+test('for single commands, untested claims share a row, and lag excuses no lost write', () => {
+  const report = judged('any', true, [
+    'linearizable',
+    'read-your-writes',
+    'monotonic-writes',
+    'lost-updates',
+  ]);
+  expect(checkText(report, plain, undefined, true).match(/^unknown .*/gm)).toEqual([
+    expect.stringContaining('too short for read-your-writes, monotonic-writes, lost-updates'),
+  ]);
+  const claims = [{ ...report.claims[0]!, name: 'lost-writes' }];
+  expect(checkText({ ...report, claims }, plain, undefined, true)).not.toContain('is behind');
+});

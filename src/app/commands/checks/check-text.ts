@@ -32,8 +32,13 @@ export function checkText(report: CheckReport, style: Style, columns?: number, i
   const what = `${report.transactions ? 'transactions' : 'operations'} on ${on}`;
   const keys = `${count(report.keys, 'key')}${report.keyed ? ', from tuples' : ''}`;
   const head = `${style.bold(escapeControls(report.file))}: ${what}, ${keys}; ${how.join(', ')}`;
-  const width = Math.max(0, ...report.claims.map((claim) => countCells(nameOf(claim))));
-  const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style, columns));
+  const untested = isByHand ? findUntested(report.claims) : [];
+  const listed = report.claims.filter((claim) => !untested.includes(claim));
+  const width = Math.max(0, ...listed.map((claim) => countCells(nameOf(claim))));
+  const claims = [
+    ...untestedLines(untested, style, columns),
+    ...shortenReasons(listed).flatMap((claim) => claimLines(claim, width, style, columns)),
+  ];
   const none = ['', 'There is no claim that fits these operations.'];
   const torn = report.torn
     ? [style.caution('The last line is incomplete: the process that wrote it was killed.')]
@@ -56,6 +61,18 @@ export function checkText(report: CheckReport, style: Style, columns?: number, i
     .replaceAll('\n\n\n', '\n\n');
 }
 
+/** A few single commands test few claims. A row for each of the others would hide those. */
+function findUntested(claims: readonly CheckedClaim[]): readonly CheckedClaim[] {
+  const untested = claims.filter(({ reason }) => reason?.startsWith('the history is too short'));
+  return untested.length > 2 ? untested : [];
+}
+
+function untestedLines(claims: readonly CheckedClaim[], style: Style, columns?: number): readonly string[] {
+  if (claims.length === 0) return [];
+  const text = `the history is too short for ${claims.map(nameOf).join(', ')}; --as CLAIM says what it lacks`;
+  return [foldAfter(`${style.caution('unknown')}   `, 10, text, columns)];
+}
+
 function listRemarks(report: CheckReport, isByHand: boolean): readonly string[] {
   const { claims, heldAtFirst: held } = report;
   const isViolated = report.verdict === 'violated';
@@ -70,7 +87,7 @@ function listRemarks(report: CheckReport, isByHand: boolean): readonly string[] 
     isViolated &&
       held !== null &&
       `The first reads returned ${held}, which no operation wrote. If the keys had this value before the history began, add \`--initial ${quoteWord(held)}\`.`,
-    isViolated && isByHand && byHandText,
+    isViolated && isByHand && explainByHand(claims),
   ].filter((remark) => remark !== false);
 }
 
@@ -126,8 +143,11 @@ function unpromisedText({ verdict, claims }: CheckReport): string {
 }
 
 /** A history of single commands can end with exit 1, although the cluster has done nothing wrong. */
-const byHandText =
-  'This can be correct: the cluster did not promise these claims for single commands, and a node that is behind may return an old value. Name the claims that you expect, as in `--as lost-writes`.';
+function explainByHand(claims: readonly CheckedClaim[]): string {
+  return claims.some(({ name, verdict }) => name === 'lost-writes' && verdict === 'violated')
+    ? 'Some settings can lose a confirmed write, such as a failover with asynchronous replication, or last-write-wins. For single commands, `check` does not judge what yours promise.'
+    : 'This can be correct: the cluster did not promise these claims for single commands, and a node that is behind may return an old value. Name the claims that you expect, as in `--as lost-writes`.';
+}
 
 /** Folds prose to a terminal, after the `start` of its first line. Elsewhere it stays one line. */
 function foldAfter(start: string, indent: number, text: string, columns: number | undefined): string {

@@ -47,7 +47,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
         const { from, heldMs, changed } = answer;
         return [
-          `${answer.node} ${changed ? 'leads' : 'already led'}${where} epoch ${answer.epoch}`,
+          `${answer.node} ${changed ? 'leads' : 'already leads'}${where} epoch ${answer.epoch}${changed ? '' : ', so nothing has changed'}`,
           ...(from === null
             ? []
             : [`${from} handed over${heldMs === null ? '' : `, and writes waited ${heldMs} ms`}`]),

@@ -6,7 +6,8 @@ const { refused } = exitCodes;
 
 /** A node suspects another one until it hears from it again, so the advice must include a wait. */
 function endSuspicion(f: RowFacts<'remedy'>, otherwise: string): string {
-  return endCause(f, otherwise, `\`replab wait${c(f)} suspects\``);
+  const advice = endCause(f, otherwise, `\`replab wait${c(f)} suspects\``);
+  return f.remedy ? `${advice} That waits until the nodes have noticed the change.` : advice;
 }
 
 /**

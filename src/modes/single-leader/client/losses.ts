@@ -47,7 +47,7 @@ function earlierText(before: LostView, now: LostView): readonly string[] {
   return [
     earlier < all
       ? `${count(earlier, 'write')} ${before.perhaps ? 'may have' : 'had'} been lost before this command`
-      : 'the loss happened before this command',
+      : `the leader already lacked ${all === 1 ? 'this write' : 'these writes'} before this command`,
   ];
 }
 

@@ -46,7 +46,8 @@ export const sinkStores: readonly StoreRow[] = [
 function guessStore(word: string): string | null {
   if (!/^\w[\w./-]*$/.test(word)) return null;
   const named = sinkStores.find(({ pattern }) => pattern.test(`${word}:x`) || pattern.test(`${word}://`));
-  return named?.form ?? `./${word}`;
+  // Any name will do, so this guess can be typed as it is.
+  return named?.form.replace('NAME', 'copy') ?? `./${word}`;
 }
 
 export async function openSinkStore(target: string, opening: StoreOpening): Promise<SinkStore> {

@@ -18,7 +18,7 @@ async function open(target: string, creates = true): Promise<SinkStore> {
 }
 
 test.for([
-  ['json', 'json:NAME'],
+  ['json', 'json:copy'],
   ['redis', 'redis://HOST:PORT/DB'],
   ['copy', './copy'],
 ] as const)('%s is no store, but %s is', async ([word, meant]) => {
