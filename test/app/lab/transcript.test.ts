@@ -12,7 +12,7 @@ test('a repeated heading continues its scene, so the page of read-repair opens o
   const transcript = new LabTranscript(lab);
   for (const { line, text } of commands) {
     now.mockReturnValue(line * 100);
-    transcript.addCommand({ ...noStep, line, text, verdict: 'passed' });
+    transcript.addCommand({ ...noStep, line, text, said: '', verdict: 'passed' });
   }
   const ending = { verdict: 'passed', failures: [], measures: [], predictions: [] } as const;
   const { fromMs, toMs } = transcript.describe(ending, 1, '').scenes[0]!;

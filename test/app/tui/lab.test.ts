@@ -367,6 +367,7 @@ test('a question without commands has a page for its answer, and none for an exp
 
 test('a point keeps the reason for a refusal, also where room is short', async () => {
   const own = readLab('one', 'one.md', readFileSync(join(root, 'labs/leader-follower.md'), 'utf8'));
-  const shots = await Array.fromAsync(walk(modelOf(80, 20, { player: fakePlayer(own) })));
+  const shots: string[] = [];
+  for await (const shot of walk(modelOf(80, 20, { player: fakePlayer(own) }))) shots.push(shot);
   expect(shots.find((shot) => shot.includes('The answer is'))).toContain('It is a follower.');
 });
