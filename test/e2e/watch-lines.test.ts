@@ -59,7 +59,7 @@ describe('watch, elsewhere', () => {
     const terminal = openTerminal(`stty cols 0 rows 0\n${once}; echo exit $?`, { env });
     await terminal.shows('exit 0');
     expect(terminal.lines().join('\n')).toMatch(/n1 leads epoch \S+, all followers are up to date\n/);
-    expect(terminal.lines().join('\n')).toMatch(/^ {2}n3 +○ follower/m);
+    expect(terminal.lines().join('\n')).toMatch(/┌ n3 ○ follower ─+┐/);
   });
 
   test('lines name what is cut', async () => {
