@@ -49,7 +49,9 @@ test('multi-leader: regions are frames, and a conflict names both versions, also
   expect(apart).toMatch(/ eu ╌.* us ╌.*Draft ≠ by al.*Final ≠ by bo.*clock 45m ahead.*✕ cut/);
   const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", written earlier/;
   expect(await step('heal', 'wait converged')).toMatch(lost);
-  expect((await own.run(['watch', '--once'])).stdout).toMatch(/^ ▲ at least 1 acknowledged write is lost/);
+  expect((await own.run(['watch', '--once', '--view', 'overview'])).stdout).toMatch(
+    /^ ▲ at least 1 acknowledged write is lost/,
+  );
   await own.ok('down', '--keep');
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(lost);
 });

@@ -25,7 +25,6 @@ export class LiveObserver {
   readonly #observer: ClusterObserver;
   readonly #listener: ObservationListener;
   readonly #stopping = new AbortController();
-  /** Null while the picture is hidden. */
   #snapshot: Snapshot | null = null;
   #isDue = false;
   /** Not null from a change until the end of the pause after its look. */
@@ -38,11 +37,10 @@ export class LiveObserver {
     this.#listener = listener;
   }
 
-  /** Takes the newest snapshot of all shards, or null if the picture is hidden. */
-  follow(snapshot: Snapshot | null): void {
+  /** Takes the newest snapshot of all shards. */
+  follow(snapshot: Snapshot): void {
     const before = this.#snapshot;
     this.#snapshot = snapshot;
-    if (snapshot === null) return;
     if (
       before === null ||
       before.events !== snapshot.events ||

@@ -220,7 +220,9 @@ function tellOutages({ outages }: RunEvidence): News {
   const who = shard === null ? 'the cluster' : `shard ${shard}`;
   const until = next === null ? '' : `, until ${next} took over`;
   const among = outages.length > 1 ? ` (the longest of ${outages.length} such times)` : '';
-  return ['warn', `${who} had no leader for ${sayElapsed(toMs - fromMs)}${until}${among}`];
+  // Without a successor, the time ends only because the records do.
+  const bound = next === null ? 'at least ' : '';
+  return ['warn', `${who} had no leader for ${bound}${sayElapsed(toMs - fromMs)}${until}${among}`];
 }
 
 /** An old leader that restarts has its role for a moment. That is news only if a client could have met it. */

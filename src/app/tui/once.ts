@@ -16,8 +16,8 @@ export async function frameOnce(
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): Promise<string> {
   try {
-    const observation = options.view === 'map' ? await observeCluster(cluster) : null;
-    const snapshot = observation?.snapshot ?? (await cluster.freshSnapshot());
+    const observation = await observeCluster(cluster);
+    const { snapshot } = observation;
     const model = new ScreenModel({
       kind: cluster.kind,
       snapshot,
@@ -30,7 +30,7 @@ export async function frameOnce(
     });
     model.add(await requestEvents(cluster));
     if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
-    if (observation !== null) model.observed(observation);
+    model.observed(observation);
     return joinFrame(model);
   } finally {
     cluster.close();

@@ -142,9 +142,8 @@ class Screen {
   #lookCloser(): void {
     const { snapshot } = this.#model.seen;
     const { view, zoomed } = this.#model.state;
-    // The first line of every view counts these losses, so their end must be seen too.
-    const hasLoss = this.#model.seen.observed?.now.operations.some(({ isLost }) => isLost) === true;
-    this.#observer.follow((view === 'map' && !zoomed) || hasLoss ? this.#whole : null);
+    // The first line of every view counts the lost writes that only an observation shows.
+    this.#observer.follow(this.#whole);
     const isShown = view === 'keys' && !zoomed;
     if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.look(snapshot);
   }

@@ -119,6 +119,8 @@ test('a failover has its time without a leader, `down` has none, and no "0 lost"
   ];
   const { result } = await tell('single-leader', ['bob write x 1 n2 2@n2/3'], events);
   expect(result.text).toBe('The cluster had no leader for 700 ms, until n2 took over.');
+  const lasting = await tell('single-leader', ['bob read x - n2'], events.slice(0, 2));
+  expect(lasting.result.text).toContain('no leader for at least');
 });
 
 test('last-write-wins shows both timestamps, and an older event marks no write as lost', async () => {

@@ -80,6 +80,11 @@ test('a node that was not read has `?` if a later write may have reached it', ()
   expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x \?.*){3}/);
 });
 
+test('a node that was not read has `?` after a read of a merged value', () => {
+  const operations = operationsOf('al write x A n1 1@n1/3', 'bo read x A/B');
+  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x \?.*){3}/);
+});
+
 test('any text fits any size, and leaves the frames straight', () => {
   const snapshots = [
     healthy(1, 0, 0),

@@ -87,7 +87,9 @@ export function explainVerdict({ verdict, claims, unjudged }: CheckReport): stri
   if (verdict === 'violated') return `The history breaks ${nameClaims(withStanding('violated'))}.`;
   if (verdict === 'valid') {
     const allowed = violated === 0 ? '' : `, ${violated} violated but not promised`;
-    return `${count(held, 'claim')} held${allowed}${open === 0 ? '' : `, ${open} not decided`}.`;
+    const unseen = claims.reduce((sum, { figures }) => sum + (figures?.['overwritten'] ?? 0), 0);
+    const doubt = unseen === 0 ? '' : `; ${count(unseen, 'overwritten write')} not checked`;
+    return `${count(held, 'claim')} held${allowed}${open === 0 ? '' : `, ${open} not decided`}${doubt}.`;
   }
   if (claims.length === 0) return 'No claim was checked.';
   if (isUnpromised(claims) && violated > 0)

@@ -3,7 +3,7 @@ import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
 import { isClientPlace } from '../../../model/place.ts';
-import { findWritten, listPossibleWrites } from '../../observe/anomalies.ts';
+import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
 import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
@@ -60,7 +60,17 @@ function findLastArrived(key: StoryKey, node: StoryNode, story: PictureStory): S
   const write = listPossibleWrites(key.key, story.operations).findLast(
     (one) => hasArrived(one, key, node, story) !== false,
   );
-  return write !== undefined && hasArrived(write, key, node, story) === true ? write : undefined;
+  if (write === undefined || hasArrived(write, key, node, story) !== true) return undefined;
+  // A later read has shown a value that no single write explains, such as a merged one.
+  const isOutdated = story.operations.some(
+    (one) =>
+      one.f === 'read' &&
+      one.key === key.key &&
+      one.startMs > write.startMs &&
+      one.answer?.value != null &&
+      listSources(one, story.operations).length === 0,
+  );
+  return isOutdated ? undefined : write;
 }
 
 /** Null: not known. */
