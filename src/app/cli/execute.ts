@@ -181,6 +181,7 @@ class Line {
         chance,
         last: this.host.last ?? null,
         bound: this.host.bound ?? false,
+        startsPrograms: this.host.isOfLab !== true,
         signal,
         progress: progress.say,
         announce: progress.announce,
@@ -313,7 +314,7 @@ class Line {
     ending.addEventListener('abort', onAbort, { once: true });
     const exit = await executeUnguarded(words, {
       ...this.host,
-      ...(elsewhere === undefined ? {} : { ...elsewhere, ...hiddenOutput }),
+      ...(elsewhere === undefined ? {} : { ...elsewhere, ...hiddenOutput, isOfLab: true }),
       ...(unattended ? { unattended, stdin: refuseStdin, colour: false } : {}),
       show: null,
       shell: null,
@@ -329,7 +330,6 @@ class Line {
   }
 }
 
-/** Imports the code of labs only when it is needed. */
 function refuseEndless(command: Command, input: AnyInput, { unattended }: Host): void {
   if (unattended !== true || command.endless?.(input) !== true) return;
   throw usageError(command.name, 'This command does not end by itself, so run it in another terminal.');

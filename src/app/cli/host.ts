@@ -46,6 +46,8 @@ export interface Host extends OutputStreams {
   readonly last?: Context['last'];
   /** False if absent. */
   readonly bound?: Context['bound'];
+  /** The command line comes from a lab, or from a student's answer. */
+  readonly isOfLab?: boolean;
   /** Global options that apply unless the command line sets them. */
   readonly inherited: Globals;
   /** Called with the result as one document, also without `--json`. */

@@ -95,6 +95,7 @@ async function executeLine(): Promise<number> {
       const { runShell } = await import('./shell/shell.ts');
       return runShell(asked, { host: { ...host, inherited }, output, interrupts });
     },
+    isOfLab: process.env['REPLAB_IN_LAB'] === '1',
     inherited: {},
   };
   return execute(argv, host);

@@ -58,8 +58,12 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
     const name = arg.several ? `${arg.placeholder}...` : arg.placeholder;
     parser.argument(arg.required ? `<${name}>` : `[${name}]`);
   }
-  for (const [name, { placeholder, short }] of Object.entries(command.options))
-    parser.addOption(flagOf(name, placeholder, short));
+  for (const [name, { placeholder, short, repeats }] of Object.entries(command.options)) {
+    const flag = flagOf(name, placeholder, short);
+    parser.addOption(
+      repeats ? flag.argParser((one, before: string[] | undefined) => [...(before ?? []), one]) : flag,
+    );
+  }
   for (const [name, { placeholder, short }] of globalsOfCommand(command)) {
     parser.addOption(flagOf(name, placeholder, short));
   }
@@ -92,7 +96,9 @@ function inputOf(command: Command, parser: Parser): AnyInput {
   });
   const options = Object.entries(command.options).map(([name, option]) => {
     const given = givenOf(parser, name);
-    return [name, parseValue(command.name, `--${name}`, given ?? '', () => option.parse(given))] as const;
+    const parse = (text?: string): unknown =>
+      parseValue(command.name, `--${name}`, text ?? '', () => option.parse(text));
+    return [name, option.repeats ? given.flatMap(parse) : parse(given[0])] as const;
   });
   return { args: fromEntries(args), options: fromEntries(options) };
 }
@@ -113,18 +119,22 @@ function parseValue(command: string, what: string, given: string, parse: () => u
 
 function globalsOf(command: Command, parser: Parser): ParsedCommand['globals'] {
   const given = globalsOfCommand(command).flatMap(([name]) => {
-    const value = givenOf(parser, name);
+    const [value] = givenOf(parser, name);
     return value === undefined ? [] : [[name, value]];
   });
   return Object.fromEntries(given) as ParsedCommand['globals'];
 }
 
-function givenOf(parser: Parser, name: string): string | undefined {
+function givenOf(parser: Parser, name: string): readonly string[] {
   const value =
-    parser.opts<Record<string, string | true | undefined>>()[new Flag(`--${name}`).attributeName()];
-  if (value === '')
+    parser.opts<Record<string, string | string[] | true | undefined>>()[
+      new Flag(`--${name}`).attributeName()
+    ];
+  if (value === true) return [''];
+  const texts = [value ?? []].flat();
+  if (texts.includes(''))
     throw emptyValueError(parser.name(), `--${name}`, ' To go without it, leave the option out.');
-  return value === true ? '' : value;
+  return texts;
 }
 
 /** `down -c "$NAME"` must not take down another cluster because NAME is not set. */

@@ -29,6 +29,10 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
     if (stream.isTTY === true) stream.write(`\r\u001B[K${takeCells(latest, (stream.columns || 80) - 1)}`);
     else stream.write(`${latest}\n`);
   };
+  const clear = (): void => {
+    if (shown !== null && stream.isTTY === true) stream.write('\r\u001B[K');
+    shown = null;
+  };
   const timer = setTimeout(() => {
     open = enabled;
     show();
@@ -36,7 +40,8 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
   timer.unref();
   return {
     say(line) {
-      latest = escapeControls(line);
+      latest = line === '' ? null : escapeControls(line);
+      if (latest === null) clear();
       show();
     },
     announce(text) {
@@ -47,7 +52,7 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
     },
     end() {
       clearTimeout(timer);
-      if (shown !== null && stream.isTTY === true) stream.write('\r\u001B[K');
+      clear();
       open = false;
     },
   };

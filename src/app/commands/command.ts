@@ -87,6 +87,8 @@ export interface Option<T> {
   readonly fallback: string | null;
   /** The words that completion offers for the value. */
   readonly completes?: Completes;
+  /** The option may occur several times. `parse` then returns a list for each, and the parser joins the lists. */
+  readonly repeats?: true;
   /** `text`: undefined if the option is absent, and `''` for a flag that is present. */
   parse(text: string | undefined): T;
 }
@@ -112,9 +114,11 @@ export interface Context {
   readonly last: object | null;
   /** Clusters that the command starts end with this process, even if it crashes. */
   readonly bound: boolean;
+  /** False for the command lines of a lab or of a student's answer, which come from a file of another person. */
+  readonly startsPrograms: boolean;
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
-  /** Reports in one line what the command does now. It is shown if that takes long. */
+  /** Reports in one line what the command does now. It is shown if that takes long. An empty line removes it. */
   progress(line: string): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. */
   announce(text: string): void;

@@ -75,6 +75,15 @@ export function withFallback<T>(option: Option<T | null>, value: T, shown = Stri
   return { ...option, fallback: shown, parse: (given) => option.parse(given) ?? value };
 }
 
+/** The same option, which users may give several times. Its value is the list of all, in their order. */
+export function repeated<T>(option: Option<T | null>): Option<readonly T[]> {
+  return {
+    ...option,
+    repeats: true,
+    parse: (given) => (given === undefined ? [] : [option.parse(given) as T]),
+  };
+}
+
 export function text(placeholder: string, summary: string, parse = asGiven): Option<string | null> {
   return parsedOption(placeholder, summary, parse);
 }

@@ -18,7 +18,12 @@ export function asProcesses(self: readonly string[]): Invoke {
       [...before, '--json', ...withLast(words, where)],
       {
         cwd: '.',
-        env: { XDG_STATE_HOME: dirname(where.root), REPLAB_CLUSTER: undefined, NO_COLOR: '1' },
+        env: {
+          XDG_STATE_HOME: dirname(where.root),
+          REPLAB_CLUSTER: undefined,
+          REPLAB_IN_LAB: '1',
+          NO_COLOR: '1',
+        },
         stdin: 'ignore',
         reject: false,
       },

@@ -89,11 +89,14 @@ export function errorIn(document: Document): ReplabError | null {
 
 export type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
 
+/** Settings with lists, for options that may occur several times. */
+export type ListSettings = Readonly<Record<string, Settings[string] | readonly string[]>>;
+
 /** Turns settings into options: `{ writeTimeout: '2s', add: true }` becomes `--write-timeout=2s --add`. */
-export function optionWords(settings: Settings): string[] {
+export function optionWords(settings: ListSettings): string[] {
   return Object.entries(settings).flatMap(([name, value]) => {
     const option = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     if (value === undefined || value === false) return [];
-    return value === true ? [option] : [`${option}=${value}`];
+    return value === true ? [option] : [value].flat().map((one) => `${option}=${one}`);
   });
 }

@@ -7,7 +7,11 @@ import { basename } from 'node:path';
 import { ReplabError, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { startProxy } from '../../cluster/proxy/host.ts';
-import type { FromSupervisor, ToSupervisor } from '../../cluster/supervisor/launch-message.ts';
+import {
+  releaseMessage,
+  type FromSupervisor,
+  type ToSupervisor,
+} from '../../cluster/supervisor/launch-message.ts';
 import { startSupervisor, type Supervisor } from '../../cluster/supervisor/supervisor.ts';
 import { loadSupervisorKind } from '../../modes/modes.ts';
 
@@ -70,7 +74,9 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
     supervisor.down(keep, () => {}).catch((error: unknown) => console.error(error));
   };
   terminated.signal.addEventListener('abort', () => end(true));
-  void launcherGone.then(() => (message.bound || supervisor.phase() === 'starting' ? end(kept) : undefined));
+  let isBound = message.bound;
+  process.on('message', (later) => (isBound &&= later !== releaseMessage));
+  void launcherGone.then(() => (isBound || supervisor.phase() === 'starting' ? end(kept) : undefined));
   await tell({ type: 'listening', spec, socket, token, kept, migrated, reaped, event: supervisor.event });
   await supervisor.ended();
   process.exit(exitCodes.ok);

@@ -32,3 +32,6 @@ export type FromSupervisor =
       readonly event: number;
     }
   | { readonly type: 'failed'; readonly code: string; readonly facts: Facts };
+
+/** After this message, a bound cluster outlives its launcher. */
+export const releaseMessage = 'release';

@@ -12,7 +12,7 @@ import { keepCluster, removeCluster } from '../control/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../control/state-dir.ts';
 import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
-import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
+import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
 import type { Installation, Engine } from '../servers/kind.ts';
 import { requireInstallation } from '../servers/require-engine.ts';
@@ -53,6 +53,8 @@ export interface Launched {
   readonly reaped: number;
   /** The number of the event `up`. */
   readonly event: number;
+  /** Lets a bound cluster outlive this process. */
+  release(): Promise<void>;
 }
 
 /**
@@ -85,7 +87,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
     if (options.bound !== true) child.disconnect();
     child.channel?.unref();
     child.unref();
-    return { client, dir, spec, snapshot, kept, migrated, reaped, event };
+    return { client, dir, spec, snapshot, kept, migrated, reaped, event, release: () => release(child) };
   } catch (error) {
     client?.close();
     // When the channel closes, the supervisor takes down what it has started, and exits.
@@ -99,6 +101,13 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   } finally {
     options.signal?.removeEventListener('abort', onAbort);
   }
+}
+
+async function release(child: ChildProcess): Promise<void> {
+  await new Promise((resolve) => {
+    child.send(releaseMessage, resolve);
+  });
+  if (child.connected) child.disconnect();
 }
 
 /**

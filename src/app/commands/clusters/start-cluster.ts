@@ -1,0 +1,171 @@
+import {
+  isRunByFirstRelease,
+  readRecord,
+  type ClusterRecord,
+} from '../../../cluster/control/cluster-record.ts';
+import { summarizeClusters, type ClusterSummary } from '../../../cluster/control/attach.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { takeDownCluster } from '../../../cluster/control/take-down.ts';
+import { type ClusterSpec, type Durability, builtInEngine } from '../../../model/spec.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
+import { renewKeptOptions } from '../../../replication/check-options.ts';
+import type { Context } from '../command.ts';
+import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
+import { expandPreset } from '../shared/presets.ts';
+import { dealtBy, regionsFor } from './regions.ts';
+import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
+import { findEngine, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
+import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
+import { nodesUpTo } from '../../../model/regions.ts';
+import { startDefaults, type StartValues } from './up-options.ts';
+
+/**
+ * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
+ * allows for that.
+ */
+const endMs = 1500;
+export interface StartedCluster extends Launched {
+  readonly kind: ClusterKind;
+  readonly verified: VerifiedLinks | null;
+}
+
+/**
+ * Starts a cluster, which ends with this process until the caller releases it. If a step fails, the cluster goes down
+ * again, because it would differ from what the user asked for.
+ */
+export async function startCluster(
+  context: Context,
+  name: string,
+  options: StartValues,
+): Promise<StartedCluster> {
+  const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
+  const read = readRecord(clusterDir(context.root, name));
+  const kept = read.type === 'record' ? read.record : null;
+  // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
+  if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
+  const kind = await chooseKind(name, options, kept?.spec ?? null);
+  const preset = expandPreset(options.preset, kind, 'up');
+  const given = { ...preset, ...pickModeOptions(options) };
+  const { nodes, durability, shards, regions, latency } = options;
+  const asked = { nodes, durability, shards, regions, latency };
+  const spec = await specOf(context, { name, ...kind }, kept, asked, given);
+  const launched = await launchCluster({
+    root: context.root,
+    name,
+    spec,
+    engine: kind.engine,
+    bound: true,
+    isRecorded: options.recording === 'on',
+    signal: context.signal,
+    onProgress: context.progress,
+  });
+  try {
+    const snapshot = await withSettings(context, launched, given);
+    const verified = await readVerifiedLinks(launched.client, launched.event);
+    return { ...launched, snapshot, kind, verified };
+  } catch (error) {
+    await endStarted(context, launched);
+    throw error;
+  }
+}
+
+/** Takes the cluster down, also after an interruption. Data from before the start stay. */
+export async function endStarted({ root, signal }: Context, { spec, kept, client }: Launched): Promise<void> {
+  client.close();
+  await takeDownCluster(root, spec.name, { keep: kept, ...(signal.aborted && { withinMs: endMs }) });
+}
+
+interface Asked {
+  readonly nodes: number | null;
+  readonly durability: Durability | null;
+  readonly shards: number | null;
+  readonly regions: string | null;
+  readonly latency: string | null;
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+/**
+ * The specification of the cluster; null if kept data are used without changes. The options are checked here, because
+ * the error can name the flag here.
+ */
+async function specOf(
+  context: Context,
+  { name, engine, face: mode }: ClusterKind & { readonly name: string },
+  kept: ClusterRecord | null,
+  asked: Asked,
+  given: Texts,
+): Promise<ClusterSpec | null> {
+  const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
+  // After `node rm`, the names of kept nodes have gaps.
+  const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
+  const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, startDefaults.nodes);
+  const nodes = counted ?? dealt?.nodes ?? nodesUpTo(startDefaults.nodes);
+  const options = kept === null ? given : renewKeptOptions(mode, kept.spec.options, given);
+  checkGivenOptions({ cluster: name, engine: engine.name, mode, nodes, kept: kept && options }, given);
+  if (options === kept?.spec.options && Object.values(asked).every((one) => one === null)) return null;
+  const regions = await regionsFor(context, dealt, asked.latency, kept?.spec.regions);
+  const durability = asked.durability ?? kept?.spec.durability ?? startDefaults.durability;
+  return {
+    name,
+    mode: mode.name,
+    engine: engine.name,
+    nodes,
+    shards: asked.shards ?? kept?.spec.shards ?? startDefaults.shards,
+    options,
+    durability,
+    ...(regions === undefined ? {} : { regions }),
+  };
+}
+
+/** Kept data keep their settings, which are in their log. Settings that the user gives now are changed there. */
+async function withSettings(
+  { signal }: Context,
+  { client, kept, snapshot }: Launched,
+  given: Texts,
+): Promise<Snapshot> {
+  const differing = Object.entries(given).filter(([name, value]) => snapshot.options[name] !== value);
+  if (!kept || differing.length === 0) return snapshot;
+  await client.request('set', { settings: Object.fromEntries(differing) }, { signal });
+  return await client.request('snapshot', { fresh: true }, { signal });
+}
+
+/** The error names the mode and the engine, because the user may have asked for others. */
+function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
+  const database = findEngine(spec?.engine ?? '')?.database?.title;
+  return new ReplabError('cluster-exists', {
+    cluster: name,
+    mode: spec?.mode ?? null,
+    ...(database && { database }),
+    ...(isOutdated && { isOutdated }),
+  });
+}
+
+/** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
+async function chooseKind(
+  cluster: string,
+  asked: Readonly<Record<keyof EngineAndMode, string | null>>,
+  kept: EngineAndMode | null,
+): Promise<ClusterKind> {
+  if (kept !== null) refuseNewerKind(cluster, kept);
+  const chosen = {
+    mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
+    engine: asked.engine ?? kept?.engine ?? builtInEngine,
+  };
+  for (const field of ['mode', 'engine'] as const) {
+    if (kept !== null && kept[field] !== chosen[field])
+      throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
+  }
+  const engine = findEngine(chosen.engine)!;
+  if (!Object.hasOwn(engine.modes, chosen.mode)) {
+    const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
+    throw usageError('up', message);
+  }
+  // For kept data, the launch also looks where the server was last time.
+  if (kept === null) await requireInstallation(engine, process.env);
+  return requireKind(chosen);
+}

@@ -1,0 +1,60 @@
+import { maxNodes, type Durability, builtInEngine } from '../../../model/spec.ts';
+import { modeNames } from '../../../replication/modes.ts';
+import { maxShards } from '../../../replication/shard.ts';
+import type { Option, ValuesOf } from '../command.ts';
+import { fixed } from '../shared/completes.ts';
+import { withCompletion, oneOf, text, notOneOf, UsageError, choice, integer } from '../params.ts';
+import { presetOption } from '../shared/presets.ts';
+import { presetNames } from './regions.ts';
+import { engineNames } from '../../../engines/engines.ts';
+import { findEngineByAlias } from '../shared/engine-names.ts';
+
+/** `--engine`, an option of `up`. */
+const engineOption = withCompletion(
+  fixed(...engineNames),
+  text(
+    'ENGINE',
+    `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
+    parseEngine,
+  ),
+);
+
+export const startDefaults = { nodes: 3, shards: 1, durability: 'normal' } as const;
+
+/** The value is null if the option is absent, because kept data may then determine it. */
+function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
+  return { ...option, fallback: String(fallback) };
+}
+
+/** The options that describe a cluster. `up`, `run` and replab.yaml have them, beside those of the modes. */
+export const startOptions = {
+  nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), startDefaults.nodes),
+  mode: orAsKept(choice('MODE', 'the replication protocol', modeNames), modeNames[0]!),
+  engine: engineOption,
+  preset: presetOption,
+  durability: orAsKept(
+    choice<Durability>(
+      'normal|full',
+      'normal: data survive a kill of the process; full: also a power failure, with an fsync for each commit',
+      ['normal', 'full'],
+    ),
+    startDefaults.durability,
+  ),
+  shards: orAsKept(
+    integer('N', `the number of shards, each with its own log; at most ${maxShards}`, 1, maxShards),
+    startDefaults.shards,
+  ),
+  regions: text('WORDS', 'the regions of the nodes: eu,us,ap in turn, or eu:n1,n2/us:n3'),
+  latency: withCompletion(
+    fixed(...presetNames),
+    text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
+  ),
+  recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
+};
+
+export type StartValues = ValuesOf<typeof startOptions>;
+
+function parseEngine(given: string): string {
+  if (engineNames.includes(given)) return given;
+  throw new UsageError(notOneOf(engineNames).message, engineNames, findEngineByAlias(given));
+}
