@@ -21,6 +21,7 @@ const listTables = `select table_name as name from information_schema.tables
 export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
   return {
     namesSuspects: 'followers',
+    variables: { url: 'DATABASE_URL' },
     ...engine,
     database: engine,
     sendsFrames: false,

@@ -81,7 +81,10 @@ function each(keys: string, spelling: Spelling): readonly (readonly [string, Spe
  * argument or option. Choices such as `on|off` need no row.
  */
 const spellings: ReadonlyMap<string, Spelling> = new Map([
-  ...each('KEY VALUE WORD NAME FILE PATH DIR URL JSON STATEMENTS EXPRESSION COMMAND cas.words', asTyped),
+  ...each(
+    'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION COMMAND cas.words',
+    asTyped,
+  ),
   ...each('N K K,… BY DURATION TIME SIZE RATE PERCENT SHARE', ownWords),
   ...each('NODE NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
@@ -116,7 +119,8 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
 
 /** Null: the table lacks a row for it, which a test reports. */
 export function findSpelling(command: string, name: string, of: Valued): Spelling | null {
-  const own = spellings.get(`${command}.${name}`) ?? spellings.get(`*.${name}`);
+  // `run` has the options of `up`.
+  const own = spellings.get(`${command === 'run' ? 'up' : command}.${name}`) ?? spellings.get(`*.${name}`);
   if (own !== undefined) return own;
   const isChoice = of.completes?.kind === 'words' && of.completes.fixed !== undefined;
   if (isChoice || wordsOfPlaceholder(of.placeholder).length > 0) return ownWords;

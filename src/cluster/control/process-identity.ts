@@ -76,10 +76,10 @@ export async function waitGone(
  * All processes with `mark` in their environment, without this one. Only Linux shows the environment of processes. On
  * other systems the result is empty, and only the recorded identities are known.
  */
-export function listMarked(mark: string): readonly ProcessIdentity[] {
+export function listMarked(mark: string, variable: string = markVariable): readonly ProcessIdentity[] {
   if (process.platform !== 'linux') return [];
   return listPids()
-    .filter((pid) => pid !== process.pid && readProcWords(pid, 'environ').includes(`${markVariable}=${mark}`))
+    .filter((pid) => pid !== process.pid && readProcWords(pid, 'environ').includes(`${variable}=${mark}`))
     .flatMap((pid) => identify(pid) ?? []);
 }
 
@@ -155,14 +155,14 @@ export function listPids(): readonly number[] {
   return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? [Number(name)] : []));
 }
 
-/** proc(5): after the command name in parentheses, state is field 3, the parent 4 and the start (ticks since boot) 22. */
+/** proc(5): after the command name in parentheses, state is field 3, parent 4, group 5 and start (ticks since boot) 22. */
 export function readProcStat(
   pid: number,
-): { state: string | undefined; parent: number; ticks: string | undefined } | null {
+): { state: string | undefined; parent: number; group: number; ticks: string | undefined } | null {
   const stat = readOrNull(`/proc/${pid}/stat`);
   if (stat === null) return null;
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return { state: fields[0], parent: Number(fields[1] ?? 0), ticks: fields[19] };
+  return { state: fields[0], parent: Number(fields[1] ?? 0), group: Number(fields[2]), ticks: fields[19] };
 }
 
 export function readProcWords(pid: number, file: 'cmdline' | 'environ'): readonly string[] {

@@ -1,6 +1,7 @@
 import type { ModeFace } from '../../replication/mode.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
+import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
 
 /**
@@ -44,6 +45,7 @@ export interface Engine {
   /** A request can name the newest epoch that its client has seen, which fences an older leader. */
   readonly checksClientEpochs?: true;
   readonly sql: SqlDialect;
+  readonly variables: ClientVariables;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
 }

@@ -62,6 +62,7 @@ export const etcdEngine = defineServerEngine({
   nameHost: nameSecretHost,
   namesSuspects: 'none',
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
+  variables: { url: 'ETCD_ENDPOINTS', list: ({ url }) => ({ ETCDCTL_ENDPOINTS: url }) },
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },
   find: (env) => findLoneServer(['etcd'], env),

@@ -57,6 +57,22 @@ export const mariadbEngine = defineServerEngine({
   packages: { debian: 'mariadb-server', brew: 'mariadb' },
   schemes: ['mysql', 'mariadb'],
   login: { user: 'replab', database: 'replab' },
+  variables: {
+    url: 'DATABASE_URL',
+    list: ({ host, port, user, password, database }, saveFile) => ({
+      MYSQL_HOST: host,
+      MYSQL_TCP_PORT: port,
+      MYSQL_USER: user,
+      MYSQL_PWD: password,
+      MYSQL_DATABASE: database,
+      // The client has no variables for the user and the database, and the files of the system win over the others.
+      MYSQL_HOME: saveFile(
+        'my.cnf',
+        `[client]\nhost=${host}\nport=${port}\nprotocol=tcp\nuser=${user}\n[mysql]\ndatabase="${database}"\n`,
+      ),
+      MARIADB_HOME: null,
+    }),
+  },
   isLoginRefusal: ({ errno }) => errno === 1045,
   sql: {
     // `\N` is NULL.

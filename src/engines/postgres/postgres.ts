@@ -11,6 +11,20 @@ export const postgresEngine = defineServerEngine({
   schemes: ['postgres', 'postgresql'],
   attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },
   login: { user: 'postgres', database: 'postgres' },
+  variables: {
+    url: 'DATABASE_URL',
+    list: ({ host, port, user, password, database }) => ({
+      PGHOST: host,
+      PGPORT: port,
+      PGUSER: user,
+      PGPASSWORD: password,
+      PGDATABASE: database,
+      PGSSLMODE: 'disable',
+      // These win over PGHOST, and could lead the program to a real database of the user.
+      PGHOSTADDR: null,
+      PGSERVICE: null,
+    }),
+  },
   isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
   sql: {
     token: /(--|\/\*|[eE]?'|"|\$(?!\d)[\w\u0080-\uFFFF]*\$)|[\w$\u0080-\uFFFF]+|\S/g,

@@ -1,3 +1,4 @@
+import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { findLoneServer } from '../../cluster/servers/find-program.ts';
 import { redisLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
@@ -14,6 +15,7 @@ export const redisEngine = defineServerEngine({
       (await import('./standalone.ts')).requireStandalone(endpoint, signal),
   },
   speaksResp: true,
+  variables: respVariables,
   // redis-cli sends the user of a URL even if it is empty.
   login: { user: 'default', database: null },
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),

@@ -1,3 +1,4 @@
+import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { EngineRow } from '../engine-row.ts';
 
@@ -11,6 +12,7 @@ export const replabEngine: EngineRow = {
   faultMisfits: {},
   namesSuspects: 'all',
   speaksResp: true,
+  variables: respVariables,
   logsEntries: true,
   checksClientEpochs: true,
   sql: {},

@@ -5,7 +5,8 @@ import type { PairFigures, PbsPreset, QuorumSizes } from '../../../model/pbs.ts'
 import type { Context } from '../command.ts';
 import { healCommand } from '../faults/heal.ts';
 import { linkCommand } from '../faults/link.ts';
-import { callCommand, withOwnCluster } from './own-cluster.ts';
+import { callCommand } from '../shared/call-command.ts';
+import { withOwnCluster } from './own-cluster.ts';
 
 export interface PbsMeasurement extends PairFigures {
   readonly pairs: number;

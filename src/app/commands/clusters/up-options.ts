@@ -5,6 +5,7 @@ import type { Option, ValuesOf } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withCompletion, oneOf, text, notOneOf, UsageError, choice, integer } from '../params.ts';
 import { presetOption } from '../shared/presets.ts';
+import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
@@ -49,6 +50,7 @@ export const startOptions = {
     fixed(...presetNames),
     text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
   ),
+  env: envOption,
   recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
 };
 

@@ -9,6 +9,7 @@ import { loadErrors } from './load-errors.ts';
 import { memberErrors } from './member-errors.ts';
 import { conflictErrors } from './multi-leader-errors.ts';
 import { nodeErrors } from './node-errors.ts';
+import { programErrors } from './program-errors.ts';
 import { sessionErrors } from './session-errors.ts';
 import { leaderErrors } from './single-leader-errors.ts';
 import { sinkErrors } from './sink-errors.ts';
@@ -24,6 +25,7 @@ export const errorTable = {
   ...memberErrors,
   ...changeErrors,
   ...nodeErrors,
+  ...programErrors,
   ...sessionErrors,
   ...sinkErrors,
   ...versionErrors,

@@ -7,7 +7,7 @@ import type { CheckReport } from '../../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
 import { type Context, forCleanup } from '../../command.ts';
 import { loadCommand } from '../load.ts';
-import { callCommand } from '../own-cluster.ts';
+import { callCommand } from '../../shared/call-command.ts';
 import { waitCommand } from '../wait.ts';
 import { requestEvents } from '../../../../cluster/control/client.ts';
 

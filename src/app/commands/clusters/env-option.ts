@@ -1,0 +1,55 @@
+import { isNodeId } from '../../../replication/node-id.ts';
+import { parsedOption, repeated, UsageError } from '../params.ts';
+
+/** A value of `--env`: the name of a variable, and the words of `replab url` that give its value. */
+export interface NamedUrl {
+  readonly name: string;
+  readonly node: string | null;
+  readonly options: Readonly<Record<string, string>>;
+  /** Replaces the scheme, such as `mysql+pymysql://`. */
+  readonly scheme: string | null;
+}
+
+const urlOptions = new Map<string, NamedUrl['options']>([
+  ['leader', {}],
+  ['replicas', { replicas: '' }],
+  ['sentinel', { sentinel: '' }],
+  ['admin', { admin: '' }],
+  ['hosts', { format: 'hosts' }],
+  ['jdbc', { format: 'jdbc' }],
+]);
+
+/** Users also name a URL by its usual variable: `--env READ_URL=REPLICA_URL`. */
+const otherWords = new Map([
+  ['database_url', 'leader'],
+  ['redis_url', 'leader'],
+  ['etcd_endpoints', 'leader'],
+  ['replica_url', 'replicas'],
+  ['replica', 'replicas'],
+  ['followers', 'replicas'],
+]);
+
+export const envOption = repeated(
+  parsedOption(
+    'NAME[=WHICH]',
+    'give your command a URL in this variable too; WHICH: replicas, a node, hosts, jdbc, or a scheme such as postgresql://',
+    parseNamedUrl,
+  ),
+);
+
+function parseNamedUrl(given: string): NamedUrl {
+  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];
+  if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
+  let url: NamedUrl = { name, node: null, options: {}, scheme: null };
+  for (const word of which.toLowerCase().split(',')) {
+    const options = urlOptions.get(otherWords.get(word) ?? word);
+    if (options !== undefined) url = { ...url, options: { ...url.options, ...options } };
+    else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url = { ...url, scheme: word };
+    else if (isNodeId(word)) url = { ...url, node: word };
+    else
+      throw new UsageError(
+        `${[...urlOptions.keys()].join(', ')}, a node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
+      );
+  }
+  return url;
+}

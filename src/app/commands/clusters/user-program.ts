@@ -1,0 +1,131 @@
+import { spawn, type StdioOptions } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { constants } from 'node:os';
+import { delimiter, join } from 'node:path';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { isProgram } from '../../../cluster/control/is-program.ts';
+import {
+  identify,
+  killIdentity,
+  listMarked,
+  readProcStat,
+  waitGone,
+  type ProcessIdentity,
+} from '../../../cluster/control/process-identity.ts';
+import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import { parentDeathCommand } from '../../../cluster/servers/parent-death.ts';
+import type { Context } from '../command.ts';
+import { ownFile } from '../shared/own-files.ts';
+import type { NamedUrl } from './env-option.ts';
+import { buildProgramEnv } from './program-env.ts';
+
+/** Its value finds the processes of a program, also those whose parent has ended. */
+const programMarkVariable = 'REPLAB_PROGRAM';
+/** The time between SIGTERM and SIGKILL. */
+const graceMs = 1000;
+
+export interface UserProgram {
+  /** The exit code as a shell gives it: a signal is 128 plus its number. */
+  readonly exit: Promise<number>;
+  /** Signals the program and its children, as a terminal does. */
+  signal(name: NodeJS.Signals): void;
+  /** Ends the program, and what it has left in the background. */
+  end(): Promise<void>;
+}
+
+/** `what`: the command or the option that would start a program. */
+export function refuseProgramInLab({ startsPrograms }: Context, command: string, what: string): void {
+  if (!startsPrograms)
+    throw usageError(command, `A lab or an answer cannot use ${what}, because it starts a program.`);
+}
+
+/** Throws `no-such-program`. */
+export function requireUserProgram(program: string): void {
+  const isPath = program.includes('/');
+  const places = isPath
+    ? [program]
+    : programPath()
+        .split(delimiter)
+        .map((dir) => join(dir, program));
+  if (places.some(isProgram)) return;
+  const ofPath = existsSync(program) ? 'it is not a file that you may execute' : 'there is no such file';
+  throw new ReplabError('no-such-program', { program, ...(isPath && { detail: ofPath }) });
+}
+
+/** With it, `replab` in a program is this replab, even if the user has not installed it. */
+function programPath(): string {
+  return [ownFile('bin'), process.env['PATH'] ?? '/usr/bin:/bin'].join(delimiter);
+}
+
+/** The program stays in the process group of replab, because only that group may read the terminal. */
+export function startUserProgram(
+  words: readonly string[],
+  variables: Variables,
+  stdio: StdioOptions,
+): UserProgram {
+  requireUserProgram(words[0]!);
+  const mark = randomUUID();
+  const env: NodeJS.ProcessEnv = { ...process.env, PATH: programPath(), [programMarkVariable]: mark };
+  for (const [name, value] of Object.entries(variables)) env[name] = value ?? undefined;
+  const [file, ...args] = [...(parentDeathCommand() ?? []), ...words];
+  // Not execa, which takes longer to load than a short program takes to run.
+  const child = spawn(file!, args, { env, stdio });
+  const root = child.pid === undefined ? null : identify(child.pid);
+  const list = (): readonly ProcessIdentity[] => [
+    ...(root === null ? [] : [root]),
+    // A daemon, such as that of a build tool, has left the group, and is meant to stay.
+    ...listMarked(mark, programMarkVariable).filter(
+      ({ pid }) => pid !== child.pid && readProcStat(pid)?.group === readProcStat(process.pid)?.group,
+    ),
+  ];
+  const signal = (name: NodeJS.Signals): readonly ProcessIdentity[] =>
+    list().filter((one) => killIdentity(one, name));
+  return {
+    exit: once(child, 'exit').then(
+      () => child.exitCode ?? 128 + constants.signals[child.signalCode!],
+      (error: Error) =>
+        Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: error.message })),
+    ),
+    signal,
+    async end() {
+      const asked = signal('SIGTERM');
+      if (asked.length === 0) return;
+      await waitGone(asked, graceMs);
+      await waitGone(signal('SIGKILL'), graceMs);
+    },
+  };
+}
+
+/** Waits for the exit code. An abort ends the program. */
+export async function awaitUserProgram(program: UserProgram, signal: AbortSignal): Promise<number> {
+  let ending: Promise<void> | undefined;
+  const end = (): void => void (ending = program.end());
+  if (signal.aborted) end();
+  signal.addEventListener('abort', end);
+  try {
+    return await program.exit;
+  } finally {
+    signal.removeEventListener('abort', end);
+    await ending;
+  }
+}
+
+/** Runs a line of the shell. Its output goes to standard error, because standard output has the result of replab. */
+export async function runSetupCommand(
+  context: Context,
+  cluster: ClusterConnection,
+  line: string,
+  named: readonly NamedUrl[],
+): Promise<void> {
+  refuseProgramInLab(context, 'up', '--setup');
+  const variables = await buildProgramEnv(context, cluster, named);
+  context.progress('');
+  const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
+  const code = await awaitUserProgram(program, context.signal);
+  await program.end();
+  context.signal.throwIfAborted();
+  if (code !== 0) throw new ReplabError('setup-failed', { code });
+}

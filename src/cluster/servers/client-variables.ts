@@ -1,0 +1,23 @@
+/** Variables of the environment. Null removes one. */
+export type Variables = Readonly<Record<string, string | null>>;
+
+/** The variables in which the programs of users look for a server of an engine. */
+export interface ClientVariables {
+  /** The name of the one that holds the URL. */
+  readonly url: string;
+  /** Those of the engine's own client. `saveFile` keeps a file with the cluster, and returns its folder. */
+  list?(login: ClientLogin, saveFile: (name: string, text: string) => string): Variables;
+}
+
+/** A part that the URL lacks is empty. */
+type ClientLogin = Readonly<Record<'url' | 'host' | 'port' | 'user' | 'password' | 'database', string>>;
+
+export const respVariables: ClientVariables = {
+  url: 'REDIS_URL',
+  list: ({ host, port, password }) => ({
+    REDIS_HOST: host,
+    REDIS_PORT: port,
+    REDIS_PASSWORD: password || null,
+    REDISCLI_AUTH: password || null,
+  }),
+};
