@@ -96,11 +96,16 @@ function expectedHit(fault: ActiveFault): Hit {
     .filter((flows) => !reset.includes(flows))
     .map((flows) => flows.filter(({ state, shape }) => state === 'hold' || shape.length > 0).length)
     .filter((bytes) => bytes > 0);
+  const closedPorts = links.filter(({ from }, i) => from === 'client' && reset.includes(ofLinks[i]!)).length;
   const counts = Object.fromEntries(countsOf(fault.params).map((what) => [what, 0]));
   return {
     bytes: slowed.reduce((sum, bytes) => sum + bytes, 0),
     connections: slowed.length + reset.length,
-    counts: { ...counts, ...('reset' in counts ? { reset: reset.length } : {}) },
+    counts: {
+      ...counts,
+      ...('reset' in counts ? { reset: reset.length } : {}),
+      ...(closedPorts > 0 && { closedPorts }),
+    },
   };
 }
 

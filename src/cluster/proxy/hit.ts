@@ -10,6 +10,7 @@ export class Hit implements TrafficCount {
   readonly recorder: LinkRecorder | undefined;
   readonly #byClass = new Map<TrafficClass, number>();
   readonly #connectionsSeen = new WeakSet<object>();
+  readonly #closedPorts = new Set<object>();
   readonly #counts: Map<string, number>;
   #payload = 0;
   #bytes = 0;
@@ -38,6 +39,11 @@ export class Hit implements TrafficCount {
   /** Counts other effects than slowing and holding: `lost` frames, `reset` connections and so on. */
   count(what: FlowCount, count: number): void {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + count);
+  }
+
+  /** The kernel refuses connections to a closed port, so the proxy can count only the port. */
+  addClosedPort(port: object): void {
+    this.#counts.set('closedPorts', this.#closedPorts.add(port).size);
   }
 
   view(): HitView {

@@ -46,7 +46,7 @@ export interface Proxy {
   openHubs(
     node: NodeId,
     services: readonly string[],
-    wanted?: Readonly<Record<string, number>>,
+    options?: Omit<ProxyMethods['openHubs']['params'], 'node' | 'services'>,
   ): Promise<Readonly<Record<string, number>>>;
   /** Sets the processes by which hubs know a node; their descendants count too. Null: the node has none. */
   identify(node: NodeId, pids: number | readonly number[] | null): Promise<void>;
@@ -115,7 +115,7 @@ export async function startProxy({
     open: (links, mostClients = 10_000, recording) => ask('open', { links, mostClients, recording }),
     openEntrances: (places, waitMs, speaksResp = true) =>
       ask('openEntrances', { places, waitMs, speaksResp }),
-    openHubs: (node, services, wanted) => ask('openHubs', { node, services, wanted }),
+    openHubs: (node, services, options) => ask('openHubs', { node, services, ...options }),
     identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
     route: async (routes) => void (await ask('route', routes)),
     upstream: async (node, ports) => void (await ask('upstream', { node, ports })),

@@ -1,32 +1,36 @@
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
 import { clientPlace, linkName } from '../../model/place.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { createLink, type Link, type LinkDependencies } from './link.ts';
+import { KeptPort } from './kept-port.ts';
+import { createLink, isLinkHeld, type Link, type LinkDependencies } from './link.ts';
+import type { ProxyMethods } from './message.ts';
 import { findSocketOwner, type ProcessRoots } from './process-sockets.ts';
-import { resetSocket, socketOptions } from './socket.ts';
+import { resetSocket } from './socket.ts';
+import { parseSourceAddress } from './source-address.ts';
 
 interface HubOptions {
   readonly service: string;
   /** The processes of each node that runs now. */
   readonly processes: ProcessRoots;
+  readonly dialsFromOwnAddress: boolean;
+  refuses(service: string): boolean;
   /** The link to the hub's node from a node, or from clients (null). Null if that link is closed. */
   linkFrom(caller: NodeId | null): Link | null;
 }
 
 /**
- * The one address at which all nodes reach a service of a node. It finds the process that calls, and gives the
+ * The one address at which all nodes reach a service of a node. It finds the node that calls, and gives the
  * connection to the link from that node. It reads no bytes itself.
  */
 class Hub {
   readonly #options: HubOptions;
-  readonly #server: Server;
+  readonly #port: KeptPort;
   readonly #sockets = new Set<Socket>();
 
   constructor(options: HubOptions) {
     this.#options = options;
-    this.#server = createServer({ ...socketOptions, pauseOnConnect: true }, (socket) => {
+    this.#port = new KeptPort((socket) => {
       this.#sockets.add(socket);
       // 'close' always follows. Without a listener here, the error would end the proxy.
       socket.on('error', () => {}).once('close', () => this.#sockets.delete(socket));
@@ -34,24 +38,31 @@ class Hub {
     });
   }
 
-  async listen(port: number): Promise<number> {
-    this.#server.listen({ host: '127.0.0.1', port });
-    await once(this.#server, 'listening');
-    return (this.#server.address() as AddressInfo).port;
+  listen(port: number): Promise<number> {
+    return this.#port.open(port, true);
   }
 
-  async close(): Promise<void> {
-    const closed = once(this.#server, 'close');
-    this.#server.close();
+  updatePort(): void {
+    this.#port.setRefusing(this.#options.refuses(this.#options.service));
+  }
+
+  close(): void {
+    this.#port.close();
     for (const socket of this.#sockets) resetSocket(socket);
-    await closed;
+  }
+
+  /** Null for a client. The search through the processes takes far longer than the connection itself. */
+  async #findCaller({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): Promise<NodeId | null> {
+    const { dialsFromOwnAddress, processes } = this.#options;
+    if (remoteAddress === undefined) throw new Error('the caller has reset the connection');
+    if (dialsFromOwnAddress) return parseSourceAddress(remoteAddress);
+    return await findSocketOwner({ localPort: remotePort, remotePort: localPort }, () => new Map(processes));
   }
 
   /** An unknown caller is reset, because its bytes could pass a cut on the link of clients. */
   async #pass(socket: Socket): Promise<void> {
     const { service, processes, linkFrom } = this.#options;
-    const end = { localPort: socket.remotePort ?? 0, remotePort: socket.localPort ?? 0 };
-    const link = await findSocketOwner(end, () => new Map(processes)).then(
+    const link = await this.#findCaller(socket).then(
       (caller) => (caller === null || processes.has(caller) ? linkFrom(caller) : null),
       () => null,
     );
@@ -72,21 +83,30 @@ export class Hubs {
   }
 
   async open(
-    to: NodeId,
-    services: readonly string[],
+    { node: to, services, wanted = {}, dialsFromOwnAddress = false }: ProxyMethods['openHubs']['params'],
     shared: LinkDependencies,
-    wanted: Readonly<Record<string, number>> = {},
   ): Promise<Record<string, number>> {
     assert(!this.#open.has(to), 'the hubs of a node are opened once', { to });
     const loop = createLink({ from: to, to, isStream: true }, shared);
     const linkFrom = (caller: NodeId | null): Link | null =>
       caller === to ? loop : (this.#links.get(linkName({ from: caller ?? clientPlace, to })) ?? null);
-    const hubs = services.map((service) => new Hub({ service, processes: this.#processes, linkFrom }));
+    // All callers share the port. It listens while one of them must meet silence.
+    const refuses = (service: string): boolean =>
+      shared.upstreamOf(to)?.servicePorts?.[service] === undefined &&
+      ![...this.#links.values()].some((link) => link.id.to === to && isLinkHeld(link));
+    const options = { processes: this.#processes, dialsFromOwnAddress, refuses, linkFrom };
+    const hubs = services.map((service) => new Hub({ ...options, service }));
     this.#open.set(to, { loop, hubs });
+    this.updatePorts();
     const ports = await Promise.all(
       hubs.map((hub, at) => hub.listen(wanted[services[at]!] ?? 0).catch(() => hub.listen(0))),
     );
     return Object.fromEntries(services.map((service, at) => [service, ports[at]!]));
+  }
+
+  /** Lets each hub refuse or listen, as its node and the faults now demand. */
+  updatePorts(): void {
+    for (const { hubs } of this.#open.values()) for (const hub of hubs) hub.updatePort();
   }
 
   identify(node: NodeId, pids: readonly number[]): void {
@@ -95,9 +115,9 @@ export class Hubs {
   }
 
   /** Closes the hubs of one node, or of all nodes. */
-  async close(only?: NodeId): Promise<void> {
+  close(only?: NodeId): void {
     const closing = [...this.#open].filter(([node]) => (only ?? node) === node);
     for (const [node] of closing) this.#open.delete(node);
-    await Promise.all(closing.flatMap(([, { loop, hubs }]) => [loop, ...hubs].map((one) => one.close())));
+    for (const [, { loop, hubs }] of closing) for (const one of [loop, ...hubs]) one.close();
   }
 }

@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { isClientPlace, linkName, regionOfClient, type LinkId } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { Flow } from '../../faults/fault.ts';
@@ -12,10 +11,10 @@ import { FrameScanner } from './frame-scanner.ts';
 import type { TimerQueue } from './timer-queue.ts';
 import { Shaping, type FlowState } from './flow-state.ts';
 import type { Hit } from './hit.ts';
+import { KeptPort } from './kept-port.ts';
 import type { LostInFlight, OpenLink, UpstreamPorts } from './message.ts';
 import { roomFor, wholeRoom } from './room.ts';
 import { chunkScanner, frameScanner, type Scanner } from './scanner.ts';
-import { socketOptions } from './socket.ts';
 import { Passed } from './traffic.ts';
 
 /**
@@ -30,9 +29,11 @@ export interface Link {
   listen(): Promise<number>;
   /** Takes a connection from another listener, as if it had come to the link's own port. A hub names its service. */
   accept(socket: Socket, service?: string): ProxyConnection;
+  /** Lets the port of a link of clients refuse or listen, as its node and its faults now demand. */
+  updatePort(): void;
   view(): Omit<LinkView, 'roundTripMs'>;
   discard(node: NodeId): LostInFlight;
-  close(): Promise<void>;
+  close(): void;
 }
 
 /** Dependencies that all links share. */
@@ -76,18 +77,16 @@ export function createLink(
     if (isClientPlace(from)) clients.join(connection);
     return connection;
   };
-  // There is no `error` listener on purpose: a failure to accept ends the proxy, and the host reports that.
-  const server = createServer(socketOptions, accept);
+  const port = new KeptPort((socket) => accept(socket.resume()));
   return {
     id,
     forward,
     back,
     connections,
     accept,
-    async listen() {
-      server.listen({ host: '127.0.0.1', port: 0 });
-      await once(server, 'listening');
-      return (server.address() as AddressInfo).port;
+    listen: () => port.open(0, isClientPlace(from)),
+    updatePort() {
+      if (isClientPlace(from)) updateClientPort(port, shared);
     },
     view: () => ({
       ...id,
@@ -103,13 +102,22 @@ export function createLink(
         bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
       };
     },
-    async close() {
-      const closed = once(server, 'close');
-      server.close();
+    close() {
+      port.close();
       for (const connection of connections) connection.reset();
-      await closed;
     },
   };
+}
+
+/** A refusal is an answer too, so a node that is down stays silent behind a link that is held. */
+function updateClientPort(port: KeptPort, link: ConnectionLink): void {
+  const resetting = [link.forward, link.back].filter(({ state }) => state === 'reset');
+  for (const hit of resetting.flatMap(({ hits }) => hits)) hit.addClosedPort(port);
+  port.setRefusing(resetting.length > 0 || (link.upstreamPort(null) === null && !isLinkHeld(link)));
+}
+
+export function isLinkHeld({ forward, back }: Pick<Link, 'forward' | 'back'>): boolean {
+  return forward.state === 'hold' || back.state === 'hold';
 }
 
 /** The port of the node that this link dials; null while the node is down. */
@@ -117,6 +125,7 @@ function choosePort({ from }: LinkId, ports: UpstreamPorts | null, service: stri
   if (ports === null) return null;
   if (service !== null) return ports.servicePorts?.[service] ?? null;
   if (!isClientPlace(from)) return ports.replicationPort;
+  if (ports.clientPort === null) return null;
   return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
 

@@ -33,7 +33,7 @@ export interface Links {
   upstream(node: NodeId, ports: UpstreamPorts | null): void;
   setFaults(faults: readonly ActiveFault[]): FaultsSet;
   discard(node: NodeId): LostInFlight;
-  closeLinks(node: NodeId): Promise<void>;
+  closeLinks(node: NodeId): void;
   counters(): ProxyCounters;
   close(): Promise<void>;
 }
@@ -63,6 +63,7 @@ export function createLinks(): Links {
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
         judgeLink(link);
+        link.updatePort();
         links.set(linkName(link.id), link);
       }
       return await listenOnAll(opened);
@@ -72,15 +73,15 @@ export function createLinks(): Links {
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
       for (const from of places) {
         const linkTo = (to: NodeId): Link | null =>
-          upstreams.has(to) ? (links.get(linkName({ from, to })) ?? null) : null;
+          (upstreamOf(to)?.clientPort ?? null) !== null ? (links.get(linkName({ from, to })) ?? null) : null;
         entrances.push(new Entrance({ ...options, clients, linkTo }));
       }
       return Promise.all(entrances.map((entrance) => entrance.listen()));
     },
 
-    openHubs({ node, services, wanted }) {
+    openHubs(params) {
       assert(clients !== null, 'hubs are opened after the links');
-      return hubs.open(node, services, { timers, clients, upstreamOf }, wanted);
+      return hubs.open(params, { timers, clients, upstreamOf });
     },
 
     identify: (node, pids) => hubs.identify(node, pids),
@@ -90,6 +91,7 @@ export function createLinks(): Links {
     upstream(node, ports) {
       if (ports === null) upstreams.delete(node);
       else upstreams.set(node, ports);
+      updatePorts(linksAt(node), hubs);
     },
 
     /** Atomic over all links: it judges every flow before it lets any byte go. */
@@ -99,6 +101,7 @@ export function createLinks(): Links {
       recorder?.noteFaults(next);
       hits = continueHits(next, before, recorder);
       const touched = [...links.values()].filter(judgeLink);
+      updatePorts(touched, hubs);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
       return { ...applyFaults(touched), reach, hits: viewsOf(new Map([...before, ...hits])) };
     },
@@ -106,10 +109,12 @@ export function createLinks(): Links {
     /** Resets every connection from and to a node whose machine died. */
     discard: (node) => sumLosses(linksAt(node).map((link) => link.discard(node))),
 
-    async closeLinks(node) {
-      const closing = linksAt(node);
-      for (const { id } of closing) links.delete(linkName(id));
-      await Promise.all([hubs.close(node), ...closing.map((link) => link.close())]);
+    closeLinks(node) {
+      hubs.close(node);
+      for (const link of linksAt(node)) {
+        links.delete(linkName(link.id));
+        link.close();
+      }
     },
 
     counters: () => ({ links: viewLinks(links), hits: viewsOf(hits) }),
@@ -117,10 +122,16 @@ export function createLinks(): Links {
     async close() {
       timers.close();
       recorder?.close();
-      await Promise.all([hubs, ...entrances.splice(0), ...links.values()].map((one) => one.close()));
+      for (const one of [hubs, ...links.values()]) one.close();
+      await Promise.all(entrances.splice(0).map((one) => one.close()));
       links.clear();
     },
   };
+}
+
+function updatePorts(links: readonly Link[], hubs: Hubs): void {
+  for (const link of links) link.updatePort();
+  hubs.updatePorts();
 }
 
 function assertNew(ids: readonly LinkId[], links: ReadonlyMap<string, Link>): void {

@@ -17,6 +17,7 @@ export interface UpstreamPorts {
   readonly host?: string;
   /** Both are null while the node starts, and only its hubs lead to it. */
   readonly replicationPort: number | null;
+  /** Also null while the node takes no new clients. */
   readonly clientPort: number | null;
   /** The ports for clients in a region, by region. Clients of other regions use `clientPort`. */
   readonly listenerPorts?: Readonly<Record<string, number>>;
@@ -83,6 +84,8 @@ export interface ProxyMethods {
       readonly node: NodeId;
       readonly services: readonly string[];
       readonly wanted?: Readonly<Record<string, number>> | undefined;
+      /** Each node dials from `sourceAddressOf` its id, so all other callers are clients. */
+      readonly dialsFromOwnAddress?: boolean | undefined;
     };
     result: Readonly<Record<string, number>>;
   };

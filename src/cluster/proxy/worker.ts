@@ -36,8 +36,8 @@ const handlers: Handlers = {
   },
   setFaults: links.setFaults,
   discard: links.discard,
-  async closeLinks(node) {
-    await links.closeLinks(node);
+  closeLinks(node) {
+    links.closeLinks(node);
     return null;
   },
   counters: links.counters,

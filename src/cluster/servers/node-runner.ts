@@ -18,6 +18,8 @@ export interface NodeRunner {
   readonly disk: EngineDisk;
   /** The services of each node that need a hub. */
   readonly services?: readonly string[] | undefined;
+  /** See `ServerRecipe.dialsFromOwnAddress`. */
+  readonly dialsFromOwnAddress?: boolean | undefined;
   /** Called when the cluster serves, after `up` and after `reset`. */
   onServing?(): void;
   /**
@@ -53,6 +55,8 @@ export interface NodeStart {
   onEvent(name: string, fields: TraceEvent['fields']): void;
   /** Other nodes may call these services from now on, although the node does not serve clients yet. */
   onServices?(ports: Readonly<Record<string, number>>): void;
+  /** With false, the addresses of the node refuse new clients until true or the next start. Never rejects. */
+  admitClients?(admits: boolean): Promise<void>;
   /** The node asks for the end of a node: of another one, or of itself. */
   onShutDown(order: ShutDownOrder): void;
 }

@@ -14,11 +14,15 @@ export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
   return { ...buildProgramEnv(), [markVariable]: mark };
 }
 
-/** Sends SIGKILL to a process and its descendants, and returns them. A stopped process cannot start one more meanwhile. */
+/**
+ * Sends SIGKILL to a process and its descendants, and returns them. All are stopped first. Otherwise one could start
+ * another, or see its parent die and say goodbye to its client.
+ */
 export function killTree(root: ProcessIdentity): readonly ProcessIdentity[] {
   killIdentity(root, 'SIGSTOP');
   const tree = [root, ...descendantsOf(root)];
-  for (const one of tree) killIdentity(one, 'SIGKILL');
+  for (const one of tree) killIdentity(one, 'SIGSTOP');
+  for (const one of tree.toReversed()) killIdentity(one, 'SIGKILL');
   return tree;
 }
 

@@ -42,6 +42,7 @@ export interface ServerWorld extends Pick<ServerNode, 'awaitNode' | 'findNode'> 
   readonly user: ServerUser;
   buildEndpoint(port: number): Endpoint;
   readSetting(node: NodeId): ServerSetting;
+  linkPortOf(node: NodeId): number;
   reaches(a: NodeId, b: NodeId): boolean;
   planStart(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads' | 'isFirstStart'>;
 }
@@ -155,6 +156,8 @@ export class ServerProcess implements NodeProcess {
       durability,
       signal,
       installation: world.installation,
+      linkPort: world.linkPortOf(id),
+      admitClients: async (admits) => await this.#start.admitClients?.(admits),
       awaitNode: world.awaitNode,
       reaches: (other) => world.reaches(id, other),
       run: (command, options) =>
@@ -228,6 +231,8 @@ export class ServerProcess implements NodeProcess {
 
   async #cleanUp(why: string): Promise<void> {
     this.#serves = false;
+    // The wait for the other processes may be long, and the server is gone already.
+    void this.#start.admitClients?.(false);
     this.#ended.abort(new BootError(why, null));
     this.#prober?.control.close();
     for (const one of this.#dying) killIdentity(one, 'SIGKILL');

@@ -12,6 +12,7 @@ export function createServerRunner(world: ServerWorld): NodeRunner {
   return {
     bootMs,
     services: world.recipe.services,
+    dialsFromOwnAddress: world.recipe.dialsFromOwnAddress,
     start: (options) => new ServerProcess(options, world),
     disk: {
       copy: copyFiles,

@@ -11,6 +11,8 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
    * of the proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
    */
   readonly services?: readonly string[];
+  /** The programs dial from `sourceAddressOf` their node, which spares a hub the search for the calling process. */
+  readonly dialsFromOwnAddress?: boolean;
   /** The programs refuse to run as root, so they run as another user then. */
   readonly refusesRoot?: true;
   /** The signal for an orderly end. */
@@ -80,6 +82,10 @@ export interface ServerNode extends ServerView {
   readonly leads: boolean;
   /** Aborts when the node is killed. */
   readonly signal: AbortSignal;
+  /** The port on 127.0.0.1 at which clients reach this server through the proxy. */
+  readonly linkPort: number;
+  /** With false, the addresses of this node refuse new clients, and cluster addresses let them wait. Open connections stay. */
+  admitClients(admits: boolean): Promise<void>;
   /** Resolves when another node serves. Rejects if that node is down or fails to start. */
   awaitNode(id: NodeId): Promise<void>;
   /** False while a fault cuts the links between this node and another one, or while that one does not run. */

@@ -71,6 +71,7 @@ export class NodeLife {
         const ports = { replicationPort: null, clientPort: null, servicePorts };
         this.#world.proxy.upstream(this.#id, ports).catch(() => {});
       },
+      admitClients: (admits): Promise<void> => this.#admitClients(process, admits),
       onShutDown: (order) => this.#world.shutDown(order, this.#id),
     });
     this.#process = process;
@@ -81,6 +82,13 @@ export class NodeLife {
     if (process.identity !== null) reaper.watch(process.identity);
     void process.exited.then((exit) => this.#onExit(process, exit));
     return await this.#serve(process);
+  }
+
+  async #admitClients(process: NodeProcess, admits: boolean): Promise<void> {
+    if (process !== this.#process || this.#ready === null || this.#expectsEnd) return;
+    const ports = admits ? this.#ready : { ...this.#ready, clientPort: null };
+    // Rejects only when the proxy has ended, which ends the supervisor.
+    await this.#world.proxy.upstream(this.#id, ports).catch(() => {});
   }
 
   async #serve(process: NodeProcess): Promise<Acted> {
@@ -170,7 +178,10 @@ export class NodeLife {
   }
 
   async stop(process: NodeProcess): Promise<Acted> {
+    // A server closes its port some time before it ends.
+    const refusing = this.#admitClients(process, false);
     this.#expectsEnd = true;
+    await refusing;
     await process.stop();
     const { code, signal } = await process.exited;
     return { ...unchanged, changed: true, event: this.emit('stopped', { code, signal }) };

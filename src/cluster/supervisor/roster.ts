@@ -60,9 +60,12 @@ export class Roster {
 
   async openHubs(node: NodeId): Promise<void> {
     const { proxy, runner, record } = this.#world;
-    const { services = [] } = runner;
+    const { services = [], dialsFromOwnAddress } = runner;
     const first = record.now.hubs?.[node];
-    const ports = services.length === 0 ? {} : await proxy.openHubs(node, services, first);
+    const ports =
+      services.length === 0
+        ? {}
+        : await proxy.openHubs(node, services, { wanted: first, dialsFromOwnAddress });
     this.hubs[node] = ports;
     if (first === undefined && services.length > 0)
       record.change({ hubs: { ...record.now.hubs, [node]: ports } });

@@ -52,6 +52,7 @@ async function loadRunner(
       return { members, peers, hubs: roster.hubs, options: configuration?.options ?? spec.options };
     },
     findNode: (_host, port) => cluster().roster.findNodeAt(port),
+    linkPortOf: (node) => cluster().roster.addressesFor(node).clientPorts[node]!,
     reaches: (a, b) => isRunning(cluster(), b) && cluster().faults.linksPass(a, b),
     awaitNode: (id) => awaitNode(cluster(), id),
     planStart: (node, control) => ({

@@ -103,13 +103,13 @@ describe('a process is killed while its bytes are held', () => {
 });
 
 describe('upstream', () => {
-  test('a node that is down refuses: accepted, then reset, as by its kernel', async () => {
+  test('a node that is down refuses clients, and resets the connections of other nodes', async () => {
     const net = await startNet(['n1', 'n2']);
     await net.proxy.upstream('n2', null);
     for (const link of ['n1->n2', 'client->n2']) {
       const from = await net.dial(link);
       await until('the refusal', () => from.closed);
-      expect(from.error).toBe('ECONNRESET');
+      expect(from.error).toBe(link === 'client->n2' ? 'ECONNREFUSED' : 'ECONNRESET');
     }
   });
 

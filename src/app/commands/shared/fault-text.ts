@@ -54,9 +54,13 @@ const holding = ['partition', 'cut', 'isolate'];
 /** The effects of a fault (`text`, as it was typed) until its end. */
 export function effectText(hit: HitView, text: string): string {
   if (listHits(hit).length === 0) return 'it affected nothing';
-  const { refused = 0, reset = 0 } = hit.counts;
+  const { refused = 0, reset = 0, closedPorts = 0 } = hit.counts;
   if (isOnNode(hit) && refused > 0) return `it refused ${count(refused, 'write')}`;
-  if (reset > 0) return `it reset ${count(reset, 'connection')}`;
+  const endings = [
+    ...(reset > 0 ? [`reset ${count(reset, 'connection')}`] : []),
+    ...(closedPorts > 0 ? [`closed ${count(closedPorts, 'port')} to clients`] : []),
+  ];
+  if (endings.length > 0) return `it ${endings.join(' and ')}`;
   return `it ${holding.includes(outlineFault(text).kind) ? 'held back' : 'affected'} ${hitText(hit)}`;
 }
 

@@ -1,0 +1,85 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { resetSocket, socketOptions } from './socket.ts';
+
+const host = '127.0.0.1';
+/** The time between two tries to get a port back from a program that has bound it by its number. */
+const retryMs = 200;
+
+/**
+ * A listener that can refuse connections, and keeps its port meanwhile. Only a port without a listener refuses. So it
+ * holds an idle connection to itself, the anchor: the kernel chooses no port that a socket still uses.
+ */
+export class KeptPort {
+  readonly #accept: (socket: Socket) => void;
+  readonly #anchor: Socket[] = [];
+  #server: Server | null = null;
+  /** Null before `open` has finished, and after `close`. */
+  #port: number | null = null;
+  #refuses = false;
+
+  /** `accept` gets paused sockets. */
+  constructor(accept: (socket: Socket) => void) {
+    this.#accept = accept;
+  }
+
+  /** Binds `wanted`, or with 0 any port, and returns the port. Without `mayRefuse` it spares the anchor. */
+  async open(wanted: number, mayRefuse: boolean): Promise<number> {
+    const server = this.#listen(wanted);
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    if (mayRefuse) await this.#connectAnchor(server, port);
+    else server.on('connection', this.#accept);
+    this.#port = port;
+    this.#update();
+    return port;
+  }
+
+  /** Takes effect before the thread handles its next event. Open connections stay. */
+  setRefusing(refuses: boolean): void {
+    this.#refuses = refuses;
+    this.#update();
+  }
+
+  /** Frees the port. The caller ends the connections that it has accepted. */
+  close(): void {
+    this.#port = null;
+    this.#stopListening();
+    for (const end of this.#anchor.splice(0)) resetSocket(end);
+  }
+
+  #connectAnchor(server: Server, port: number): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const dialler = connect({ host, port }).on('error', reject);
+      this.#anchor.push(dialler);
+      server.on('connection', (socket) => {
+        if (this.#anchor.length > 1 || socket.remotePort !== dialler.localPort) return this.#accept(socket);
+        this.#anchor.push(socket.on('error', reject));
+        resolve();
+      });
+    });
+  }
+
+  #update(): void {
+    if (this.#port === null) return;
+    if (this.#refuses) return this.#stopListening();
+    if (this.#server !== null) return;
+    const server = this.#listen(this.#port).on('connection', this.#accept);
+    server.on('error', (error: NodeJS.ErrnoException) => {
+      // Any other failure, also one to accept, ends the proxy, and the host reports that.
+      if (error.code !== 'EADDRINUSE') throw error;
+      if (this.#server === server) this.#server = null;
+      setTimeout(() => this.#update(), retryMs).unref();
+    });
+  }
+
+  #listen(port: number): Server {
+    this.#server = createServer({ ...socketOptions, pauseOnConnect: true }).listen({ host, port });
+    return this.#server;
+  }
+
+  #stopListening(): void {
+    this.#server?.close();
+    this.#server = null;
+  }
+}
