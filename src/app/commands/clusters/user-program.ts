@@ -127,5 +127,5 @@ export async function runSetupCommand(
   const code = await awaitUserProgram(program, context.signal);
   await program.end();
   context.signal.throwIfAborted();
-  if (code !== 0) throw new ReplabError('setup-failed', { code });
+  if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
 }

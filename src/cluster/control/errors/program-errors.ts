@@ -9,9 +9,9 @@ export const programErrors = {
     (f) => detail(f, 'No folder of the PATH has it.'),
     "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
   ),
-  'setup-failed': row<'code'>(
+  'setup-failed': row<'exitCode'>(
     exitCodes.refused,
-    (f) => `The command of --setup ended with exit ${f.code}.`,
+    (f) => `The command of --setup ended with exit ${f.exitCode}.`,
     'Its own output, above on standard error, may say why.',
     'Correct the command, and start again. The cluster is down.',
   ),
