@@ -42,7 +42,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/cli': {
     from: ['app/tui', 'app/lab', 'app/commands', 'cluster/control', 'lib'],
-    packages: ['commander', 'chalk', 'marked'],
+    packages: ['commander', 'chalk', 'marked', 'yaml'],
   },
   'app/tui': {
     from: [

@@ -11,12 +11,14 @@ import type { Facts } from '../../cluster/control/message.ts';
 /** The result of a command line as one JSON document, with its exit code. */
 export interface ResultDocument {
   readonly schema: string;
-  readonly exit: ExitCode;
-  readonly outcome: OutcomeName;
+  readonly exit: number;
+  /** `failed`: a program of the user has failed. */
+  readonly outcome: OutcomeName | 'failed';
   readonly [field: string]: unknown;
 }
 
-export function documentOf({ json, exit = exitCodes.ok }: DocumentResult): ResultDocument {
+export function documentOf({ json, exit = exitCodes.ok, programExit = 0 }: DocumentResult): ResultDocument {
+  if (programExit !== 0) return { ...json, exit: programExit, outcome: 'failed' };
   return { ...json, exit, outcome: outcomeOf(exit) };
 }
 

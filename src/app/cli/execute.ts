@@ -8,6 +8,7 @@ import type {
   CommandResult,
   PrintedError,
 } from '../commands/command.ts';
+import { existsSync } from 'node:fs';
 import { hideTypedPasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../commands/style.ts';
@@ -28,7 +29,9 @@ import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
-import { logEndedLine, type RunningLine } from './log-line.ts';
+import type { UsedOptionsFile } from './options-file.ts';
+import type { ParsedCommand } from './parse.ts';
+import { appendLine, logEndedLine, type RunningLine } from './log-line.ts';
 import { respellOption } from '../commands/line-names.ts';
 import { notePasted } from './pasted-words.ts';
 import { guardHost, trustStyle } from './guard.ts';
@@ -133,8 +136,12 @@ class Line {
   async run(name: CommandName, typed: readonly string[]): Promise<number> {
     const [command, { parseWords }] = await Promise.all([commands[name].load(), import('./parse.ts')]);
     this.command = command;
-    const { input, words, globals } = parseWords(command, typed);
-    if (command.ofOthers !== true) this.words = words;
+    const parsed = parseWords(command, typed);
+    const file = await this.readOptionsFile(command, parsed);
+    const { input, words, globals } = file?.parsed ?? parsed;
+    const passesOn =
+      command.ofOthers === true || Object.values(command.args).some(({ verbatim }) => verbatim);
+    if (!passesOn) this.words = words;
     this.globals = { ...this.host.inherited, ...globals };
     this.output = {
       ...this.output,
@@ -149,11 +156,25 @@ class Line {
     this.output = { ...this.output, chance };
     this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
     const progress = this.host.progress(!this.output.quiet && !this.output.json);
+    if (file !== null && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
     try {
       return await this.runInput(command, input, timeoutMs, chance, progress);
+    } catch (error) {
+      throw file !== null && error instanceof ReplabError ? file.locate(error) : error;
     } finally {
       progress.end();
     }
+  }
+
+  /** Loads the parser of YAML only if there is a file. */
+  private async readOptionsFile(command: Command, parsed: ParsedCommand): Promise<UsedOptionsFile | null> {
+    if (command.readsOptionsFile !== true) return null;
+    const usual =
+      this.host.findsOptionsFile === true && this.host.isOfLab !== true ? ['replab.yaml', 'replab.yml'] : [];
+    const path = parsed.given['file']?.[0] ?? usual.find((name) => existsSync(name)) ?? 'none';
+    return path === 'none'
+      ? null
+      : (await import('./options-file.ts')).applyOptionsFile(command, parsed, path);
   }
 
   private async runInput(
@@ -183,6 +204,8 @@ class Line {
         bound: this.host.bound ?? false,
         startsPrograms: this.host.isOfLab !== true,
         signal,
+        takeSignals: this.host.interrupts.take ?? (() => () => {}),
+        logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
         announce: progress.announce,
         stdin: async (limit) => {
@@ -228,7 +251,7 @@ class Line {
     this.keepResult(documentOf(result));
     printDocument(result, this.output);
     printNote(notePasted(this.words, false), this.output);
-    return result.exit ?? exitCodes.ok;
+    return result.programExit ?? result.exit ?? exitCodes.ok;
   }
 
   private async lab(result: LabRequest, signal: AbortSignal): Promise<number> {
@@ -308,7 +331,7 @@ class Line {
   ): Promise<Invoked> {
     const caught: { out: string; err: string; error?: PrintedError } = { out: '', err: '' };
     let document: ResultDocument | null = null;
-    const interrupts: Interrupts = { onFirst: () => {} };
+    const interrupts: Interrupts = { onFirst: () => {}, take: this.host.interrupts.take };
     const ending = other === undefined ? signal : AbortSignal.any([signal, other]);
     const onAbort = (): void => interrupts.onFirst(toReplabError(ending.reason));
     ending.addEventListener('abort', onAbort, { once: true });

@@ -48,6 +48,8 @@ export interface Host extends OutputStreams {
   readonly bound?: Context['bound'];
   /** The command line comes from a lab, or from a student's answer. */
   readonly isOfLab?: boolean;
+  /** A person or a script of the shell gave the command line, so replab.yaml of the current folder counts. */
+  readonly findsOptionsFile?: boolean;
   /** Global options that apply unless the command line sets them. */
   readonly inherited: Globals;
   /** Called with the result as one document, also without `--json`. */

@@ -30,16 +30,20 @@ const readers = ['get', 'wait'];
  * Adds a command line that has ended to the log of its cluster, from which `report` makes the script that repeats a run.
  * `attach` is left out, because its servers are elsewhere.
  */
-export function logEndedLine(
-  { command, words, chance, isSeedGiven, beganMs, input }: RunningLine,
-  root: string,
-  nameCluster: () => string | null,
-): void {
+export function logEndedLine(running: RunningLine, root: string, nameCluster: () => string | null): void {
+  const { command, words } = running;
   const { name } = command;
   const isLogged =
     (command.look !== undefined || readers.includes(name) || words.includes('--restore')) &&
     command.ofOthers !== true;
-  if (!isLogged || name === 'attach') return;
+  if (isLogged && name !== 'attach') appendLine(running, root, nameCluster);
+}
+
+export function appendLine(
+  { command: { name }, words, chance, isSeedGiven, beganMs, input }: RunningLine,
+  root: string,
+  nameCluster: () => string | null,
+): void {
   const isRandom =
     chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];

@@ -96,6 +96,7 @@ async function executeLine(): Promise<number> {
       return runShell(asked, { host: { ...host, inherited }, output, interrupts });
     },
     isOfLab: process.env['REPLAB_IN_LAB'] === '1',
+    findsOptionsFile: true,
     inherited: {},
   };
   return execute(argv, host);

@@ -31,7 +31,6 @@ const synonyms: Readonly<Record<string, string>> = {
   consensus: 'up --preset consensus',
   slow: 'link',
   delay: 'link',
-  run: 'lab run',
   solve: 'lab solve',
   grade: 'lab grade',
   replay: 'watch --replay',

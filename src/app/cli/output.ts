@@ -43,6 +43,7 @@ export function printDocument(result: DocumentResult, output: Output): void {
   const text = result.suggests === true ? adaptCommands(own, output) : own;
   if (text !== '') output.out(`${text}\n`, result.exact && 'exact');
   if (output.quiet) return;
+  if (result.closing !== undefined) output.err(`${result.closing(output.style)}\n`);
   printChoices(output);
   const note = result.note?.(output.style) ?? '';
   if (note !== '') output.err(`${output.style.dim(note)}\n`);
@@ -93,7 +94,7 @@ function printChoices({ json, quiet, style, chance, err }: Output): void {
 
 /** The exit code and outcome, if the result has an exit code of its own. */
 function exitJson(result: DocumentResult): object {
-  if (result.exit === undefined) return {};
+  if ((result.programExit ?? result.exit) === undefined) return {};
   const { exit, outcome } = documentOf(result);
   return { exit, outcome };
 }

@@ -13,6 +13,8 @@ export interface ParsedCommand {
   readonly input: AnyInput;
   /** The words in their canonical spelling. */
   readonly words: readonly string[];
+  /** The texts that the user gave for each option of the command. */
+  readonly given: Readonly<Record<string, readonly string[]>>;
   /** The values as text. Options that were not given are absent, and flags are `''`. */
   readonly globals: Readonly<Partial<Record<GlobalName, string>>>;
 }
@@ -76,7 +78,9 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
     const hasChoices = error.code === 'commander.missingArgument' && /(, [\w-]+){3}/.test(message);
     throw new ReplabError('usage', { command: command.name, message, isMalformed: !hasChoices });
   }
-  return { input: inputOf(command, parser), words, globals: globalsOf(command, parser) };
+  const input = inputOf(command, parser);
+  const given = Object.fromEntries(Object.keys(command.options).map((name) => [name, givenOf(parser, name)]));
+  return { input, words, given, globals: globalsOf(command, parser) };
 }
 
 function flagOf(name: string, placeholder: string | null, short: string | null = null): Flag {

@@ -95,6 +95,8 @@ export interface Interrupts {
   onFirst: (error: ReplabError) => void;
   /** Called when nothing reads the output any more, as in `replab events | head`. Without it, the command goes on. */
   onUnread?: (() => void) | undefined;
+  /** Absent if the signals of the process are not replab's, as in the library. */
+  readonly take?: Context['takeSignals'] | undefined;
 }
 
 /** Waits for work that only prints. Null: nothing reads the output any more, and the work goes on. */
@@ -121,11 +123,15 @@ export interface CaughtInterrupts extends Interrupts {
  */
 const repeatedSignalMs = 250;
 
+/** replab catches these only to pass them on. */
+const otherSignals = ['SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
+
 /** The first SIGINT, SIGTERM or SIGHUP lets the command clean up. A later SIGINT or SIGTERM ends the process. */
 export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts {
   let count = 0;
-  let last: { readonly code: string; readonly atMs: number } | null = null;
+  let last: { readonly signal: NodeJS.Signals; readonly atMs: number } | null = null;
   let second = exit;
+  let taker: ((signal: NodeJS.Signals) => void) | null = null;
   const interrupts: CaughtInterrupts = {
     // Before a command runs there is nothing to clean up.
     onFirst: (error) => exit(exitCodeOf(error)),
@@ -134,19 +140,29 @@ export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts 
       second = onSecond;
     },
     hangUp() {
-      if (count === 0) caught('terminated', 143);
+      if (count === 0) caught(taker === null ? 'SIGTERM' : 'SIGHUP');
+    },
+    take(handle) {
+      taker = handle;
+      for (const signal of otherSignals) process.on(signal, caught);
+      return () => {
+        taker = null;
+        for (const signal of otherSignals) process.off(signal, caught);
+      };
     },
   };
-  const caught = (code: 'interrupted' | 'terminated', exitCode: number): void => {
+  const caught = (signal: NodeJS.Signals): void => {
     const atMs = performance.now();
-    if (last?.code === code && atMs - last.atMs < repeatedSignalMs) return;
-    last = { code, atMs };
+    if (last?.signal === signal && atMs - last.atMs < repeatedSignalMs) return;
+    last = { signal, atMs };
+    if (taker !== null) return taker(signal);
+    const error = new ReplabError(signal === 'SIGINT' ? 'interrupted' : 'terminated');
     count += 1;
-    if (count > 1) second(exitCode);
-    else interrupts.onFirst(new ReplabError(code));
+    if (count > 1) second(exitCodeOf(error));
+    else interrupts.onFirst(error);
   };
-  process.on('SIGINT', () => caught('interrupted', 130));
-  process.on('SIGTERM', () => caught('terminated', 143));
+  process.on('SIGINT', () => caught('SIGINT'));
+  process.on('SIGTERM', () => caught('SIGTERM'));
   // A closed terminal must not leave a change half done, such as the drain of a home.
   process.on('SIGHUP', () => interrupts.hangUp());
   return interrupts;

@@ -7,5 +7,7 @@ export function usageLine(command: Command): string {
     return required ? word : `[${word}]`;
   });
   const options = Object.keys(command.options).length > 0 ? ['[options]'] : [];
+  // Options after the first word of another command line would belong to that line.
+  if (Object.values(command.args)[0]?.verbatim) return [command.name, ...options, '--', ...args].join(' ');
   return [command.name, ...args, ...options].join(' ');
 }

@@ -23,6 +23,8 @@ export interface Command {
   readonly options: Readonly<Record<string, Option<unknown>>>;
   /** `options` include those of all modes and engines, which help shows in groups. */
   readonly takesModeOptions?: true;
+  /** Options also come from replab.yaml, or from the file that the option `file` names. */
+  readonly readsOptionsFile?: true;
   /** Command lines as users type them. A test runs each of them in two shells. */
   readonly examples: readonly Example[];
   /** True if the command may never end. Then only a `--timeout` that the user gives ends it, and not the default. */
@@ -118,6 +120,10 @@ export interface Context {
   readonly startsPrograms: boolean;
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
+  /** The signals of the process go to `handle`, and interrupt nothing, until the command gives them back. */
+  takeSignals(handle: (signal: NodeJS.Signals) => void): () => void;
+  /** Adds this command line to the log of a cluster that ends before the line does. */
+  logLine(cluster: string): void;
   /** Reports in one line what the command does now. It is shown if that takes long. An empty line removes it. */
   progress(line: string): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. */
@@ -184,6 +190,10 @@ export interface DocumentResult {
   /** The text is a user's value. Its control characters are escaped only on a terminal. */
   readonly exact?: true;
   readonly exit?: ExitCode;
+  /** Replaces `exit`. It comes from a program of the user, so its number means nothing to replab. */
+  readonly programExit?: number;
+  /** The text of a command whose standard output belongs to such a program. It is printed on standard error. */
+  closing?(style: Style): string;
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;
   /** Commands that are useful after this one. One that occurs twice is printed once. */

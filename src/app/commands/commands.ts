@@ -24,11 +24,13 @@ export interface CommandRow {
 export const commands = {
   lab: { group: 'labs', load: async () => (await import('./labs/lab.ts')).labCommand },
   up: { group: 'clusters', load: async () => (await import('./clusters/up.ts')).upCommand },
+  run: { group: 'clusters', load: async () => (await import('./clusters/run.ts')).runProgramCommand },
   attach: { group: 'clusters', load: async () => (await import('./clusters/attach.ts')).attachCommand },
   down: { group: 'clusters', load: async () => (await import('./clusters/down.ts')).downCommand },
   reset: { group: 'clusters', load: async () => (await import('./clusters/reset.ts')).resetCommand },
   ls: { group: 'clusters', load: async () => (await import('./clusters/ls.ts')).lsCommand },
   url: { group: 'clusters', load: async () => (await import('./clusters/url.ts')).urlCommand },
+  env: { group: 'clusters', load: async () => (await import('./clusters/env.ts')).envCommand },
   status: { group: 'status', load: async () => (await import('./status/status.ts')).statusCommand },
   watch: { group: 'status', load: async () => (await import('./status/watch.ts')).watchCommand },
   report: { group: 'status', load: async () => (await import('./status/report.ts')).reportCommand },

@@ -366,9 +366,16 @@ function fieldsOf(snapshot: Snapshot | null): ModeFields | undefined {
   return snapshot === null ? undefined : findKind(snapshot)?.face.fields;
 }
 
-/** A lab names its handlers and rules by paths that begin in its own folder. */
+/** A lab names its files by paths that begin in its own folder. */
 function locateFiles(words: readonly string[], folder: string): readonly string[] {
-  if (words[0] === 'up') return words.map((word) => resolveOptionPath(word, folder));
+  if (words[0] === 'up')
+    return words
+      .flatMap((word) => /^(--(?:file|init))=(.*)$/s.exec(word)?.slice(1) ?? [word])
+      .map((word, i, all) =>
+        /^--(?:file|init)$/.test(all[i - 1] ?? '') && word !== 'none'
+          ? resolve(folder, word)
+          : resolveOptionPath(word, folder),
+      );
   return words.map((word, i) =>
     words[i - 1] === '--rule' && words.includes('sink') ? resolve(folder, word) : word,
   );

@@ -33,14 +33,20 @@ export function lexMarkdown(file: string, line: number, markdown: string): reado
 
 /** `line`: where the text begins in the file. Throws `bad-lab`. */
 export function checkYamlDepth(file: string, line: number, yaml: string): void {
-  let at = line;
+  const at = findTooDeepYaml(yaml, inputLimits.lab.depth);
+  if (at !== null) throw mistake(file, line + at, `The YAML ${tooDeep}`);
+}
+
+/** The number of lines before the one that is nested too deeply; null if there is none. */
+export function findTooDeepYaml(yaml: string, depth: number): number | null {
+  let at = 0;
   const parser = new YamlParser(() => (at += 1));
   for (const lexeme of new YamlLexer().lex(yaml)) {
     // The parser advances only while its output is read.
     Array.from(parser.next(lexeme));
-    if (parser.stack.filter((open) => 'items' in open).length > inputLimits.lab.depth)
-      throw mistake(file, at, `The YAML ${tooDeep}`);
+    if (parser.stack.filter((open) => 'items' in open).length > depth) return at;
   }
+  return null;
 }
 
 /**

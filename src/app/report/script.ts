@@ -17,10 +17,12 @@ function writeCommand(line: string, input: LoggedCommand['input']): string {
  * The lines of a shell script that runs the commands again, with the pauses between them. A command that still ran when
  * the next one began gets an `&`.
  */
-export function writeRepeatScript(
-  commands: readonly LoggedCommand[],
-  isComplete: boolean,
-): readonly string[] {
+export function writeRepeatScript(logged: readonly LoggedCommand[], isComplete: boolean): readonly string[] {
+  // The program of a `run` gives its commands again by itself.
+  const run = logged.find(({ line }) => line.startsWith('run '));
+  const commands = logged.filter(
+    (one) => run === undefined || one === run || one.beganMs < run.beganMs || one.beganMs > run.endedMs,
+  );
   if (commands.length === 0) return [];
   const lines = commands.slice(0, mostLines).flatMap(({ line, input, beganMs, endedMs }, i) => {
     const nextMs = commands[i + 1]?.beganMs ?? endedMs;

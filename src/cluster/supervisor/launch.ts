@@ -53,8 +53,8 @@ export interface Launched {
   readonly reaped: number;
   /** The number of the event `up`. */
   readonly event: number;
-  /** Lets a bound cluster outlive this process. */
-  release(): Promise<void>;
+  /** Lets a bound cluster outlive this process. False: it has ended already. */
+  release(): Promise<boolean>;
 }
 
 /**
@@ -103,11 +103,12 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   }
 }
 
-async function release(child: ChildProcess): Promise<void> {
-  await new Promise((resolve) => {
+async function release(child: ChildProcess): Promise<boolean> {
+  const error = await new Promise((resolve) => {
     child.send(releaseMessage, resolve);
   });
   if (child.connected) child.disconnect();
+  return error === null;
 }
 
 /**

@@ -4,7 +4,7 @@ import {
   type ClusterRecord,
 } from '../../../cluster/control/cluster-record.ts';
 import { summarizeClusters, type ClusterSummary } from '../../../cluster/control/attach.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import { type ClusterSpec, type Durability, builtInEngine } from '../../../model/spec.ts';
@@ -76,7 +76,12 @@ export async function startCluster(
 /** Takes the cluster down, also after an interruption. Data from before the start stay. */
 export async function endStarted({ root, signal }: Context, { spec, kept, client }: Launched): Promise<void> {
   client.close();
-  await takeDownCluster(root, spec.name, { keep: kept, ...(signal.aborted && { withinMs: endMs }) });
+  await takeDownCluster(root, spec.name, { keep: kept, ...(signal.aborted && { withinMs: endMs }) }).catch(
+    (error: unknown) => {
+      // A program of the user may have taken it down.
+      if (!hasErrorCode(error, 'no-such-cluster')) throw error;
+    },
+  );
 }
 
 interface Asked {

@@ -2,7 +2,7 @@ import { maxNodes, type Durability, builtInEngine } from '../../../model/spec.ts
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { Option, ValuesOf } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
+import { files, fixed } from '../shared/completes.ts';
 import { withCompletion, oneOf, text, notOneOf, UsageError, choice, integer } from '../params.ts';
 import { presetOption } from '../shared/presets.ts';
 import { envOption } from './env-option.ts';
@@ -51,6 +51,13 @@ export const startOptions = {
     text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
   ),
   env: envOption,
+  file: withCompletion(
+    files,
+    text(
+      'FILE',
+      'read options from this file, and not from replab.yaml in the current folder; none reads no file',
+    ),
+  ),
   recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
 };
 

@@ -31,6 +31,7 @@ export const upCommand = defineCommand({
   ],
   args: {},
   takesModeOptions: true,
+  readsOptionsFile: true,
   options: withModeFlags({
     ...startOptions,
     foreground: flag(

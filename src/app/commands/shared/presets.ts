@@ -20,6 +20,11 @@ export const modePresetNotes: readonly string[] = presets.map(
   (preset) => `\`--preset ${preset.name}\` stands for ${formatPreset(preset)}: ${preset.summary}.`,
 );
 
+/** The names of the settings that a preset stands for. */
+export function listPresetSettings(name: string | undefined): readonly string[] {
+  return presets.flatMap((one) => (one.name === name ? Object.keys(one.settings) : []));
+}
+
 /** `failover=quorum sync=majority`. */
 export function formatPreset({ settings }: ModePreset): string {
   return Object.entries(settings)

@@ -1,0 +1,110 @@
+/** Turns replab.yaml into words of a command line, so that the file and the flags have one parser. */
+import { existsSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { describeError, ReplabError } from '../../cluster/control/errors/errors.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
+import { quoteLiterally } from '../../lib/shell-words.ts';
+import { findSpelled } from '../../lib/spelling.ts';
+import type { Command } from '../commands/command.ts';
+import { commands } from '../commands/commands.ts';
+import { resolveOptionPath } from '../commands/shared/mode-options.ts';
+import { listPresetSettings } from '../commands/shared/presets.ts';
+import { respellAs } from '../commands/spellings.ts';
+import { parseWords, type ParsedCommand } from './parse.ts';
+import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.ts';
+
+export interface UsedOptionsFile {
+  /** The command line, with the options of the file before those that the user typed. */
+  readonly parsed: ParsedCommand;
+  /** Tells the user what came from the file. */
+  readonly sentence: string;
+  /** Adds the line of the file to an error about one of its options, which only the command could find. */
+  locate(error: ReplabError): ReplabError;
+}
+
+/** Throws `usage`, with the line of the mistake. */
+export async function applyOptionsFile(
+  command: Command,
+  typed: ParsedCommand,
+  path: string,
+): Promise<UsedOptionsFile> {
+  // One file serves several commands. `run` has all its options, and the others leave out those that they lack.
+  const run = await commands.run.load();
+  const all = readFileEntries(path).map((entry) => checkEntry(run, path, entry));
+  const twice = all.find(
+    ({ name }, at) => !run.options[name]!.repeats && all.findIndex((one) => one.name === name) < at,
+  );
+  if (twice !== undefined) throw mistakeInFile(path, twice.line, `${twice.name} takes only one value.`);
+  const used = all.filter(
+    (entry) => Object.hasOwn(command.options, entry.name) && !isOverridden(entry, typed),
+  );
+  const names = [...new Set(used.map(({ name }) => name))];
+  return {
+    parsed: parseWords(command, [...used.flatMap(({ words }) => words), ...typed.words]),
+    sentence:
+      names.length === 0
+        ? `replab has read ${path}, and takes no option from it.`
+        : `replab takes these options from ${path}: ${names.join(', ')}.`,
+    locate(error) {
+      const entry = findBlamed(used, error);
+      if (entry === undefined) return error;
+      return error.code === 'usage' ? mistakeInFile(path, entry.line, describeError(error).what) : error;
+    },
+  };
+}
+
+interface CheckedEntry extends FileEntry {
+  readonly words: readonly string[];
+}
+
+function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry {
+  const refuse = (message: string): ReplabError => mistakeInFile(path, entry.line, message);
+  const known = Object.keys(run.options).filter((one) => one !== 'file');
+  const name = findSpelled(entry.name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '-'), known);
+  if (name === null)
+    throw mistakeInFile(
+      path,
+      entry.nameLine,
+      `There is no option ${JSON.stringify(entry.name)}.${didYouMean(closestWord(entry.name, known)) || ' The file takes the options of `replab run`.'}`,
+    );
+  if (entry.value === '') throw refuse(`${name} has no value.`);
+  if (run.options[name]!.placeholder === null) {
+    const state = respellAs(entry.value, ['on', 'off']);
+    if (state !== 'on' && state !== 'off')
+      throw refuse(`${name} is ${JSON.stringify(entry.value)}; expected true or false.`);
+    return { ...entry, name, words: state === 'on' ? [`--${name}`] : [] };
+  }
+  const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
+  try {
+    parseWords({ ...run, args: {} }, words);
+  } catch (error) {
+    throw error instanceof ReplabError ? refuse(describeError(error).what) : error;
+  }
+  return { ...entry, name, words };
+}
+
+/** Paths and commands begin in the folder of the file, so that it works from any folder. */
+function anchorValue(run: Command, name: string, value: string, folder: string): string {
+  if (resolve(folder) === resolve('.')) return value;
+  const { placeholder } = run.options[name]!;
+  if (placeholder === 'COMMAND') return `cd ${quoteLiterally(resolve(folder))} || exit; ${value}`;
+  const isPath = placeholder === 'FILE' || (placeholder!.includes('FILE') && existsSync(join(folder, value)));
+  return isPath && !isAbsolute(value) ? join(folder, value) : resolveOptionPath(value, folder);
+}
+
+/** A flag replaces the file's values of its option. For `config` and `env`, it replaces only that of the same name. */
+function isOverridden({ name, value }: FileEntry, { given }: ParsedCommand): boolean {
+  const flags = given[name] ?? [];
+  if (name === 'config' || name === 'env')
+    return flags.some((flag) => flag.split('=')[0] === value.split('=')[0]);
+  return flags.length > 0 || listPresetSettings(given['preset']?.[0]).includes(name);
+}
+
+/** The entry whose flag or value the error names first. */
+function findBlamed(used: readonly FileEntry[], error: ReplabError): FileEntry | undefined {
+  const { what } = describeError(error);
+  const [, flag] = /--([a-z-]+)/.exec(what) ?? [];
+  const isNamed = ({ value }: FileEntry): boolean => what.includes(value.split('=')[0]!);
+  const ofFlag = used.filter(({ name }) => name === flag);
+  return ofFlag.find(isNamed) ?? ofFlag[0];
+}

@@ -1,0 +1,32 @@
+import { quoteLiterally } from '../../../lib/shell-words.ts';
+import { defineCommand } from '../command.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { buildProgramEnv } from './program-env.ts';
+import { startOptions } from './up-options.ts';
+
+export const envCommand = defineCommand({
+  name: 'env',
+  summary: 'print the variables through which your own programs find the cluster',
+  notes: [
+    'These are the variables that `replab run` sets, with the password. `eval "$(replab env)"` sets them in your shell.',
+  ],
+  args: {},
+  readsOptionsFile: true,
+  options: { env: startOptions.env, file: startOptions.file },
+  examples: [
+    { run: 'replab env', does: 'print them as lines for a shell' },
+    { run: 'replab env --env READ_URL=replicas', does: 'add the URL of the followers under another name' },
+  ],
+  run: (context, { options }) =>
+    withCluster(context, async (cluster) => {
+      const variables = await buildProgramEnv(context, cluster, options.env);
+      const lines = Object.entries(variables).map(([name, value]) =>
+        value === null ? `unset ${name}` : `export ${name}=${quoteLiterally(value)}`,
+      );
+      return {
+        kind: 'document',
+        json: { schema: 'replab.env/1', cluster: cluster.name, variables },
+        text: () => lines.join('\n'),
+      };
+    }),
+});

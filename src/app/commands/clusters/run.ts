@@ -1,0 +1,41 @@
+import { defineCommand } from '../command.ts';
+import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
+import { files } from '../shared/completes.ts';
+import { withModeFlags } from '../shared/mode-options.ts';
+import { startOptions } from './up-options.ts';
+
+const runOptions = {
+  'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
+  report: withCompletion(files, text('FILE', 'write the page of the run, as `replab report` does')),
+  timeout: lasting('end the command after this time, with exit 5; without it, there is no limit'),
+};
+
+export const runProgramCommand = defineCommand({
+  name: 'run',
+  summary: 'run your own program on a new cluster, and clean up afterwards',
+  notes: [
+    "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS), REPLICA_URL and the variables of the engine's own client. It can call `replab kill @leader` and every other command, because REPLAB_CLUSTER names its cluster.",
+    'replab ends with the exit code of the command, and says on standard error what the program went through. With --json, that is the last line of standard output.',
+    '`replab help testing` goes from a failing test to its fix. `replab help running` explains the variables, the signals and replab.yaml.',
+  ],
+  args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
+  takesModeOptions: true,
+  readsOptionsFile: true,
+  options: withModeFlags({ ...startOptions, ...runOptions }),
+  examples: [
+    { run: 'replab run -- printenv REDIS_URL', does: 'run a program on three built-in nodes' },
+    {
+      run: `replab run --engine postgres --lag 1s -- psql -c 'select 1'`,
+      does: 'run it on PostgreSQL, with followers that are a second late',
+    },
+    {
+      run: `replab run --report run.html -- sh -c 'replab kill @leader && replab failover'`,
+      does: 'let the program break its cluster, and write a page',
+    },
+  ],
+  endless: () => true,
+  removesCluster: () => true,
+  unwindMs: 8000,
+  run: async (context, { args, options }) =>
+    (await import('./run/run-on-cluster.ts')).runOnNewCluster(context, args.command, options),
+});

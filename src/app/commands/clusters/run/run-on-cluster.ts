@@ -1,0 +1,162 @@
+import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import {
+  exitCodeOf,
+  hasErrorCode,
+  summarizeError,
+  toReplabError,
+  usageError,
+  type ReplabError,
+} from '../../../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
+import { advise } from '../../../../lib/advice.ts';
+import { formatDuration } from '../../../../lib/duration.ts';
+import { count } from '../../../../lib/text.ts';
+import type { Context, DocumentResult } from '../../command.ts';
+import { callCommand } from '../../shared/call-command.ts';
+import { labNames, ownLabs } from '../../shared/lab-names.ts';
+import { withCluster } from '../../shared/with-cluster.ts';
+import type { Style } from '../../style.ts';
+import { buildProgramEnv } from '../program-env.ts';
+import { endStarted, startCluster, type StartedCluster } from '../start-cluster.ts';
+import type { StartValues } from '../up-options.ts';
+import {
+  awaitUserProgram,
+  refuseProgramInLab,
+  requireUserProgram,
+  startUserProgram,
+} from '../user-program.ts';
+import { passSignals } from './pass-signals.ts';
+
+interface RunValues extends StartValues {
+  readonly 'leave-up': boolean;
+  readonly report: string | null;
+  readonly timeout: number | null;
+}
+
+interface Ended {
+  readonly exit: number;
+  readonly tookMs: number;
+  readonly timedOut: boolean;
+}
+
+interface Review {
+  readonly report: string | null;
+  /** Sentences about the parts that are missing. */
+  readonly problems: readonly string[];
+  /** The error of `--report`. */
+  readonly unwritten: ReplabError | null;
+}
+
+export async function runOnNewCluster(
+  outer: Context,
+  command: readonly string[],
+  options: RunValues,
+): Promise<DocumentResult> {
+  await checkRun(outer, command[0]!, options);
+  // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
+  const given = outer.cluster === process.env['REPLAB_CLUSTER'] ? null : outer.cluster;
+  const cluster = given ?? `run-${randomBytes(3).toString('hex')}`;
+  const context = { ...outer, cluster };
+  const started = await startCluster(context, cluster, options);
+  let leftUp = false;
+  try {
+    const { afterEvent, ...ended } = await runUntilEnd(context, command, options);
+    context.logLine(cluster);
+    const { unwritten, ...review } = await reviewRun(context, afterEvent, options.report);
+    leftUp = ended.exit !== 0 && options['leave-up'] && (await started.release());
+    const json = { schema: 'replab.run/1', cluster, command, ...ended, ...review, leftUp };
+    return {
+      kind: 'document',
+      json,
+      text: () => '',
+      ...(unwritten !== null && ended.exit === 0
+        ? { exit: exitCodeOf(unwritten) }
+        : { programExit: ended.exit }),
+      closing: (style) => describeEnd(started, json, style),
+      ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
+    };
+  } finally {
+    if (leftUp) started.client.close();
+    else await endStarted(context, started);
+  }
+}
+
+/** Finds mistakes before the cluster starts, which takes seconds. */
+async function checkRun(context: Context, program: string, options: RunValues): Promise<void> {
+  refuseProgramInLab(context, 'run', '`run`');
+  if (options.report !== null)
+    (await import('../../status/report-file.ts')).requireReportFile('run', options.report, null);
+  try {
+    requireUserProgram(program);
+  } catch (error) {
+    if (labNames(ownLabs()).includes(program))
+      throw usageError(
+        'run',
+        `${program} is a lab, and no program. Did you mean \`replab lab run ${program}\`?`,
+      );
+    throw error;
+  }
+}
+
+async function runUntilEnd(
+  context: Context,
+  command: readonly string[],
+  { env, timeout }: RunValues,
+): Promise<Ended & { readonly afterEvent: number }> {
+  const [variables, { events: afterEvent }] = await withCluster(
+    context,
+    async (cluster) =>
+      [await buildProgramEnv(context, cluster, env), await cluster.recentSnapshot()] as const,
+  );
+  context.progress('');
+  context.signal.throwIfAborted();
+  const beganMs = performance.now();
+  const late = timeout === null ? new AbortController().signal : AbortSignal.timeout(timeout);
+  const program = startUserProgram(command, variables, 'inherit');
+  const keepSignals = passSignals(context, program.signal);
+  try {
+    const exit = await awaitUserProgram(program, AbortSignal.any([context.signal, late]));
+    context.signal.throwIfAborted();
+    const tookMs = Math.round(performance.now() - beganMs);
+    return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted, afterEvent };
+  } finally {
+    await program.end();
+    keepSignals();
+  }
+}
+
+/** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
+async function reviewRun(context: Context, _afterEvent: number, file: string | null): Promise<Review> {
+  const problems: string[] = [];
+  const note = (what: string, thrown: unknown): ReplabError => {
+    context.signal.throwIfAborted();
+    const error = toReplabError(thrown);
+    problems.push(
+      `${what} ${hasErrorCode(error, 'no-such-cluster') ? 'Another command took the cluster down.' : summarizeError(error)}`,
+    );
+    return error;
+  };
+  if (file === null) return { problems, report: null, unwritten: null };
+  try {
+    await callCommand((await import('../../status/report.ts')).reportCommand, context, [], { output: file });
+    return { problems, report: resolve(file), unwritten: null };
+  } catch (error) {
+    return { problems, report: null, unwritten: note(`replab did not write ${file}.`, error) };
+  }
+}
+
+function describeEnd(
+  { spec, kind }: StartedCluster,
+  run: Ended & Omit<Review, 'unwritten'> & { readonly command: readonly string[]; readonly leftUp: boolean },
+  style: Style,
+): string {
+  const how = run.timedOut ? 'reached --timeout' : `ended with exit ${run.exit}`;
+  const where = count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
+  return [
+    `replab: ${run.command[0]} ${(run.exit === 0 ? style.good : style.bad)(how)} after ${formatDuration(run.tookMs)}, on ${where}`,
+    ...run.problems.map((line) => style.caution(line)),
+    ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
+    ...(run.leftUp ? [style.caution(`The cluster ${spec.name} is still up.`)] : []),
+  ].join('\n');
+}
