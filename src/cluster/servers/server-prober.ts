@@ -22,6 +22,7 @@ export class ServerProber {
   #asked: Promise<ReplicaStatus | null> | null = null;
   #silentSince: number | null = null;
   #probeError: string | null = null;
+  #isRefused = false;
   #lastState = '';
   #digest: (Digest & { readonly state: string }) | null = null;
   #hashing: Promise<void> | null = null;
@@ -41,6 +42,11 @@ export class ServerProber {
 
   get silentSince(): number | null {
     return this.#silentSince;
+  }
+
+  /** The last probe found no listener at the port of the server. */
+  get isRefused(): boolean {
+    return this.#isRefused;
   }
 
   get probeError(): string | null {
@@ -83,9 +89,13 @@ export class ServerProber {
     try {
       const status = await this.control.status();
       this.#probeError = null;
+      this.#isRefused = false;
       return status;
     } catch (error) {
       this.#probeError = quoteServerError(error, this.#endpoint);
+      this.#isRefused = `${(error as NodeJS.ErrnoException).code} ${messageOf(error)}`.includes(
+        'ECONNREFUSED',
+      );
       return null;
     }
   }

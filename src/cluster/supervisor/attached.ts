@@ -8,7 +8,7 @@ import { viewAttachedServer } from '../servers/attached/attachment.ts';
 import { requireWritePermission } from '../servers/attached/guard.ts';
 import { nothingSynced, type NodeRunner } from '../servers/node-runner.ts';
 import type { Attachment } from '../control/attachment.ts';
-import type { ServerRecipe } from '../servers/server.ts';
+import type { ServerRecipe, ServerView } from '../servers/server.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
@@ -21,11 +21,12 @@ export function createAttachedRunner(
   return {
     bootMs: 30_000,
     disk: { copy: refuse, loseUnsynced: refuse, sync: () => Promise.resolve(nothingSynced) },
-    start({ node: id, onEvent }) {
-      return new AttachedServer(recipe, {
+    start({ node: id, onEvent, admitClients }) {
+      const view: ServerView = {
         ...viewAttachedServer(spec, attached.servers, id),
         note: (name, fields = {}) => onEvent(name, fields),
-      });
+      };
+      return new AttachedServer(recipe, view, admitClients);
     },
   };
 }

@@ -39,12 +39,12 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
 function describeServer(node: ServerNode): object {
   const { options } = node.readSetting();
   const electionMs = Math.round(parseDuration(options['election-timeout'] ?? '1s')!);
-  const clientUrl = `http://127.0.0.1:${node.endpoint.port}`;
   return {
     name: node.id,
     'data-dir': join(node.dir, 'data'),
-    'listen-client-urls': clientUrl,
-    'advertise-client-urls': clientUrl,
+    'listen-client-urls': `http://127.0.0.1:${node.endpoint.port}`,
+    // A client that discovers the members must meet the faults too.
+    'advertise-client-urls': `http://127.0.0.1:${node.linkPort}`,
     'listen-peer-urls': `http://127.0.0.1:${node.ports['peer']}`,
     'initial-advertise-peer-urls': findPeerUrl(node, node.id),
     'enable-grpc-gateway': true,

@@ -3,6 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerSetting } from '../../cluster/servers/server.ts';
+import { hasSourceAddresses, sourceAddressOf } from '../../cluster/control/source-address.ts';
 import { toRedisBytes } from './connection.ts';
 import { readRedisMs, readRedisOption } from './mode.ts';
 
@@ -16,6 +17,9 @@ export async function writeRedisConfig(
 ): Promise<string> {
   const common: readonly ConfigLine[] = [
     ['bind', '127.0.0.1'],
+    ...(hasSourceAddresses && 'sentinel' in node.ports
+      ? [['bind-source-addr', sourceAddressOf(node.id)]]
+      : []),
     ['dir', node.dir],
     ['requirepass', node.endpoint.password!],
     // The title overwrites the environment, in which replab looks for its mark.

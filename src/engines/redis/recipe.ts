@@ -2,6 +2,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { hasSourceAddresses } from '../../cluster/control/source-address.ts';
 import { RedisControl } from './control.ts';
 import {
   findRedisPort,
@@ -16,7 +17,7 @@ import { prepareSentinel } from './sentinel.ts';
 
 export function createRedisRecipe(hasSentinels: boolean): ServerRecipe<LeaderControl> {
   return {
-    ...(hasSentinels ? { services: ['server', 'sentinel'] } : {}),
+    ...(hasSentinels ? { services: ['server', 'sentinel'], dialsFromOwnAddress: hasSourceAddresses } : {}),
     stopSignal: 'SIGTERM',
     prepare: (node) => prepare(node, hasSentinels),
     control: (view) => new RedisControl(view, hasSentinels),

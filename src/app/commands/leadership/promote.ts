@@ -11,7 +11,7 @@ export const promoteCommand = defineCommand({
     'If no leader answers, replab refuses a node that is behind another node that answers, because the entries in between would be lost.',
     '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it hears of the new epoch, and discards the entries that only it has (`replab lost` lists them).',
     'With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the votes, and lets the disks of the nodes that answer vote from now on. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. It ends the promises of quorum failover.',
-    '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it. Both are null if no leader handed over.',
+    '`--json`: `from` is the leader that handed over, and `heldMs` the time in which no node took writes. Both are null if no leader handed over.',
   ],
   args: { node: nodeArg },
   options: {

@@ -1,7 +1,7 @@
 import { InvariantError } from '../../../lib/assert.ts';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
-import type { NodeExit, NodeProcess, NodeReady, ProbeReport } from '../node-runner.ts';
+import type { NodeExit, NodeProcess, NodeReady, NodeStart, ProbeReport } from '../node-runner.ts';
 import { ServerProber } from '../server-prober.ts';
 import { reportServer } from '../server-process.ts';
 import type { ServerRecipe, ServerView } from '../server.ts';
@@ -24,10 +24,12 @@ export class AttachedServer implements NodeProcess {
   readonly #view: ServerView;
   readonly #prober: ServerProber;
   readonly #exit = Promise.withResolvers<NodeExit>();
+  readonly #admitClients: NodeStart['admitClients'];
   #disk: DiskId | null = null;
   #hasEnded = false;
 
-  constructor(recipe: ServerRecipe, view: ServerView) {
+  constructor(recipe: ServerRecipe, view: ServerView, admitClients?: NodeStart['admitClients']) {
+    this.#admitClients = admitClients;
     this.#view = view;
     // A digest reads all data, which may be many.
     this.#prober = new ServerProber(recipe.control(view), {
@@ -46,6 +48,7 @@ export class AttachedServer implements NodeProcess {
 
   async probe(deadlineMs: number): Promise<ProbeReport | null> {
     const status = this.#disk === null ? null : await this.#prober.probe(deadlineMs);
+    await this.#admitClients?.(!this.#prober.isRefused);
     return status === null ? null : reportServer(this.#disk!, status);
   }
 

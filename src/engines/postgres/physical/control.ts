@@ -157,12 +157,17 @@ export class PhysicalControl implements LeaderControl {
     return 'restart';
   }
 
-  /** A client can override the read-only default. That only lets running transactions end; then clients are locked out. */
+  /**
+   * A client can override the read-only default. That only lets running transactions end; then clients are locked out.
+   * The lock looks like a wrong login, so the proxy keeps new clients away from it.
+   */
   async #holdWrites(isHeld: boolean): Promise<void> {
     const line = this.#lines.steps;
+    if (isHeld) await this.#node.admitClients(false);
     this.#hold = isHeld ? 'read-only' : null;
     await this.configure();
-    if (!isHeld) return;
+    if (!isHeld) return await this.#node.admitClients(true);
+    await this.#awaitEarlierLogins();
     const end = performance.now() + drainMs;
     const isWriting = async (): Promise<boolean> =>
       (await line.query(`select from ${clients} and backend_xid is not null`)).length > 0;
@@ -175,6 +180,14 @@ export class PhysicalControl implements LeaderControl {
       'close the connections of its clients',
     );
     await line.query(flushWal);
+  }
+
+  /** The server accepts connections in order, and each keeps the rules for logins that it found then. */
+  async #awaitEarlierLogins(): Promise<void> {
+    const last = new PgLine(buildPgControlEndpoint(this.#view));
+    // A refusal, such as "too many clients", proves the same.
+    await last.connect().catch(() => {});
+    last.close();
   }
 
   /** A standby tries for ever if its source has removed the WAL that it needs, or has the data of another `initdb`. */
