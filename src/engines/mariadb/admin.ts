@@ -9,7 +9,7 @@ import {
   type MariaRecord,
 } from './connection.ts';
 import { readSilenceSeconds } from './options.ts';
-import { quoteMariaText } from './sql-text.ts';
+import { quoteMariaName, quoteMariaText } from './sql-text.ts';
 import { sumMariaTables } from './tables.ts';
 
 /** One connection of a server to a source, from `SHOW ALL SLAVES STATUS`. */
@@ -72,7 +72,9 @@ export class MariaAdmin {
   }
 
   async closeClients(): Promise<void> {
-    await this.ask('KILL CONNECTION USER replab');
+    const users = await this.acting().readRows(`SELECT DISTINCT user FROM information_schema.processlist
+      WHERE user NOT IN ('${mariaAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);
+    for (const [user] of users) await this.ask(`KILL CONNECTION USER ${quoteMariaName(String(user))}`);
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {

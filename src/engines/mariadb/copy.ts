@@ -7,6 +7,8 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { MariaConnection, mariaAdmin } from './connection.ts';
 import { cutGtidState, formatGtids, parseGtids, type Gtid } from './gtid.ts';
+import { grantTables, listOwnDatabases } from './accounts.ts';
+import { quoteMariaName } from './sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
 
 export interface SourceLog {
@@ -19,19 +21,76 @@ export interface SourceLog {
 const askMs = 10_000;
 
 /** Asks another server through the link. */
-export async function inspectSourceLog(node: ServerNode, source: NodeId): Promise<SourceLog> {
+async function askSource<T>(
+  node: ServerNode,
+  source: NodeId,
+  ask: (connection: MariaConnection) => Promise<T>,
+): Promise<T> {
   const port = node.readSetting().peers[source]!;
   const connection = new MariaConnection({ ...node.endpoint, port, user: mariaAdmin, database: null });
   const timer = setTimeout(() => connection.close(new Error(`${source} does not answer`)), askMs);
   try {
+    return await ask(connection);
+  } finally {
+    clearTimeout(timer);
+    connection.close();
+  }
+}
+
+export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<SourceLog> {
+  return askSource(node, source, async (connection) => {
     const [first] = await connection.readRows('SHOW BINARY LOGS');
     const [row] = await connection.readRows(
       `SELECT @@gtid_binlog_state, BINLOG_GTID_POS('${String(first![0])}', 4)`,
     );
     return { state: parseGtids(row![0]), start: parseGtids(row![1]) };
-  } finally {
-    clearTimeout(timer);
-    connection.close();
+  });
+}
+
+/** The tables of the database `mysql` that users fill. */
+const systemTables = [
+  ...grantTables,
+  ...['', '_name', '_transition', '_transition_type', '_leap_second'].map((part) => `time_zone${part}`),
+];
+
+/** The snapshot of a dump covers neither the list of databases nor the accounts, so it is repeated if they change. */
+async function dumpSource(
+  node: ServerNode,
+  source: NodeId,
+  files: Readonly<Record<'login' | 'dump' | 'accounts', string>>,
+): Promise<void> {
+  const { programs, version } = node.installation;
+  const look = (): Promise<{ readonly databases: readonly string[] }> =>
+    askSource(node, source, async (connection) => ({
+      databases: await listOwnDatabases(connection),
+      sums: await connection.readRows(`CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`),
+    }));
+  const program = [
+    programs['mariadb-dump']!,
+    `--defaults-file=${files.login}`,
+    `--port=${node.readSetting().peers[source]}`,
+    '--single-transaction',
+    '--hex-blob',
+  ];
+  for (;;) {
+    const before = await look();
+    await Promise.all([
+      node.run([
+        ...program,
+        '--master-data=2',
+        '--gtid',
+        '--routines',
+        '--events',
+        // Older versions cannot copy the history of system-versioned tables.
+        ...(version.localeCompare('10.11', 'en', { numeric: true }) >= 0 ? ['--dump-history'] : []),
+        `--result-file=${files.dump}`,
+        '--databases',
+        '--',
+        ...before.databases,
+      ]),
+      node.run([...program, '--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables]),
+    ]);
+    if (JSON.stringify(await look()) === JSON.stringify(before)) return;
   }
 }
 
@@ -49,44 +108,36 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
     'max-allowed-packet=64M',
   ];
   await writeFile(login, `${lines.join('\n')}\n`, { mode: 0o600 });
-  await node.run([
-    programs['mariadb-dump']!,
-    `--defaults-file=${login}`,
-    `--port=${node.readSetting().peers[source]}`,
-    '--single-transaction',
-    '--master-data=2',
-    '--gtid',
-    '--routines',
-    '--events',
-    '--hex-blob',
-    // Older versions cannot copy the history of system-versioned tables.
-    ...(node.installation.version.localeCompare('10.11', 'en', { numeric: true }) >= 0
-      ? ['--dump-history']
-      : []),
-    '--add-drop-database',
-    `--result-file=${dump}`,
-    '--databases',
-    'replab',
-  ]);
+  const accounts = join(node.dir, 'tmp', 'accounts.sql');
+  await dumpSource(node, source, { login, dump, accounts });
   const position = await readDumpPosition(dump);
   const { state } = await inspectSourceLog(node, source);
   await writeFile(locateIncompleteMark(node), '');
-  await node.run([
-    '/bin/sh',
-    '-c',
-    'exec "$@" < "$0"',
-    dump,
-    programs['mariadb']!,
-    `--defaults-file=${login}`,
-    `--port=${node.endpoint.port}`,
-    '--init-command=SET sql_log_bin = 0',
-  ]);
-  await admin.ask(`RESET MASTER;
+  for (const name of await listOwnDatabases(admin))
+    await admin.ask(
+      `SET STATEMENT sql_log_bin = 0, foreign_key_checks = 0 FOR DROP DATABASE ${quoteMariaName(name)}`,
+    );
+  for (const file of [accounts, dump])
+    await node.run([
+      '/bin/sh',
+      '-c',
+      'exec "$@" < "$0"',
+      file,
+      programs['mariadb']!,
+      `--defaults-file=${login}`,
+      `--port=${node.endpoint.port}`,
+      '--database=mysql',
+      // The bodies of triggers and routines must keep their comments, and no text in them may run as a command.
+      '--comments',
+      '--binary-mode',
+      '--init-command=SET sql_log_bin = 0',
+    ]);
+  await admin.ask(`FLUSH LOCAL PRIVILEGES; RESET MASTER;
     SET GLOBAL gtid_binlog_state = '${formatGtids(cutGtidState(state, position))}';
     SET GLOBAL gtid_slave_pos = '${formatGtids(position)}'`);
   await rm(locateIncompleteMark(node));
   const { size } = await stat(dump);
-  await rm(dump);
+  await Promise.all([rm(dump), rm(accounts)]);
   node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began) });
 }
 

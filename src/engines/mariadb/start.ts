@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskOf } from '../../replication/node-id.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
-import { mariaAdmin } from './connection.ts';
+import { listLoginStatements } from './accounts.ts';
 import { readBinlogFormat, readSilenceSeconds } from './options.ts';
 import { createMariaKeyTable } from './tables.ts';
 
@@ -91,20 +90,10 @@ async function install(node: ServerNode): Promise<void> {
 
 /** Each server runs these itself. In its binary log, they would be transactions that no other server has. */
 function listInitStatements(password: string): readonly string[] {
-  const hash = createHash('sha1')
-    .update(createHash('sha1').update(password).digest())
-    .digest('hex')
-    .toUpperCase();
   return [
     'SET sql_log_bin = 0',
     'CREATE DATABASE IF NOT EXISTS replab',
     createMariaKeyTable,
-    ...[mariaAdmin, 'replab'].map(
-      (user) => `CREATE OR REPLACE USER ${user}@'127.0.0.1' IDENTIFIED BY PASSWORD '*${hash}'`,
-    ),
-    `GRANT ALL ON *.* TO ${mariaAdmin}@'127.0.0.1'`,
-    // Clients get no global right to write, because `read_only` would then not stop them.
-    "GRANT ALL ON replab.* TO replab@'127.0.0.1'",
-    "GRANT BINLOG MONITOR, SLAVE MONITOR, PROCESS ON *.* TO replab@'127.0.0.1'",
+    ...listLoginStatements(password),
   ];
 }

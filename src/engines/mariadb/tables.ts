@@ -4,7 +4,8 @@ import type { TableDefinition, TableShape, TablesResult } from '../../replicatio
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';
 import type { MariaAnswer, MariaConnection } from './connection.ts';
-import { quoteMariaName } from './sql-text.ts';
+import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
+import { quoteMariaName, quoteMariaText } from './sql-text.ts';
 
 /** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
 export const maxMariaKeyChars = 768;
@@ -33,48 +34,51 @@ export function convertMariaRows({ fields, rows }: MariaAnswer): readonly (reado
   return rows.map((row) => row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1)));
 }
 
-const shapeQueries = `
+const shapeQueries = (database: string): string => `
   SELECT table_name FROM information_schema.tables
-    WHERE table_schema = 'replab' AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
+    WHERE table_schema = ${database} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
   SELECT table_name, column_name FROM information_schema.columns
-    WHERE table_schema = 'replab' AND is_generated = 'NEVER' ORDER BY ordinal_position;
+    WHERE table_schema = ${database} AND is_generated = 'NEVER' ORDER BY ordinal_position;
   SELECT table_name, column_name FROM information_schema.statistics
-    WHERE table_schema = 'replab' AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
+    WHERE table_schema = ${database} AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
 
-const objectQuery = `
+const objectQuery = (database: string): string => `
   SELECT CONCAT('index ', table_name, '.', index_name, ' ',
       LEFT(MD5(GROUP_CONCAT(CONCAT_WS(' ', non_unique, column_name, sub_part, collation, index_type) ORDER BY seq_in_index)), 8))
-    FROM information_schema.statistics WHERE table_schema = 'replab' AND index_name <> 'PRIMARY'
+    FROM information_schema.statistics WHERE table_schema = ${database} AND index_name <> 'PRIMARY'
     GROUP BY table_name, index_name
   UNION ALL SELECT CONCAT('view ', table_name, ' ', LEFT(MD5(view_definition), 8))
-    FROM information_schema.views WHERE table_schema = 'replab'
+    FROM information_schema.views WHERE table_schema = ${database}
   UNION ALL SELECT CONCAT('trigger ', trigger_name, ' ',
       LEFT(MD5(CONCAT(event_object_table, action_timing, event_manipulation, action_statement)), 8))
-    FROM information_schema.triggers WHERE trigger_schema = 'replab'
+    FROM information_schema.triggers WHERE trigger_schema = ${database}
+  UNION ALL SELECT CONCAT(LOWER(routine_type), ' ', routine_name, ' ', LEFT(MD5(IFNULL(routine_definition, '')), 8))
+    FROM information_schema.routines WHERE routine_schema = ${database}
   ORDER BY 1`;
 
 /** Unique keys are indexes. The next value of AUTO_INCREMENT is left out, because it differs between leaders. */
-const definitionQueries = `
+const definitionQueries = (database: string): string => `
   SELECT table_name, column_name, CONCAT_WS(' ', column_type, CONCAT('COLLATE ', collation_name),
       IF(is_nullable = 'NO', 'NOT NULL', NULL), CONCAT('DEFAULT ', NULLIF(column_default, 'NULL')), NULLIF(extra, ''),
       generation_expression)
-    FROM information_schema.columns WHERE table_schema = 'replab';
+    FROM information_schema.columns WHERE table_schema = ${database};
   SELECT table_name, NULL, CONCAT('CHECK (', check_clause, ')')
-    FROM information_schema.check_constraints WHERE constraint_schema = 'replab';
+    FROM information_schema.check_constraints WHERE constraint_schema = ${database};
   SELECT k.table_name, NULL, CONCAT('FOREIGN KEY (', GROUP_CONCAT(column_name ORDER BY ordinal_position), ') REFERENCES ',
       k.referenced_table_name, ' (', GROUP_CONCAT(referenced_column_name ORDER BY ordinal_position),
       ') ON UPDATE ', update_rule, ' ON DELETE ', delete_rule)
     FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r
       ON BINARY r.table_name = k.table_name AND r.constraint_name = k.constraint_name
-    WHERE k.table_schema = 'replab' AND r.constraint_schema = 'replab' AND k.referenced_table_name IS NOT NULL
+    WHERE k.table_schema = ${database} AND r.constraint_schema = ${database} AND k.referenced_table_name IS NOT NULL
     GROUP BY BINARY k.table_name, k.constraint_name`;
 
 async function listDefinitions(
   connection: MariaConnection,
+  database: string,
   tables: readonly TableShape[],
 ): Promise<readonly TableDefinition[]> {
   const names = new Set(['replab_kv', ...tables.map(({ name }) => name)]);
-  return (await connection.ask(definitionQueries))
+  return (await connection.ask(definitionQueries(quoteMariaText(database))))
     .flatMap(({ rows }) => rows)
     .map(([table, column, text]) => ({
       table: String(table),
@@ -85,19 +89,31 @@ async function listDefinitions(
     .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
 }
 
-async function listShapes(connection: MariaConnection): Promise<readonly TableShape[]> {
-  const [tables, columns, keys] = await connection.ask(shapeQueries);
+async function listShapes(connection: MariaConnection, database: string): Promise<readonly TableShape[]> {
+  const [tables, columns, keys] = await connection.ask(shapeQueries(quoteMariaText(database)));
   const pick = ({ rows }: MariaAnswer, table: unknown): readonly string[] =>
     rows.filter(([name]) => name === table).map(([, column]) => String(column));
   return tables!.rows
-    .filter(([name]) => name !== 'replab_kv')
+    .filter(([name]) => `${database}.${String(name)}` !== mariaKeyTable)
     .map(([name]) => ({ name: String(name), columns: pick(columns!, name), key: pick(keys!, name) }));
 }
 
+async function listObjects(connection: MariaConnection, database: string): Promise<readonly string[]> {
+  return (await connection.readRows(objectQuery(quoteMariaText(database)))).map(([text]) => String(text));
+}
+
+async function findHomeDatabase(connection: MariaConnection): Promise<string> {
+  return String(await connection.readRows("SELECT IFNULL(DATABASE(), 'replab')"));
+}
+
+/** Those of the connection's database. */
 export async function listMariaTables(connection: MariaConnection): Promise<TablesResult> {
-  const tables = await listShapes(connection);
-  const objects = (await connection.readRows(objectQuery)).map(([text]) => String(text));
-  return { kind: 'tables', tables, objects };
+  const home = await findHomeDatabase(connection);
+  return {
+    kind: 'tables',
+    tables: await listShapes(connection, home),
+    objects: await listObjects(connection, home),
+  };
 }
 
 /**
@@ -106,10 +122,11 @@ export async function listMariaTables(connection: MariaConnection): Promise<Tabl
  */
 async function selectExactly(
   connection: MariaConnection,
+  database: string,
 ): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
   const casts = await connection.readRows(
     `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
-      WHERE table_schema = 'replab' AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
+      WHERE table_schema = ${quoteMariaText(database)} AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
   );
   return ({ name, columns }) =>
     columns.map((column) => {
@@ -141,19 +158,48 @@ async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>
   }
 }
 
+interface MariaSchema {
+  /** `path` and `values` are for a query. */
+  readonly tables: (TableShape & { readonly path: string; readonly values: readonly string[] })[];
+  readonly objects: string[];
+  readonly definitions: TableDefinition[];
+}
+
+/** All databases and accounts of users. A name outside the connection's database begins with that of its own. */
+async function readSchema(connection: MariaConnection): Promise<MariaSchema> {
+  const home = await findHomeDatabase(connection);
+  const all: MariaSchema = {
+    tables: [],
+    objects: [...(await describeOwnAccounts(connection))],
+    definitions: [],
+  };
+  for (const database of await listOwnDatabases(connection)) {
+    const prefix = database === home ? '' : `${database}.`;
+    const shapes = await listShapes(connection, database);
+    const select = await selectExactly(connection, database);
+    for (const shape of shapes) {
+      const path = `${quoteMariaName(database)}.${quoteMariaName(shape.name)}`;
+      all.tables.push({ ...shape, name: prefix + shape.name, path, values: select(shape) });
+    }
+    if (database !== home) all.objects.push(`database ${database}`);
+    for (const object of await listObjects(connection, database))
+      all.objects.push(object.replace(' ', () => ` ${prefix}`));
+    for (const part of await listDefinitions(connection, database, shapes))
+      all.definitions.push({ ...part, table: prefix + part.table });
+  }
+  return all;
+}
+
 export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'point'>> {
   return inSnapshot(connection, async () => {
-    const select = await selectExactly(connection);
+    const schema = await readSchema(connection);
     const tables = [];
-    const { tables: shapes, objects } = await listMariaTables(connection);
-    for (const shape of shapes) {
-      const columns = select(shape).join(', ');
-      const [answer] = await connection.ask(`SELECT ${columns} FROM replab.${quoteMariaName(shape.name)}`);
+    for (const { path, values, ...shape } of schema.tables) {
+      const [answer] = await connection.ask(`SELECT ${values.join(', ')} FROM ${path}`);
       tables.push({ ...shape, rows: convertMariaRows(answer!) });
     }
     const pairs = await connection.readRows(`SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
-    const definitions = await listDefinitions(connection, shapes);
-    return { pairs: pairs as readonly (readonly [string, string])[], tables, objects, definitions };
+    return { ...schema, pairs: pairs as readonly (readonly [string, string])[], tables };
   });
 }
 
@@ -162,19 +208,15 @@ export function sumMariaTables(
   connection: MariaConnection,
 ): Promise<{ readonly text: string; readonly keys: number }> {
   return inSnapshot(connection, async () => {
-    const schema = await listMariaTables(connection);
-    const select = await selectExactly(connection);
-    const queries = [{ name: 'replab_kv', columns: ['key', 'value'] }, ...schema.tables].map(
-      ({ name, columns }) => {
-        const hashes = select({ name, columns })
-          .map((column) => `IFNULL(MD5(${column}), '-')`)
-          .join(', ');
+    const schema = await readSchema(connection);
+    const queries = [{ path: mariaKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
+      ({ path, values }) => {
+        const hashes = values.map((value) => `IFNULL(MD5(${value}), '-')`).join(', ');
         const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
-        return `SELECT COUNT(*), SUM(${hash}) FROM replab.${quoteMariaName(name)}`;
+        return `SELECT COUNT(*), SUM(${hash}) FROM ${path}`;
       },
     );
     const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
-    const definitions = await listDefinitions(connection, schema.tables);
-    return { text: JSON.stringify([schema, definitions, sums]), keys: Number(sums[0]![0]) };
+    return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
   });
 }
