@@ -17,6 +17,7 @@ import { pageCost } from './page.ts';
 import { idleRecordingCost, recordingCost } from './recording.ts';
 import { reset } from './reset.ts';
 import { resp } from './resp.ts';
+import { runCost } from './run.ts';
 import { stores } from './stores.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
@@ -31,6 +32,7 @@ export const parts = {
   down,
   reset,
   engines: engineStarts,
+  run: runCost,
   stores,
   resp,
   writes,

@@ -96,6 +96,8 @@ async function executeLine(): Promise<number> {
       return runShell(asked, { host: { ...host, inherited }, output, interrupts });
     },
     isOfLab: process.env['REPLAB_IN_LAB'] === '1',
+    // In a test under `run`, no person reads what to type next.
+    suggests: process.env['REPLAB_PROGRAM'] === undefined,
     findsOptionsFile: true,
     inherited: {},
   };

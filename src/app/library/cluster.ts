@@ -20,7 +20,7 @@ import {
   type Settings,
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
-import type { Duration, Fault, FaultOptions, UpOptions } from './options.ts';
+import type { Duration, Fault, FaultOptions, ClusterOptions, ProgramOptions } from './options.ts';
 import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
 
 /**
@@ -42,12 +42,12 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
 
   /** Returns when every node is ready. Aborting `signal` while it comes up takes it down again. */
   static up(
-    options?: UpOptions & { readonly mode?: 'single-leader' },
+    options?: ClusterOptions & { readonly mode?: 'single-leader' },
     signal?: AbortSignal,
   ): Promise<Cluster<Role>>;
-  static up(options?: UpOptions, signal?: AbortSignal): Promise<Cluster>;
+  static up(options?: ClusterOptions, signal?: AbortSignal): Promise<Cluster>;
   static async up(
-    { name = freshName(), ...settings }: UpOptions = {},
+    { name = freshName(), ...settings }: ClusterOptions = {},
     signal?: AbortSignal,
   ): Promise<Cluster> {
     const ready = Promise.withResolvers<void>();
@@ -66,6 +66,18 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
    */
   static async connect(name: string | null = null): Promise<Cluster> {
     return new Cluster(await openCluster({ name }), null);
+  }
+
+  /**
+   * Runs a program on a new cluster, as `replab run` does, with the input and output of this process. A program that
+   * fails is a result: see `exit`. Aborting `signal` ends the program and the cluster.
+   */
+  static runProgram(
+    command: readonly string[],
+    { name = freshName(), ...settings }: ProgramOptions = {},
+    signal?: AbortSignal,
+  ): Promise<Ran> {
+    return run(['run', ...optionWords(settings), '--', ...command], { cluster: name, signal });
   }
 
   /** The directory with the state of the cluster: logs of nodes, events, histories. */
@@ -115,6 +127,16 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
       ...optionWords(options),
     ]);
     return document['url'] as string;
+  }
+
+  /**
+   * The variables of `replab run`, for a program that you start: `{ ...process.env, ...(await cluster.env()) }`. One that
+   * the program must not inherit is undefined. `more`: values of `--env`.
+   */
+  async env(...more: readonly string[]): Promise<Readonly<Record<string, string | undefined>>> {
+    const { document } = await this.run(['env', ...optionWords({ env: more })]);
+    const variables = Object.entries(document['variables'] as Readonly<Record<string, string | null>>);
+    return Object.fromEntries(variables.map(([name, value]) => [name, value ?? undefined]));
   }
 
   /**

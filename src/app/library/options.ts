@@ -1,8 +1,28 @@
 import type { HitView } from '../../model/snapshot.ts';
-import type { Settings } from './command-line.ts';
+import type { ListSettings, Settings } from './command-line.ts';
 
 /** The options of `replab up`, in camel case: `{ nodes: 3, sync: 1, writeTimeout: '2s' }`. */
-export interface UpOptions extends Settings {
+export interface UpOptions extends Settings, ClusterFields {}
+
+/** As `UpOptions`, with lists for the options that may occur several times. */
+export interface ClusterOptions extends ListSettings, ClusterFields {
+  /** More variables with a URL, for a program or for `setup`: `['READ_URL=replicas']`. */
+  readonly env?: string | readonly string[];
+}
+
+/** The options of `replab run`. */
+export interface ProgramOptions extends ClusterOptions {
+  /** If the program fails, the cluster keeps running, also after this process. */
+  readonly leaveUp?: boolean;
+  /** The file for the page of the run. */
+  readonly report?: string;
+  /** Ends the program after this time, with the exit code 5. */
+  readonly timeout?: Duration;
+}
+
+interface ClusterFields {
+  /** A file with more options, such as `replab.yaml`. The library reads none by itself. */
+  readonly file?: string;
   /** If absent, the cluster gets a new name, so that several clusters can run at the same time. */
   readonly name?: string;
   /** A real database instead of the built-in nodes, such as `postgres` or `redis`. It must be installed. */
