@@ -13,6 +13,7 @@ import type {
   ShardHealth,
   Snapshot,
 } from './snapshot.ts';
+import { noAddressConnections } from './address.ts';
 
 /** A shape for each field of `T`, and for no other. If a field is missing on one side, the code does not compile. */
 type Fields<T> = Readonly<Record<keyof T, ValueShape>>;
@@ -113,6 +114,8 @@ const health: Fields<HealthView> = {
   shards: objectShape(shard),
 };
 
+const addresses = objectShape({ shard: number, region: text, address: text } satisfies Fields<AddressView>);
+
 const own: Omit<Fields<Snapshot>, 'nodes'> = {
   schema: scalar('string', ['replab.snapshot/1']),
   cluster: text,
@@ -124,7 +127,12 @@ const own: Omit<Fields<Snapshot>, 'nodes'> = {
   events: number,
   options: { kind: 'record', of: text },
   address: text,
-  addresses: objectShape({ shard: number, region: text, address: text } satisfies Fields<AddressView>),
+  addresses,
+  replicaAddresses: addresses,
+  addressBehaviour: text,
+  addressConnections: objectShape(
+    Object.fromEntries(Object.keys(noAddressConnections).map((name) => [name, number])),
+  ),
   links: objectShape(link),
   faults: objectShape(fault),
   divergence: objectShape({ state: contents }),

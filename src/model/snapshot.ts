@@ -1,6 +1,7 @@
 import type { NodeId } from '../replication/node-id.ts';
 import type { Agreement, HealthFinding, NodeState, ShardReport } from '../replication/observer.ts';
 import type { Place } from './place.ts';
+import type { AddressConnections } from './address.ts';
 
 /**
  * The state of a cluster as the supervisor observed it. `status --json` prints it, and `expect` reads it. Null means
@@ -23,6 +24,11 @@ export interface Snapshot {
   /** The cluster address for clients beside the nodes. Null: there are several shards, and each has its own. */
   readonly address: string | null;
   readonly addresses: readonly AddressView[];
+  /** The addresses that lead to the followers. Older supervisors and recordings lack this field and the next two. */
+  readonly replicaAddresses?: readonly AddressView[];
+  /** The value of `--address`. */
+  readonly addressBehaviour?: string;
+  readonly addressConnections?: AddressConnections;
   readonly nodes: readonly NodeView[];
   readonly links: readonly LinkView[];
   readonly faults: readonly FaultView[];
@@ -32,7 +38,7 @@ export interface Snapshot {
   readonly health: HealthView;
 }
 
-/** A cluster address: it always leads to a node that takes the writes of the shard. */
+/** An address that follows the roles in a shard: it leads to a node that takes writes, or to the followers. */
 export interface AddressView {
   readonly shard: number;
   /** The region of the clients that use it; null: they are beside the nodes. */

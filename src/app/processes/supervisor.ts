@@ -44,7 +44,7 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
   process.on('SIGTERM', () => terminated.abort());
   let supervisor: Supervisor;
   try {
-    const { spec, attached, installation, isRecorded } = message;
+    const { spec, attached, installation, address, isRecorded } = message;
     supervisor = await startSupervisor({
       dir: dir!,
       name: basename(dir!),
@@ -52,6 +52,7 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
       attached,
       installation,
       isRecorded,
+      address,
       proxy,
       loadKind: loadSupervisorKind,
       onProgress: (line) => void tell({ type: 'progress', line }),

@@ -19,6 +19,7 @@ import {
   jsonRecord,
   type FieldSchemas,
 } from './json-schemas.ts';
+import type { AddressChoice } from '../../model/address.ts';
 
 export const recordSchema = 'replab.cluster/1';
 
@@ -62,6 +63,7 @@ export interface ClusterRecord {
   readonly nodes: readonly NodeRecord[];
   /** The first ports of the hubs, by node and service. Kept data may contain them, so each `up` asks for them again. */
   readonly hubs?: Readonly<Record<NodeId, Readonly<Record<string, number>>>>;
+  readonly address?: AddressChoice;
   /** The nodes that `node rm` has removed. Their names, and so the ids of their disks, are never used again. */
   readonly removed?: readonly NodeId[];
   /** The settings and the layout in force, in modes that have no log for them. */
@@ -262,6 +264,7 @@ const recordFields: FieldSchemas<ClusterRecord> = {
   highestEpoch: jsonCount,
   nodes: v.array(v.object({ id: v.string(), disk: jsonCount, process: v.nullable(identity) })),
   hubs: v.optional(jsonObject),
+  address: v.optional(v.object({ behaviour: v.optional(v.string()), port: v.optional(jsonCount) })),
   removed: v.optional(texts),
   configuration: v.optional(v.object({ options: jsonObject, layout: jsonObject })),
   servedLife: v.optional(v.string()),

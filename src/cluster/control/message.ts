@@ -231,6 +231,12 @@ export interface Methods {
     };
     item: never;
   };
+  /** Changes `--address`. */
+  address: {
+    params: { readonly behaviour: string };
+    result: Changed & { readonly before: string };
+    item: never;
+  };
   /**
    * Registers a load that runs in process `pid`. The first item is its id. The item `stop` asks it to stop. The load is
    * over after `load-end`, or when this connection closes; in the background, when its process has exited.

@@ -103,6 +103,15 @@ export class ProxyConnection implements Guest {
     if (this.#dialled !== null) resetSocket(this.#dialled);
   }
 
+  /** Resets only the node's side, and leaves the link. Returns the dialler's socket, whose bytes are dropped from now on. */
+  detach(): Socket {
+    this.#forward.stop();
+    this.#back.stop();
+    if (this.#dialled !== null) resetSocket(this.#dialled);
+    this.#link.forget(this);
+    return this.#dialler;
+  }
+
   /** Resets this connection if a fault resets one of its flows. Returns whether it did. */
   #resetIfCut(): boolean {
     const flows = [this.#link.forward, this.#link.back].filter(({ state }) => state === 'reset');

@@ -1,11 +1,13 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Crowd, Guest } from '../../lib/crowd.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { noAddressConnections, type AddressConnections } from '../../model/address.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ProxyConnection } from './connection.ts';
+import { KeptPort } from './kept-port.ts';
 import type { Link } from './link.ts';
-import { resetSocket, socketOptions } from './socket.ts';
+import type { EntranceRoute, OpenEntrance } from './message.ts';
+import { resetSocket } from './socket.ts';
 
 export interface EntranceOptions {
   /** How long a new connection waits for a node. */
@@ -13,78 +15,156 @@ export interface EntranceOptions {
   /** Clients of other protocols would misread an error in RESP. */
   readonly speaksResp: boolean;
   readonly clients: Crowd<Guest>;
-  /** The link from the entrance's place to a node; null while the node is down. */
+  /** The link from the entrance's place to a node; null while the node takes no new clients. */
   linkTo(node: NodeId): Link | null;
 }
 
 interface Waiting extends Guest {
   readonly socket: Socket;
   readonly timer: NodeJS.Timeout;
+  /** The node at which the route was pinned when the connection came. */
+  readonly pinned: NodeId | undefined;
+}
+
+interface Routed {
+  readonly node: NodeId;
+  /** It has been counted as a connection at an old leader. */
+  isCounted: boolean;
 }
 
 /**
- * The listener of a cluster address. It gives each new connection to the clients' link to a node that takes writes, so
- * the faults of that link apply. It reads no bytes itself.
+ * The listener of a cluster address, or of an address of the followers. It gives each new connection to the clients'
+ * link to a node of its route, so the faults of that link apply. It reads no bytes itself.
  */
 export class Entrance {
   readonly #options: EntranceOptions;
-  readonly #server: Server;
-  readonly #routed = new Map<ProxyConnection, NodeId>();
-  /** Connections that no link has. A refused one stays here until it is closed. */
+  readonly #port = new KeptPort((socket) => this.#accept(socket));
+  readonly #routed = new Map<ProxyConnection, Routed>();
+  /** Connections that no link has yet. A refused one stays here until it is closed. */
   readonly #waiting = new Set<Waiting>();
-  #nodes: readonly NodeId[] = [];
+  readonly #silenced = new Set<Guest>();
+  readonly #counts = { ...noAddressConnections };
+  #route: EntranceRoute = { nodes: [] };
+  #turn = 0;
 
   constructor(options: EntranceOptions) {
     this.#options = options;
-    this.#server = createServer({ ...socketOptions, pauseOnConnect: true }, (socket) => {
-      const link = this.#chooseLink();
-      if (link === null) this.#holdSocket(socket);
-      else this.#passSocket(socket, link);
+  }
+
+  listen({ port = 0, mayRefuse = false }: OpenEntrance): Promise<number> {
+    return this.#port.open(port, mayRefuse);
+  }
+
+  route(route: EntranceRoute): void {
+    this.#route = route;
+    this.#port.setRefusing(route.pinned?.isDown === true);
+    if (route.old !== 'silent') for (const guest of this.#silenced) guest.giveWay();
+    // Without a successor connections stay open, because their node may only have missed a probe.
+    if (this.#listLinks().length > 0)
+      for (const [connection, routed] of this.#routed)
+        if (this.#isOld(routed.node)) this.#leaveBehind(connection, routed);
+    this.#passWaiting();
+  }
+
+  /** Call this when a node begins or ceases to take clients. It then has not closed their connections yet. */
+  noteUpstream(node: NodeId): void {
+    if (this.#route.old === 'stale') this.#passWaiting();
+    if (this.#route.old !== 'silent' || this.#options.linkTo(node) !== null) return;
+    for (const [connection, routed] of this.#routed) if (routed.node === node) this.#silence(connection);
+  }
+
+  count(): AddressConnections {
+    if (this.#route.spreads === true)
+      return { ...noAddressConnections, openedToReplicas: this.#counts.opened };
+    const stale = [...this.#routed.values()].filter(({ node }) => this.#isOld(node));
+    return { ...this.#counts, atOldLeader: stale.length + this.#silenced.size };
+  }
+
+  close(): void {
+    this.#port.close();
+    for (const guest of [...this.#waiting, ...this.#silenced, ...this.#routed.keys()]) guest.giveWay();
+  }
+
+  #accept(socket: Socket): void {
+    this.#counts.opened += 1;
+    const pinned = this.#route.pinned?.node;
+    const link = this.#chooseLink(pinned);
+    if (link === null) this.#holdSocket(socket, pinned);
+    else this.#passSocket(socket, link);
+  }
+
+  #isOld(node: NodeId): boolean {
+    const { nodes, spared = [] } = this.#route;
+    return nodes.length > 0 && !nodes.includes(node) && !spared.includes(node);
+  }
+
+  #listLinks(): readonly Link[] {
+    return this.#route.nodes.flatMap((node) => this.#options.linkTo(node) ?? []);
+  }
+
+  #chooseLink(pinned: NodeId | undefined): Link | null {
+    if (pinned !== undefined) return this.#options.linkTo(pinned);
+    const links = this.#listLinks();
+    if (this.#route.spreads === true) this.#turn += 1;
+    return links[this.#turn % links.length] ?? null;
+  }
+
+  #leaveBehind(connection: ProxyConnection, routed: Routed): void {
+    if (this.#route.old === 'silent') return this.#silence(connection);
+    if (this.#route.old === 'stale') {
+      if (!routed.isCounted) this.#counts.stayed += 1;
+      routed.isCounted = true;
+      return;
+    }
+    this.#counts.closed += 1;
+    this.#routed.delete(connection);
+    connection.reset();
+  }
+
+  /** Holds the client's socket until the client gives up. */
+  #silence(connection: ProxyConnection): void {
+    this.#routed.delete(connection);
+    const socket = connection.detach();
+    if (socket.destroyed || socket.readableEnded) return void socket.destroy();
+    const guest = { heardAt: connection.heardAt, waits: false, giveWay: () => resetSocket(socket) };
+    this.#counts.silenced += 1;
+    this.#silenced.add(guest);
+    this.#options.clients.join(guest);
+    socket.once('end', () => socket.destroy());
+    socket.once('close', () => {
+      this.#silenced.delete(guest);
+      this.#options.clients.leave(guest);
     });
   }
 
-  async listen(): Promise<number> {
-    this.#server.listen({ host: '127.0.0.1', port: 0 });
-    await once(this.#server, 'listening');
-    return (this.#server.address() as AddressInfo).port;
-  }
-
   /**
-   * Sets the nodes that take writes, the best first, and resets connections to other nodes. Without a successor they
-   * stay open, because their node may only have missed a probe.
+   * A connection keeps the node that it was pinned to, as a client keeps the answer of DNS. So it also reaches an old
+   * leader whose restart takes longer than the address is stale.
    */
-  route(nodes: readonly NodeId[]): void {
-    this.#nodes = nodes;
-    const link = this.#chooseLink();
-    if (link === null) return;
-    for (const [connection, node] of this.#routed) if (!nodes.includes(node)) connection.reset();
+  #passWaiting(): void {
+    const { old, pinned } = this.#route;
     for (const waiting of this.#waiting) {
+      if (pinned?.isDown === true) waiting.giveWay();
       if (!waiting.socket.writable) continue;
+      const link = this.#chooseLink(old === 'stale' ? waiting.pinned : undefined);
+      if (link === null) continue;
       this.#forget(waiting);
       this.#passSocket(waiting.socket, link);
     }
   }
 
-  async close(): Promise<void> {
-    const closed = once(this.#server, 'close');
-    this.#server.close();
-    for (const guest of [...this.#waiting, ...this.#routed.keys()]) guest.giveWay();
-    await closed;
-  }
-
-  #chooseLink(): Link | null {
-    return this.#nodes.flatMap((node) => this.#options.linkTo(node) ?? [])[0] ?? null;
-  }
-
   #passSocket(socket: Socket, link: Link): void {
     const connection = link.accept(socket.resume());
-    this.#routed.set(connection, link.id.to);
+    const isCounted = this.#isOld(link.id.to);
+    if (isCounted) this.#counts.sentToOldLeader += 1;
+    this.#routed.set(connection, { node: link.id.to, isCounted });
     socket.once('close', () => this.#routed.delete(connection));
   }
 
-  #holdSocket(socket: Socket): void {
+  #holdSocket(socket: Socket, pinned: NodeId | undefined): void {
     const waiting: Waiting = {
       socket,
+      pinned,
       timer: setTimeout(() => this.#refuse(waiting), this.#options.waitMs),
       heardAt: 0,
       waits: false,
@@ -110,4 +190,11 @@ export class Entrance {
     clearTimeout(waiting.timer);
     if (this.#waiting.delete(waiting)) this.#options.clients.leave(waiting);
   }
+}
+
+export function sumEntrances(entrances: readonly Entrance[]): AddressConnections {
+  const sum = { ...noAddressConnections };
+  for (const counts of entrances.map((entrance) => entrance.count()))
+    for (const name of Object.keys(sum) as (keyof typeof sum)[]) sum[name] += counts[name];
+  return sum;
 }

@@ -1,13 +1,14 @@
 import { Worker } from 'node:worker_threads';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
-import type { ClientPlace } from '../../model/place.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type {
+  EntranceRoute,
   FaultsSet,
   FromProxy,
   LostInFlight,
+  OpenEntrance,
   OpenLink,
   ProxyCounters,
   ProxyMethod,
@@ -35,7 +36,7 @@ export interface Proxy {
    * A connection waits at most `waitMs` for a route. Then it gets an error if clients speak RESP (default), or a reset.
    */
   openEntrances(
-    places: readonly ClientPlace[],
+    places: readonly OpenEntrance[],
     waitMs: number,
     speaksResp?: boolean,
   ): Promise<readonly number[]>;
@@ -50,8 +51,8 @@ export interface Proxy {
   ): Promise<Readonly<Record<string, number>>>;
   /** Sets the processes by which hubs know a node; their descendants count too. Null: the node has none. */
   identify(node: NodeId, pids: number | readonly number[] | null): Promise<void>;
-  /** Sets the nodes that each entrance leads to, the best first. */
-  route(routes: readonly (readonly NodeId[])[]): Promise<void>;
+  /** Sets where each entrance leads. */
+  route(routes: readonly EntranceRoute[]): Promise<void>;
   /** Sets where `node` listens from now on. Null: the node is down, and the proxy refuses new connections to it. */
   upstream(node: NodeId, ports: UpstreamPorts | null): Promise<void>;
   /** Replaces the faults in force by these, in one step for all links. Open connections follow too. */

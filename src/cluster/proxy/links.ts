@@ -9,7 +9,7 @@ import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
 import { TimerQueue } from './timer-queue.ts';
-import { Entrance } from './entrance.ts';
+import { Entrance, sumEntrances } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link } from './link.ts';
 import type {
   FaultsSet,
@@ -35,7 +35,7 @@ export interface Links {
   discard(node: NodeId): LostInFlight;
   closeLinks(node: NodeId): void;
   counters(): ProxyCounters;
-  close(): Promise<void>;
+  close(): void;
 }
 
 export function createLinks(): Links {
@@ -71,12 +71,12 @@ export function createLinks(): Links {
 
     openEntrances({ places, ...options }) {
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
-      for (const from of places) {
+      for (const { from } of places) {
         const linkTo = (to: NodeId): Link | null =>
           (upstreamOf(to)?.clientPort ?? null) !== null ? (links.get(linkName({ from, to })) ?? null) : null;
         entrances.push(new Entrance({ ...options, clients, linkTo }));
       }
-      return Promise.all(entrances.map((entrance) => entrance.listen()));
+      return Promise.all(entrances.map((entrance, i) => entrance.listen(places[i]!)));
     },
 
     openHubs(params) {
@@ -92,6 +92,7 @@ export function createLinks(): Links {
       if (ports === null) upstreams.delete(node);
       else upstreams.set(node, ports);
       updatePorts(linksAt(node), hubs);
+      for (const entrance of entrances) entrance.noteUpstream(node);
     },
 
     /** Atomic over all links: it judges every flow before it lets any byte go. */
@@ -117,13 +118,16 @@ export function createLinks(): Links {
       }
     },
 
-    counters: () => ({ links: viewLinks(links), hits: viewsOf(hits) }),
+    counters: () => ({
+      links: viewLinks(links),
+      hits: viewsOf(hits),
+      addressConnections: sumEntrances(entrances),
+    }),
 
-    async close() {
+    close() {
       timers.close();
       recorder?.close();
-      for (const one of [hubs, ...links.values()]) one.close();
-      await Promise.all(entrances.splice(0).map((one) => one.close()));
+      for (const one of [hubs, ...entrances.splice(0), ...links.values()]) one.close();
       links.clear();
     },
   };

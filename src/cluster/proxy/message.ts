@@ -3,6 +3,7 @@ import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { AddressBehaviour, AddressConnections } from '../../model/address.ts';
 
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
 export interface OpenLink extends LinkId {
@@ -23,6 +24,27 @@ export interface UpstreamPorts {
   readonly listenerPorts?: Readonly<Record<string, number>>;
   /** The ports that the hubs of the node lead to, by service. */
   readonly servicePorts?: Readonly<Record<string, number>>;
+}
+
+export interface OpenEntrance {
+  readonly from: ClientPlace;
+  /** Absent or 0: any port. */
+  readonly port?: number;
+  /** Its route may be pinned at a node that is down. */
+  readonly mayRefuse?: boolean;
+}
+
+export interface EntranceRoute {
+  /** The best first. A new connection goes to the first that takes clients. */
+  readonly nodes: readonly NodeId[];
+  /** For an address of the followers: new connections go to the nodes in turn. */
+  readonly spreads?: boolean;
+  /** New connections go only here, whatever `nodes` says. While the node is down, the port refuses them. */
+  readonly pinned?: { readonly node: NodeId; readonly isDown: boolean };
+  /** Further nodes whose connections are left alone. */
+  readonly spared?: readonly NodeId[];
+  /** What happens to the connections at all other nodes. The default is `close`. */
+  readonly old?: AddressBehaviour['kind'];
 }
 
 /** How many links a fault acts on, and how many open connections they have. */
@@ -55,6 +77,7 @@ export interface LostInFlight {
 }
 
 export interface ProxyCounters {
+  readonly addressConnections: AddressConnections;
   readonly links: readonly LinkView[];
   /** The hits of each fault in force, by id. */
   readonly hits: Readonly<Record<string, HitView>>;
@@ -73,7 +96,7 @@ export interface ProxyMethods {
   };
   openEntrances: {
     params: {
-      readonly places: readonly ClientPlace[];
+      readonly places: readonly OpenEntrance[];
       readonly waitMs: number;
       readonly speaksResp: boolean;
     };
@@ -90,7 +113,7 @@ export interface ProxyMethods {
     result: Readonly<Record<string, number>>;
   };
   identify: { params: { readonly node: NodeId; readonly pids: readonly number[] }; result: null };
-  route: { params: readonly (readonly NodeId[])[]; result: null };
+  route: { params: readonly EntranceRoute[]; result: null };
   upstream: { params: { readonly node: NodeId; readonly ports: UpstreamPorts | null }; result: null };
   setFaults: { params: readonly ActiveFault[]; result: FaultsSet };
   discard: { params: NodeId; result: LostInFlight };

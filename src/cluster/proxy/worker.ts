@@ -41,8 +41,8 @@ const handlers: Handlers = {
     return null;
   },
   counters: links.counters,
-  async close() {
-    await links.close();
+  close() {
+    links.close();
     return null;
   },
 };

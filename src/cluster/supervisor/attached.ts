@@ -45,9 +45,9 @@ export function keepKnownOptions(face: ModeFace, spec: ClusterSpec): ClusterSpec
 /** Lists the methods that work from outside. The compiler asks for a decision about each new one. */
 export function limitToAttached(handlers: Handlers, cluster: string, attached: Attachment): Handlers {
   const refuse = (what: string) => (): never => refuseAttached(cluster, what);
-  const { hello, ready, snapshot, watch, events, heal, loads, down } = handlers;
+  const { hello, ready, snapshot, watch, events, heal, address, loads, down } = handlers;
   return {
-    ...{ hello, ready, snapshot, watch, events, heal, loads, down },
+    ...{ hello, ready, snapshot, watch, events, heal, address, loads, down },
     fault(params, call) {
       if (!isOnClientLinks(params.fault)) refuseFault(cluster);
       return handlers.fault(params, call);

@@ -1,11 +1,31 @@
-import { regionOfClient } from '../../model/place.ts';
+import { messageOf } from '../../lib/text.ts';
+import {
+  addressBehaviourForms,
+  defaultAddressBehaviour,
+  parseAddressBehaviour,
+  type AddressChoice,
+} from '../../model/address.ts';
+import { regionOfClient, type ClientPlace } from '../../model/place.ts';
 import { clientPlaces, latencyMs } from '../../model/regions.ts';
-import type { AddressView } from '../../model/snapshot.ts';
+import type { AddressView, Snapshot } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';
+import { ReplabError, usageError } from '../control/errors/errors.ts';
+import type { Methods } from '../control/message.ts';
 import type { Proxy } from '../proxy/host.ts';
+import { AddressRoutes } from './address-routes.ts';
+import type { Round } from './sampler.ts';
 import { judgeRound, type StatusDependencies } from './status.ts';
 
-type Dependencies = Pick<StatusDependencies, 'spec' | 'kind' | 'nodes' | 'sampler' | 'observer' | 'events'>;
+type Dependencies = Pick<
+  StatusDependencies,
+  'spec' | 'kind' | 'nodes' | 'sampler' | 'observer' | 'events' | 'record'
+>;
+
+interface AddressPair {
+  readonly from: ClientPlace;
+  readonly shard: number;
+  readonly routes: AddressRoutes;
+}
 
 /** A new connection waits this long for a node that takes writes: several failovers at the default timeout. */
 const waitMs = 10_000;
@@ -14,38 +34,130 @@ const waitMs = 10_000;
 const urgentEvents: readonly string[] = ['promoted', 'stepped-down', 'paused'];
 
 /**
- * Opens a cluster address for each shard and each place of clients. After every round of probes, each address leads to
- * the nearest of the nodes that take writes according to the mode.
+ * A cluster address and an address of the followers, for each shard and each place of clients. They get new routes
+ * after every round of probes.
  */
-export async function openClusterAddresses(
-  proxy: Proxy,
-  world: Dependencies,
-): Promise<readonly AddressView[]> {
-  const { spec, sampler, events } = world;
-  const entrances = clientPlaces(spec.regions).flatMap((from) =>
-    shardsOf(spec.shards).map((shard) => ({ from, shard })),
-  );
-  const ports = await proxy.openEntrances(
-    entrances.map(({ from }) => from),
-    waitMs,
-    world.kind.engine.speaksResp === true,
-  );
-  sampler.onRound((round) => {
-    const { shards } = judgeRound(world, round);
-    const routes = entrances.map(({ from, shard }) =>
-      shards[shard]!.writers.toSorted(
-        (a, b) => latencyMs(spec.regions, from, a) - latencyMs(spec.regions, from, b),
-      ),
+export class ClusterAddresses {
+  readonly #proxy: Proxy;
+  readonly #world: Dependencies;
+  readonly #pairs: readonly AddressPair[];
+  /** The cluster addresses, then those of the followers. */
+  #views: readonly AddressView[] = [];
+  #isResetting = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(proxy: Proxy, world: Dependencies) {
+    const { regions, shards } = world.spec;
+    this.#proxy = proxy;
+    this.#world = world;
+    this.#pairs = clientPlaces(regions).flatMap((from) =>
+      shardsOf(shards).map((shard) => ({
+        from,
+        shard,
+        routes: new AddressRoutes((node) => latencyMs(world.spec.regions, from, node)),
+      })),
     );
+  }
+
+  /** Kept data decide what `asked` leaves open. */
+  async open(asked: AddressChoice = {}): Promise<this> {
+    const { record, sampler, events } = this.#world;
+    const { port = record.now.address?.port, behaviour = record.now.address?.behaviour } = asked;
+    const ports = await this.#bind(port ?? 0);
+    if ((port ?? behaviour) !== undefined) record.change({ address: { port, behaviour } });
+    this.#views = [...this.#pairs, ...this.#pairs].map(({ from, shard }, i) => ({
+      shard,
+      region: regionOfClient(from),
+      address: `127.0.0.1:${ports[i]}`,
+    }));
+    sampler.onRound((round) => void this.#route(round));
+    events.subscribe(({ name }) => {
+      const mayRefuse = name === 'killed' && this.#behaviour !== defaultAddressBehaviour;
+      if (mayRefuse || urgentEvents.includes(name)) void sampler.fresh();
+    });
+    return this;
+  }
+
+  view(): Required<Pick<Snapshot, 'addresses' | 'replicaAddresses' | 'addressBehaviour'>> {
+    return {
+      addresses: this.#views.slice(0, this.#pairs.length),
+      replicaAddresses: this.#views.slice(this.#pairs.length),
+      addressBehaviour: this.#behaviour,
+    };
+  }
+
+  async setBehaviour(behaviour: string): Promise<Methods['address']['result']> {
+    const { record, events, sampler } = this.#world;
+    if (parseAddressBehaviour(behaviour) === null)
+      throw usageError('set', `The address is ${addressBehaviourForms}.`);
+    const before = this.#behaviour;
+    if (before === behaviour) return { changed: false, event: events.last, before };
+    record.change({ address: { ...record.now.address, behaviour } });
+    for (const { routes } of this.#pairs) routes.movesAtMs = null;
+    await this.#route(sampler.latest);
+    return { changed: true, event: events.append(null, 'address-set', { behaviour }), before };
+  }
+
+  /** A reset is no failover: it leaves no stale route and no silent connection. */
+  async duringReset<T>(reset: () => Promise<T>): Promise<T> {
+    const { sampler } = this.#world;
+    if (this.#behaviour === defaultAddressBehaviour) return await reset();
+    this.#isResetting = true;
+    try {
+      await this.#route(sampler.latest);
+      const result = await reset();
+      await sampler.fresh();
+      return result;
+    } finally {
+      this.#isResetting = false;
+      await this.#route(sampler.latest);
+    }
+  }
+
+  get #behaviour(): string {
+    return this.#world.record.now.address?.behaviour ?? defaultAddressBehaviour;
+  }
+
+  /** The shards take the ports from `first` on. */
+  async #bind(first: number): Promise<readonly number[]> {
+    const { spec, kind } = this.#world;
+    if (first + spec.shards > 65_536)
+      throw usageError('up', `Each shard needs a port, so --port is at most ${65_536 - spec.shards}.`);
+    const entrances = [
+      ...this.#pairs.map(({ from, shard }) => ({
+        from,
+        port: first > 0 && regionOfClient(from) === null ? first + shard : 0,
+        mayRefuse: true,
+      })),
+      ...this.#pairs.map(({ from }) => ({ from })),
+    ];
+    try {
+      return await this.#proxy.openEntrances(entrances, waitMs, kind.engine.speaksResp === true);
+    } catch (error) {
+      // Only the message of an error leaves the proxy's thread.
+      const [, code, port] = /(EADDRINUSE|EACCES).*:(\d+)$/.exec(messageOf(error)) ?? [];
+      if (port === undefined) throw error;
+      const detail = code === 'EACCES' ? 'is only for root' : 'is in use';
+      throw new ReplabError('port-taken', { cluster: spec.name, port: Number(port), detail });
+    }
+  }
+
+  async #route(round: Round): Promise<void> {
+    const { nodes, record, sampler } = this.#world;
+    const states = new Map(nodes.map(({ id, state }) => [id, state]));
+    const facts = judgeRound(this.#world, round).shards.map((shard) => ({ ...shard, states }));
+    const isServing = record.now.phase === 'ready' && !this.#isResetting;
+    const behaviour = (isServing ? parseAddressBehaviour(this.#behaviour) : null) ?? { kind: 'close' };
+    const nowMs = performance.now();
+    const all = [
+      ...this.#pairs.map(({ routes, shard }) => routes.routeToLeader(facts[shard]!, behaviour, nowMs)),
+      ...this.#pairs.map(({ routes, shard }) => routes.routeToFollowers(facts[shard]!)),
+    ];
+    const waits = this.#pairs.map(({ routes }) => (routes.movesAtMs ?? 0) - nowMs).filter((ms) => ms > 0);
+    clearTimeout(this.#timer);
+    if (waits.length > 0)
+      this.#timer = setTimeout(() => void this.#route(sampler.latest), Math.min(...waits)).unref();
     // This fails only if the proxy has ended, which `proxy.ended` reports.
-    proxy.route(routes).catch(() => {});
-  });
-  events.subscribe(({ name }) => {
-    if (urgentEvents.includes(name)) void sampler.fresh();
-  });
-  return entrances.map(({ from, shard }, i) => ({
-    shard,
-    region: regionOfClient(from),
-    address: `127.0.0.1:${ports[i]}`,
-  }));
+    await this.#proxy.route(all).catch(() => {});
+  }
 }

@@ -1,6 +1,6 @@
 import { regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { AddressView } from '../../model/snapshot.ts';
+import type { AddressChoice } from '../../model/address.ts';
 import { markOf } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
@@ -10,7 +10,7 @@ import type { Observer } from '../../replication/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
-import { openClusterAddresses } from './cluster-addresses.ts';
+import { ClusterAddresses } from './cluster-addresses.ts';
 import { FaultControl } from './fault-control.ts';
 import type { ClusterOperator } from './operator.ts';
 import { Loads } from './loads.ts';
@@ -47,11 +47,17 @@ export interface RunningCluster {
   readonly faults: FaultControl;
   readonly observer: Observer;
   readonly operator: ClusterOperator;
-  readonly addresses: readonly AddressView[];
+  readonly addresses: ClusterAddresses;
   readonly loads: Loads;
   readonly recorder: ClusterRecorder;
   /** The time since `up`. */
   nowMs(): number;
+}
+
+export interface ClusterStart {
+  readonly installation?: Installation | undefined;
+  readonly isRecorded?: boolean | undefined;
+  readonly address?: AddressChoice | undefined;
 }
 
 /** Creates all parts and opens every link, but starts no node. */
@@ -59,8 +65,7 @@ export async function createCluster(
   dir: string,
   { record, kind }: Pick<RunningCluster, 'record' | 'kind'>,
   proxy: Proxy,
-  isRecorded = true,
-  installation?: Installation,
+  { isRecorded = true, installation, address }: ClusterStart = {},
 ): Promise<RunningCluster> {
   const { engine, face, hosting } = kind;
   const runner = await hosting.loadRunner(record, installation, () => cluster);
@@ -112,7 +117,7 @@ export async function createCluster(
     reaper,
     ports,
     operator,
-    addresses: await openClusterAddresses(proxy, parts),
+    addresses: await new ClusterAddresses(proxy, parts).open(address),
     loads,
     recorder,
     nowMs,

@@ -2,6 +2,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { Facts } from '../control/message.ts';
 import type { Installation } from '../servers/kind.ts';
 import type { Attachment } from '../control/attachment.ts';
+import type { AddressChoice } from '../../model/address.ts';
 
 /**
  * The message of `up` to the supervisor that it starts, over the IPC channel. If the channel closes before the cluster
@@ -13,6 +14,7 @@ export interface ToSupervisor {
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
   readonly installation?: Installation | undefined;
+  readonly address?: AddressChoice | undefined;
   readonly isRecorded?: boolean | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;

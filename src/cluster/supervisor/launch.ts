@@ -18,6 +18,7 @@ import type { Installation, Engine } from '../servers/kind.ts';
 import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
+import type { AddressChoice } from '../../model/address.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
 const orderlyMs = 1000;
@@ -35,6 +36,7 @@ export interface LaunchOptions {
   readonly bound?: boolean;
   /** False: the cluster records no messages and no snapshots. */
   readonly isRecorded?: boolean;
+  readonly address?: AddressChoice;
   /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (line: string) => void;
@@ -171,7 +173,7 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, attached, isRecorded, onProgress, bound = false }: LaunchOptions,
+  { name, spec, attached, address, isRecorded, onProgress, bound = false }: LaunchOptions,
   installation: Installation | undefined,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
@@ -187,7 +189,7 @@ function greet(
       else if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
-    const start: ToSupervisor = { type: 'start', spec, installation, attached, isRecorded, bound };
+    const start: ToSupervisor = { type: 'start', spec, installation, attached, address, isRecorded, bound };
     child.send(start, () => {});
   });
 }

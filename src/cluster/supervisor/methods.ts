@@ -69,10 +69,14 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
-    reset: (_params, { item }) => changeNodes(() => resetCluster(cluster, (progress) => item({ progress }))),
+    reset: (_params, { item }) =>
+      changeNodes(() =>
+        cluster.addresses.duringReset(() => resetCluster(cluster, (progress) => item({ progress }))),
+      ),
     promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),
     skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
     set: ({ settings, expected }) => whileUp().then(() => cluster.operator.set(settings, expected)),
+    address: ({ behaviour }) => whileUp().then(() => cluster.addresses.setBehaviour(behaviour)),
     async load({ plan, pid }, { item, signal }) {
       await whileUp();
       refuseTooManyClients(plan.clients, cluster.spec.nodes.length);

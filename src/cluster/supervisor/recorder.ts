@@ -8,6 +8,7 @@ import type { RecordFile } from './record-file.ts';
 import { buildWithCounters, takeSnapshot, type StatusDependencies } from './status.ts';
 import { gistOf } from './watch.ts';
 import type { Engine } from '../servers/kind.ts';
+import { noAddressConnections } from '../../model/address.ts';
 
 const mebibyte = 1024 * 1024;
 /** The limits on disk. The nodes share theirs; the proxy has its limit for each of two journals. */
@@ -108,7 +109,11 @@ export class ClusterRecorder {
   #mayHaveChanged(world: StatusDependencies): boolean {
     const isQuiet = this.#last?.faults.length === 0 && this.#last.links.every(holdsNothing);
     if (this.#hasFailed || !isQuiet || this.#gistWithoutLinks === null) return true;
-    const snapshot = buildWithCounters(world, world.sampler.latest, { links: [], hits: {} });
+    const snapshot = buildWithCounters(world, world.sampler.latest, {
+      links: [],
+      hits: {},
+      addressConnections: noAddressConnections,
+    });
     return gistOf(snapshot) !== this.#gistWithoutLinks;
   }
 

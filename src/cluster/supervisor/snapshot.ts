@@ -8,8 +8,12 @@ import { formatServerAddress } from '../servers/attached/attachment.ts';
 /** All observations of a cluster at one time. */
 export interface Observations extends Pick<
   Snapshot,
-  'cluster' | 'mode' | 'engine' | 'seq' | 'tMs' | 'phase' | 'events' | 'addresses' | 'links' | 'faults'
+  'cluster' | 'mode' | 'engine' | 'seq' | 'tMs' | 'phase' | 'events' | 'links' | 'faults'
 > {
+  readonly entrances: Pick<
+    Snapshot,
+    'addresses' | 'replicaAddresses' | 'addressBehaviour' | 'addressConnections'
+  >;
   /** The current time, on the clock of `seenAt` and `silentSince`. */
   readonly nowMs: number;
   readonly nodes: readonly NodeObservation[];
@@ -63,8 +67,9 @@ export function buildSnapshot(seen: Observations): Snapshot {
     health: judgeHealth(report, { engine: seen.engine, phase, nodes, faults }),
     ...report.cluster,
     address:
-      seen.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ?? null,
-    addresses: seen.addresses,
+      seen.entrances.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ??
+      null,
+    ...seen.entrances,
     nodes,
     links: seen.links,
     faults,

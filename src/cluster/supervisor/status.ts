@@ -47,7 +47,7 @@ export function buildWithCounters(
     nodes,
     report: world.observer.report(seen, performance.now()),
     fields: world.kind.face.fields,
-    addresses: world.addresses,
+    entrances: { ...world.addresses.view(), addressConnections: counters.addressConnections },
     links: counters.links,
     faults: world.faults.views(counters.hits),
   });

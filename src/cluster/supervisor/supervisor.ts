@@ -7,22 +7,19 @@ import { type ControlServer, serveControl } from '../control/server.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
-import { type RunningCluster, createCluster } from './cluster.ts';
+import { type RunningCluster, createCluster, type ClusterStart } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
 import { type Life, createHandlers } from './methods.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
-import type { Installation } from '../servers/kind.ts';
 import { limitToAttached } from './attached.ts';
 
-export interface SupervisorOptions extends ClaimOptions {
+export interface SupervisorOptions extends ClaimOptions, ClusterStart {
   /** The cluster's directory. */
   readonly dir: string;
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
-  readonly installation?: Installation | undefined;
-  readonly isRecorded?: boolean | undefined;
   /** The proxy. It starts while the cluster is claimed. */
   readonly proxy: Promise<Proxy>;
 }
@@ -33,13 +30,14 @@ export async function startSupervisor({
   name,
   spec,
   isRecorded,
+  address,
   installation,
   proxy,
   ...claiming
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, claiming);
   try {
-    const cluster = await createCluster(dir, claim, await proxy, isRecorded, installation);
+    const cluster = await createCluster(dir, claim, await proxy, { isRecorded, installation, address });
     const supervisor = new Supervisor(cluster, claim);
     await supervisor.begin();
     return supervisor;

@@ -8,6 +8,7 @@ export const clusterSentences: EventSentences = {
   'not-caught-up': (_, { reason }) => `The cluster started before it had caught up: ${reason}`,
   down: (_, { keep }) => `The cluster shut down${sayIf(keep, ' and kept its data')}`,
   reset: () => 'The cluster was reset',
+  'address-set': (_, { behaviour }) => `the cluster address was set to ${behaviour}`,
   reaped: (_, { processes }) => `replab ended ${sayCount(processes, 'process')} of an earlier run`,
   'state-lost': () => 'The cluster lost its state directory',
   'proxy-ended': (_, { reason }) => `The proxy failed: ${reason}`,

@@ -70,7 +70,7 @@ test('a hub gives each connection to the link of its caller, until the links are
 
 test('an entrance sends no RESP to the clients of other protocols', async () => {
   const { proxy } = await startNet(['n1']);
-  const [port] = await proxy.openEntrances([clientPlace], 50, false);
+  const [port] = await proxy.openEntrances([{ from: clientPlace }], 50, false);
   const client = await dial(port!);
   await until('the reset', () => client.closed);
   expect(client.received()).toHaveLength(0);

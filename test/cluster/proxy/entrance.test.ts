@@ -5,7 +5,7 @@ import { dial, startNet, type End } from './support.ts';
 
 async function startEntrance(waitMs = 60_000, mostClients = 100) {
   const net = await startNet(['n1', 'n2'], { mostClients });
-  const [port] = await net.proxy.openEntrances([clientPlace], waitMs);
+  const [port] = await net.proxy.openEntrances([{ from: clientPlace }], waitMs);
   const textAt = (node: string): string => net.nodes.get(node)!.client.text();
   return {
     ...net,
@@ -21,21 +21,21 @@ async function startEntrance(waitMs = 60_000, mostClients = 100) {
 
 test('a connection stays open without a successor, and ends when there is one', async () => {
   const { proxy, send, awaitText } = await startEntrance();
-  await proxy.route([['n1']]);
+  await proxy.route([{ nodes: ['n1'] }]);
   const old = await send('a');
   await awaitText('n1', 'a');
-  await proxy.route([[]]);
+  await proxy.route([{ nodes: [] }]);
   await send('waited');
   old.socket.write('b');
   await awaitText('n1', 'ab');
-  await proxy.route([['n2']]);
+  await proxy.route([{ nodes: ['n2'] }]);
   await awaitText('n2', 'waited');
   await until('the reset', () => old.error === 'ECONNRESET');
 });
 
 test('a node that is down is skipped, and the faults of the chosen link apply', async () => {
   const { proxy, send, faults, link, textAt, awaitText } = await startEntrance();
-  await proxy.route([['n1', 'n2']]);
+  await proxy.route([{ nodes: ['n1', 'n2'] }]);
   await proxy.upstream('n1', null);
   await faults('cut client:n2');
   await send('abc');
@@ -53,7 +53,7 @@ test('after the longest wait a connection is refused, and no node ever gets its 
   const refused = await send('late');
   await until('the end of the answer', () => refused.ended);
   expect(refused.received().toString()).toBe('-CLUSTERDOWN no node took writes within 300ms\r\n');
-  await proxy.route([['n1']]);
+  await proxy.route([{ nodes: ['n1'] }]);
   await send('next');
   await awaitText('n1', 'next');
 });

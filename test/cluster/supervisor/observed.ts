@@ -86,7 +86,7 @@ export function observations(
       1000,
     ),
     fields: mode.fields,
-    addresses: [],
+    entrances: { addresses: [] },
     links: [],
     faults: [],
     ...over,

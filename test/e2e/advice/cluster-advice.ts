@@ -108,6 +108,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'kept-differs': [
     { up: oneNode, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
+  'port-taken': { forPeople: 'which port is free' },
   stopping: { forPeople: 'it ends by itself' },
   bypassed: { notMade: 'it needs a real engine; test/e2e/engines/direct.test.ts plants a connection' },
   'not-ready': { notMade: 'nodes without a fault that do not catch up in half a minute' },

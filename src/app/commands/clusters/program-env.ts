@@ -16,7 +16,7 @@ export async function buildProgramEnv(
   cluster: ClusterConnection,
   named: readonly NamedUrl[],
 ): Promise<Variables> {
-  const { nodes, addresses } = await cluster.recentSnapshot();
+  const { nodes, addresses, replicaAddresses } = await cluster.recentSnapshot();
   const { access, engine } = cluster.kind;
   // With several shards, this is the address of the first.
   const reveal = (all: readonly AddressView[]): string =>
@@ -28,7 +28,7 @@ export async function buildProgramEnv(
   const variables: Record<string, string | null> = {
     REPLAB_CLUSTER: cluster.name,
     [engine.variables.url]: url,
-    REPLICA_URL: url,
+    REPLICA_URL: replicaAddresses === undefined ? null : reveal(replicaAddresses),
     ...listClientVariables(cluster, url),
   };
   for (const { name, node, options, scheme } of named) {

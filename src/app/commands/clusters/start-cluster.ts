@@ -59,6 +59,7 @@ export async function startCluster(
     spec,
     engine: kind.engine,
     bound: true,
+    address: { behaviour: options.address ?? undefined, port: options.port ?? undefined },
     isRecorded: options.recording === 'on',
     signal: context.signal,
     onProgress: context.progress,

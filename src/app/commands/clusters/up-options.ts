@@ -9,6 +9,7 @@ import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
+import { addressOptions } from './address-options.ts';
 
 /** `--engine`, an option of `up`. */
 const engineOption = withCompletion(
@@ -50,6 +51,7 @@ export const startOptions = {
     fixed(...presetNames),
     text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
   ),
+  ...addressOptions,
   env: envOption,
   file: withCompletion(
     files,

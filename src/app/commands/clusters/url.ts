@@ -24,6 +24,7 @@ export const urlCommand = defineCommand({
       regionWords,
       text('REGION', 'the region of the client; without it, there is no distance'),
     ),
+    replicas: flag('the address that spreads connections over the followers'),
     direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
     sentinel: flag(
       "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",
@@ -33,7 +34,7 @@ export const urlCommand = defineCommand({
     { run: 'replab url', does: 'the URL that follows the leader' },
     { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
   ],
-  async run(context, { args, options: { from, direct, sentinel } }) {
+  async run(context, { args, options: { from, replicas, direct, sentinel } }) {
     if (sentinel && (direct || from !== null))
       throw usageError('url', '--sentinel takes neither --direct nor --from.');
     if (direct && args.node === null) throw usageError('url', '--direct needs a node, such as n1.');
@@ -48,7 +49,9 @@ export const urlCommand = defineCommand({
           snapshot.nodes.filter(({ id }) => id === (node ?? id)),
         );
       const view = snapshot.nodes.find(({ id }) => id === node);
-      const shared = snapshot.addresses.filter(({ region }) => region === from);
+      const shared = (replicas ? (snapshot.replicaAddresses ?? []) : snapshot.addresses).filter(
+        ({ region }) => region === from,
+      );
       if (view === undefined && shared.length !== 1)
         throw usageError('url', `${cluster.name} has no single address for all keys, so name a node.`);
       const ofNode = view && (direct ? view.address.direct : targetIn(snapshot, view.id, place)?.address);

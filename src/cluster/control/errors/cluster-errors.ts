@@ -215,6 +215,12 @@ export const clusterErrors = {
     (f) => `The cluster was created with ${f.field} ${f.kept}, not ${f.asked}.`,
     (f) => `Start it as it was: \`replab up${c(f)}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),
+  'port-taken': row<'port'>(
+    refused,
+    (f) => `Cluster ${f.cluster} cannot listen on port ${f.port}.`,
+    (f) => `The port ${f.detail}.`,
+    'Choose another one with --port. With --port 0, replab takes any free port.',
+  ),
   stopping: row(
     refused,
     (f) => `Cluster ${f.cluster} is going down.`,

@@ -2,7 +2,7 @@ import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { decodeAdvice, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { Facts } from '../message.ts';
 
-type Count = 'shard' | 'shards' | 'copies' | 'line' | 'pid' | 'reaped' | 'withinMs' | 'exitCode';
+type Count = 'shard' | 'shards' | 'copies' | 'line' | 'pid' | 'port' | 'reaped' | 'withinMs' | 'exitCode';
 type Limit = 'allowed' | 'clients' | 'most' | 'openFiles' | 'freeKiB';
 type RequestFlag = 'reads' | 'sql' | 'perhaps' | 'keptChanging' | 'countsVotes';
 type ClusterFlag = 'starting' | 'ending' | 'exists' | 'keepsData' | 'needsAnyNode';
