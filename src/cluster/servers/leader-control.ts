@@ -12,6 +12,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   readonly elect?: ((to: NodeId | null) => Promise<void>) | undefined;
   /** With `elect`, a leader first sends the rest of its log to the next one. */
   readonly handsOver?: true;
+  /** With `elect`, a server with an empty disk starts only after others, which have data, have admitted it. */
+  readonly needsAdmission?: true;
   /** Absent if the supervisor cannot change the leader. */
   readonly steps?: FailoverSteps | undefined;
   /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */

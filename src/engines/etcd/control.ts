@@ -18,6 +18,7 @@ const changeMs = 20_000;
 const memberNodes = new Map<string, NodeId>();
 
 export class EtcdControl implements LeaderControl {
+  readonly needsAdmission = true;
   readonly handsOver = true;
   readonly #view: ServerView;
   readonly #closing = new AbortController();

@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { tryOr } from '../../../lib/try-or.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { LeaderRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
@@ -37,6 +39,7 @@ export function planServerStart(
   const { nodes, spec } = dependencies;
   const chosen = readLeaderRecord(dependencies);
   const { disk } = nodes.find((node) => node.id === id)!;
+  if (control.elect === undefined || control.needsAdmission === true) refuseIfAllWiped(dependencies);
   const asLeader = { source: null, leads: true };
   if (id !== chosen.node) {
     const isUnfenced = readConfiguration(dependencies).options['fencing'] === 'off';
@@ -53,6 +56,17 @@ export function planServerStart(
     cluster: spec.name,
     detail: `${id} was the leader, and has another disk now. If it led again, its followers would discard their data`,
     advice: `Choose a new leader first: \`replab failover -c ${spec.name}\`, then \`replab start -c ${spec.name} ${id}\`.`,
+  });
+}
+
+/** Each server would wait for the data of another one. */
+function refuseIfAllWiped({ nodes, record, spec }: OperatorDependencies): void {
+  if (nodes.length === 1 || record.now.servedLife !== record.now.life) return;
+  if (!nodes.every(({ storage }) => tryOr(() => readdirSync(storage.dir).length === 0, false))) return;
+  throw new ReplabError('unsupported', {
+    cluster: spec.name,
+    detail: 'The disks of all nodes were wiped, so no cluster is left that a node could join',
+    advice: `Begin a new one at the same addresses: \`replab reset -c ${spec.name}\`.`,
   });
 }
 
