@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { linkName, linksOf } from '../../../src/model/place.ts';
-import { holdBytes } from '../../../src/cluster/proxy/room.ts';
+import { holdBytes, wholeRoom } from '../../../src/cluster/proxy/room.ts';
 import { readBytes } from '../../../src/cluster/proxy/socket.ts';
 import { until } from '../../support/until.ts';
 import { startNet } from './support.ts';
@@ -47,7 +47,8 @@ test('a change over 380 links is one step: when it is answered no byte passes a 
 
 test('control never waits on data: it answers while every socket of a link is blocked', async () => {
   const net = await startNet(['n1', 'n2', 'n3'], { paused: true });
-  const sent = Buffer.alloc(16 * 1024 * 1024, 'abcdefg');
+  // More than the delay line and the buffers of the kernel can take together.
+  const sent = Buffer.alloc(4 * wholeRoom.inFlight, 'abcdefg');
   const links = ['n1->n2', 'n2->n1', 'client->n1', 'n3->n1'];
   const diallers = await Promise.all(links.map((link) => net.dial(link)));
   for (const { socket } of diallers) socket.write(sent);
@@ -68,10 +69,12 @@ test('control never waits on data: it answers while every socket of a link is bl
     ['link n1,n2,n3:n1,n2,n3 --delay 1s'],
     [],
   ];
+  // The kernel may only have stalled. If it takes more, a delay line fills. room.test.ts has the limit for a blocked sink.
+  const most = wholeRoom.inFlight + holdBytes + readBytes;
   for (let round = 0; round < 40; round += 1) {
     const { hits } = await net.faults(...changes[round % changes.length]!);
     expect(hits).toBeDefined();
-    for (const { held } of await views()) expect(held.forward).toBeLessThanOrEqual(2 * holdBytes + readBytes);
+    for (const { held } of await views()) expect(held.forward).toBeLessThanOrEqual(most);
   }
   expect(diallers.every(({ socket }) => socket.writableLength > 0)).toBe(true);
 });
