@@ -5,6 +5,7 @@ import { attachCommand } from '../../../src/app/commands/clusters/attach.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
+import { dial } from '../../cluster/proxy/support.ts';
 import { isEngineInstalled } from './installed.ts';
 import { startOutsideEtcd, startOutsidePostgres, startOutsideRedis } from './outside.ts';
 
@@ -105,6 +106,9 @@ for (const { name, start, own } of engines) {
 
         const startAgain = await outside.killSecond();
         await awaitRoles(replab, 'the silence of n2', (roles) => roles[1] === null);
+        const { nodes: shown } = await replab.json<Snapshot>('status');
+        const port = Number(shown[1]!.address.client!.split(':')[1]);
+        await until('a refusal at its link', async () => (await dial(port)).error === 'ECONNREFUSED');
         startAgain();
         await awaitRoles(
           replab,

@@ -1,8 +1,15 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
+import { etcdEngine } from '../../../src/engines/etcd/etcd.ts';
+import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
+import { listEtcdMembers } from '../../../src/engines/etcd/members.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
+import { locateOnlyCluster } from './postgres-access.ts';
 
 const etcd = (...flags: readonly string[]): Promise<Shell> => cluster('--engine', 'etcd', ...flags);
 
@@ -36,13 +43,23 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }
     // With pre-vote, the elections of n3 have not raised its term.
     expect(await readEpoch(replab)).toBe(epoch);
 
-    const { address } = await json<Snapshot>('status');
+    const { address, nodes } = await json<Snapshot>('status');
+    const record = JSON.parse(
+      readFileSync(locateOnlyCluster(replab, 'cluster.json'), 'utf8'),
+    ) as ClusterRecord;
+    const endpoint = buildEndpoint(etcdEngine, record, address!);
+    const members = await withEtcdGateway(endpoint, AbortSignal.timeout(30_000), listEtcdMembers);
+    for (const node of nodes)
+      expect(members.find(({ name }) => name === node.id)).toMatchObject({
+        clientURLs: [`http://${node.address.client}`],
+      });
+
     const page = await fetch(`http://${address}/v3/kv/put`, { method: 'POST', body: '{"key":"eA=="}' });
     expect(page.status).toBe(421);
   });
 
   test('members with new disks, and kept data, have all writes', async () => {
-    const { ok } = await etcd();
+    const { ok, say } = await etcd();
     await ok('put', 'x', '1');
     await ok('kill', 'n1', '--wipe');
     await ok('start', 'n1');
@@ -56,5 +73,13 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }
     await ok('kill', 'n3');
     await ok('wait', 'leader');
     expect(await ok('get', 'x', '--read', 'n4')).toBe('1\n');
+
+    await ok('kill', 'all', '--wipe');
+    expect(await say(['start', 'all'])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('replab reset'),
+    });
+    await ok('reset');
+    await ok('put', 'x', '2');
   });
 });
