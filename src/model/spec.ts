@@ -7,6 +7,9 @@ import type { Regions } from './regions.ts';
  */
 export type Durability = 'normal' | 'full';
 
+/** The values of `--config`. A key is the name of a setting, or `n2:NAME` for one node. */
+export type ServerConfig = Readonly<Record<string, string>>;
+
 /** The specification of a cluster. Only `node add` and `node rm` change it; live settings are in the replication log. */
 export interface ClusterSpec {
   readonly name: string;
@@ -22,6 +25,7 @@ export interface ClusterSpec {
   readonly durability: Durability;
   /** If it is absent, there is no distance between any places. */
   readonly regions?: Regions;
+  readonly config?: ServerConfig;
 }
 
 export const clusterNamePattern = /^[a-z0-9][a-z0-9._-]{0,62}$/;

@@ -1,4 +1,4 @@
-import type { Durability } from '../../model/spec.ts';
+import type { Durability, ServerConfig } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
 import type { Endpoint } from '../control/attachment.ts';
@@ -42,6 +42,8 @@ export interface ServerSetting {
   readonly members: readonly NodeId[];
   /** The options in force. */
   readonly options: ModeOptions;
+  /** The user's settings of all servers. */
+  readonly config?: ServerConfig | undefined;
   /** The port on 127.0.0.1 of the link to each other node. It leads to `endpoint.port` of that node. */
   readonly peers: Readonly<Record<NodeId, number>>;
   /** The ports on 127.0.0.1 at which all nodes reach a service of a node, by node and service. It includes this node. */

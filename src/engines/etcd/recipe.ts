@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
@@ -11,7 +10,8 @@ import { withEtcdGateway } from './gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
 import { majorityOf } from '../../replication/quorum.ts';
-import { nameSecretHost } from './secret-host.ts';
+import { resolveSettings } from '../../cluster/servers/setting-table.ts';
+import { etcdRows, toEtcdFileValue } from './setting-table.ts';
 
 const joinMs = 15_000;
 
@@ -37,33 +37,8 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
 };
 
 function describeServer(node: ServerNode): object {
-  const { options } = node.readSetting();
-  const electionMs = Math.round(parseDuration(options['election-timeout'] ?? '1s')!);
-  return {
-    name: node.id,
-    'data-dir': join(node.dir, 'data'),
-    'listen-client-urls': `http://127.0.0.1:${node.endpoint.port}`,
-    // A client that discovers the members must meet the faults too.
-    'advertise-client-urls': `http://127.0.0.1:${node.linkPort}`,
-    'listen-peer-urls': `http://127.0.0.1:${node.ports['peer']}`,
-    'initial-advertise-peer-urls': findPeerUrl(node, node.id),
-    'enable-grpc-gateway': true,
-    'host-whitelist': nameSecretHost(node.endpoint.password!),
-    'election-timeout': electionMs,
-    'heartbeat-interval': Math.min(100, Math.floor(electionMs / 10)),
-    'pre-vote': options['pre-vote'] !== 'off',
-    // The check refuses every change of the members in the first 5 s of a connection.
-    'strict-reconfig-check': false,
-    'max-txn-ops': 10_000,
-    'snapshot-count': 10_000,
-    'max-snapshots': 1,
-    'max-wals': 1,
-    'auto-compaction-mode': 'revision',
-    'auto-compaction-retention': '10000',
-    logger: 'zap',
-    'log-level': 'warn',
-    'log-outputs': ['stderr'],
-  };
+  const settings = Object.entries(resolveSettings(etcdRows, node));
+  return Object.fromEntries(settings.map(([name, text]) => [name, toEtcdFileValue(name, text)]));
 }
 
 function listUrls(node: ServerNode, ids: readonly NodeId[]): string {

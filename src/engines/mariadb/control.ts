@@ -7,16 +7,11 @@ import { MariaAdmin } from './admin.ts';
 import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { prepareMariaServer } from './start.ts';
+import { mariaLeaderRows } from './setting-table.ts';
 
 export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
   stopSignal: 'SIGTERM',
-  prepare: (node) =>
-    prepareMariaServer(node, [
-      '--gtid-strict-mode',
-      '--rpl-semi-sync-slave-enabled',
-      // A follower that stops says so to its source, and waits this many seconds if the link is cut.
-      '--rpl-semi-sync-slave-kill-conn-timeout=1',
-    ]),
+  prepare: (node) => prepareMariaServer(node, mariaLeaderRows),
   control: (node) => new MariaLeaderControl(node),
 };
 

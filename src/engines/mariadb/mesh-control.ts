@@ -11,12 +11,12 @@ import { MariaAdmin, type MariaChannel } from './admin.ts';
 import { copyMariaData } from './copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
 import { prepareMariaServer } from './start.ts';
+import { mariaMeshRows } from './setting-table.ts';
 
 /** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
   stopSignal: 'SIGTERM',
-  prepare: (node) =>
-    prepareMariaServer(node, [`--gtid-domain-id=${diskOf(node.id)}`, '--gtid-ignore-duplicates']),
+  prepare: (node) => prepareMariaServer(node, mariaMeshRows),
   control: (node) => new MariaMeshControl(node),
 };
 

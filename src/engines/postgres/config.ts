@@ -8,34 +8,8 @@ import { locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';
 
 export type PgSettings = Readonly<Record<string, string | number>>;
 
-const commonSettings: PgSettings = {
-  listen_addresses: '127.0.0.1',
-  unix_socket_directories: '',
-  password_encryption: 'scram-sha-256',
-  max_connections: 300,
-  max_wal_senders: 100,
-  max_replication_slots: 100,
-  shared_buffers: '16MB',
-  // The other types leave segments outside the directory after SIGKILL.
-  dynamic_shared_memory_type: 'mmap',
-  // The supervisor must see a crash.
-  restart_after_crash: 'off',
-  wal_level: 'logical',
-  wal_init_zero: 'off',
-  wal_recycle: 'off',
-  min_wal_size: '2MB',
-  wal_receiver_status_interval: '1s',
-  wal_retrieve_retry_interval: '200ms',
-  jit: 'off',
-  lc_messages: 'C',
-  timezone: 'UTC',
-  log_timezone: 'UTC',
-  log_checkpoints: 'off',
-  checkpoint_warning: 0,
-};
-
 /**
- * Writes all settings of a server, and returns a stamp of them. `settings` add to the common ones, or replace them.
+ * Writes all settings of a server, and returns a stamp of them.
  * With `admitsClients` false, only the supervisor and other nodes can log in.
  */
 export function writePgConfig(node: ServerNode, settings: PgSettings, admitsClients = true): string {
@@ -45,14 +19,7 @@ export function writePgConfig(node: ServerNode, settings: PgSettings, admitsClie
   const hba = ['all', 'replication']
     .map((database) => `host ${database} ${roles} 127.0.0.1/32 scram-sha-256\n`)
     .join('');
-  const lines = Object.entries({
-    ...commonSettings,
-    port: endpoint.port,
-    cluster_name: node.id,
-    hba_file: files.hba,
-    fsync: node.durability === 'full' ? 'on' : 'off',
-    ...settings,
-  }).map(([name, value]) => `${name} = ${quoteSetting(String(value))}\n`);
+  const lines = Object.entries(settings).map(([name, value]) => `${name} = ${quoteSetting(String(value))}\n`);
   const stamp = createHash('sha256')
     .update([hba, ...lines].join(''))
     .digest('hex')

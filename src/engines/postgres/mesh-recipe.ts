@@ -1,16 +1,12 @@
 import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { readMajorVersion } from './find-postgres.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './logical/server.ts';
+import { resolveSettings } from '../../cluster/servers/setting-table.ts';
+import { pgCommonRows, pgLogicalRows, pgMeshRows } from './setting-table.ts';
 
 function planMesh(node: ServerNode): LogicalPlan {
   const others = node.readSetting().members.filter((id) => id !== node.id);
-  // Nothing fails over, so a slow link matters more than an early notice of a silence.
-  const settings = {
-    wal_sender_timeout: '6s',
-    wal_receiver_timeout: '6s',
-    ...(readMajorVersion(node.installation) >= 18 && { max_active_replication_origins: 100 }),
-  };
+  const settings = resolveSettings([...pgCommonRows, ...pgLogicalRows, ...pgMeshRows], node);
   return { sources: others, readers: others, isMesh: true, settings };
 }
 

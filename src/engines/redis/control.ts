@@ -6,12 +6,14 @@ import type { FailoverSteps, LeaderControl } from '../../cluster/servers/leader-
 import { RedisConnection, RedisLine } from './connection.ts';
 import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
-import { findRedisPort, listLiveRedisSettings, saveSource } from './files.ts';
+import { findRedisPort, saveSource } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster, listRedisAncestors, readRedisPoint } from './log-point.ts';
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
+import { resolveRows } from '../../cluster/servers/setting-table.ts';
+import { redisLiveRows } from './setting-table.ts';
 
 const hourMs = 3_600_000;
 
@@ -101,14 +103,10 @@ export class RedisControl implements LeaderControl {
 
   async configure(): Promise<void> {
     if (this.#view.isAttached) return;
-    const settings = listLiveRedisSettings(this.#view.readSetting());
+    const settings = resolveRows(redisLiveRows, this.#view);
     // A ping after the last write would be missing at the next leader, and this node would need a full copy.
     const held = this.#isHeld ? { 'repl-ping-replica-period': String(hourMs / 1000) } : {};
-    await this.#line.call([
-      'CONFIG',
-      'SET',
-      ...Object.entries({ ...Object.fromEntries(settings), ...held }).flat(),
-    ]);
+    await this.#line.call(['CONFIG', 'SET', ...Object.entries({ ...settings, ...held }).flat()]);
     await this.#sentinel?.configure();
   }
 

@@ -4,16 +4,11 @@ import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/ser
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import { hasSourceAddresses } from '../../cluster/control/source-address.ts';
 import { RedisControl } from './control.ts';
-import {
-  findRedisPort,
-  listLiveRedisSettings,
-  readSavedSource,
-  saveSource,
-  writeRedisConfig,
-  type ConfigLine,
-} from './files.ts';
+import { findRedisPort, readSavedSource, saveSource, writeRedisConfig } from './files.ts';
 import { readRedisOption } from './mode.ts';
 import { prepareSentinel } from './sentinel.ts';
+import { resolveSettings } from '../../cluster/servers/setting-table.ts';
+import { redisServerRows } from './setting-table.ts';
 
 export function createRedisRecipe(hasSentinels: boolean): ServerRecipe<LeaderControl> {
   return {
@@ -34,14 +29,8 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
   const stale = persistence === 'rdb' ? /^temp-/ : /^temp-|^dump\.rdb$/;
   for (const name of await readdir(node.dir)) if (stale.test(name)) await rm(join(node.dir, name));
   await saveSource(node.dir, source);
-  const hub = setting.hubs[node.id]?.['server'];
   const config = await writeRedisConfig(node, 'redis.conf', [
-    ['port', node.endpoint.port],
-    ['masterauth', node.endpoint.password!],
-    ...listPersistence(persistence, node),
-    ...listLiveRedisSettings(setting),
-    ...fixedSettings,
-    ...(hub === undefined ? [] : [['replica-announce-port', hub]]),
+    ...Object.entries(resolveSettings(redisServerRows, node)),
     // Port 0 leads nowhere: the source has left the cluster, and the supervisor will name a new one.
     ...(source === null ? [] : [['replicaof', '127.0.0.1', findRedisPort(setting, source) ?? 0]]),
   ]);
@@ -50,27 +39,4 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
     ? [[server, await prepareSentinel(node, source ?? node.id), '--sentinel']]
     : [];
   return { server: [server, config], companions };
-}
-
-const fixedSettings: readonly ConfigLine[] = [
-  // A copy from a file has a known size, and its replica gets the stream at once.
-  ['repl-diskless-sync', 'no'],
-  // Without a backlog, the offset stands still and the next replica changes the id.
-  ['repl-backlog-ttl', 0],
-  // Redis notices the end of a snapshot only this often in a second.
-  ['hz', 50],
-  ['shutdown-timeout', 0],
-  // Otherwise a replica ignores the signal while it writes its append-only file after a full copy.
-  ['shutdown-on-sigterm', 'force'],
-  ['enable-debug-command', 'local'],
-];
-
-function listPersistence(persistence: string, { durability }: ServerNode): readonly ConfigLine[] {
-  if (persistence === 'rdb') return [['save', 3600, 1, 300, 100, 60, 10_000]];
-  return [
-    ['save', ''],
-    ['appendonly', persistence === 'aof' ? 'yes' : 'no'],
-    // With `everysec`, Redis holds writes back while a sync runs, and a kill would lose them.
-    ['appendfsync', durability === 'full' ? 'always' : 'no'],
-  ];
 }

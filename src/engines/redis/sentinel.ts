@@ -8,10 +8,12 @@ import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ServerNode, ServerSetting, ServerView } from '../../cluster/servers/server.ts';
 import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
-import { listLiveRedisSettings, writeRedisConfig } from './files.ts';
+import { writeRedisConfig } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster } from './log-point.ts';
 import { majorityOf } from '../../replication/quorum.ts';
+import { resolveRows } from '../../cluster/servers/setting-table.ts';
+import { redisLiveRows, redisProcessRows } from './setting-table.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */
 const masterName = 'replab';
@@ -54,6 +56,7 @@ export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise
     ...but(node.id).map((id) => ['known-sentinel', masterName, ...at(id, 'sentinel'), nameSentinel(id)]),
   ];
   return await writeRedisConfig(node, 'sentinel.conf', [
+    ...Object.entries(resolveRows(redisProcessRows, node)),
     ['port', node.ports['sentinel']!],
     ...lines.map((words) => ['sentinel', ...words]),
     ...epochs.map((line) => line.split(' ')),
@@ -156,7 +159,11 @@ export class SentinelControl {
       }
     } finally {
       caller.close();
-      await this.#server.call(['CONFIG', 'SET', ...listLiveRedisSettings(this.#view.readSetting()).flat()]);
+      await this.#server.call([
+        'CONFIG',
+        'SET',
+        ...Object.entries(resolveRows(redisLiveRows, this.#view)).flat(),
+      ]);
     }
   }
 

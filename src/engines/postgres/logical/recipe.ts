@@ -2,12 +2,13 @@ import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './server.ts';
 import { logicalSystem, namePgBranch } from '../wal-point.ts';
-import { listPhysicalSettings } from '../physical/settings.ts';
+import { resolveSettings } from '../../../cluster/servers/setting-table.ts';
+import { pgCommonRows, pgLeaderRows, pgLogicalRows } from '../setting-table.ts';
 
 /** The roles never change. Drivers read `replab.role`, because a subscriber is a primary too. */
 function planPublication(node: ServerNode): LogicalPlan {
   const { id, source } = node;
-  const settings = { ...listPhysicalSettings(node, null), wal_log_hints: 'off' };
+  const settings = resolveSettings([...pgCommonRows, ...pgLeaderRows, ...pgLogicalRows], node);
   if (source === null) {
     const readers = node.readSetting().members.filter((one) => one !== id);
     return { sources: [], readers, isMesh: false, settings: { ...settings, 'replab.role': 'publisher' } };

@@ -32,15 +32,6 @@ type Planner = (node: ServerNode) => LogicalPlan;
 
 const slotPrefix = 'to_';
 
-const logicalSettings: PgSettings = {
-  max_worker_processes: 108,
-  max_logical_replication_workers: 100,
-  // A halted worker starts again after this time, and each attempt writes to the log.
-  wal_retrieve_retry_interval: '500ms',
-  // Without it, PostgreSQL cannot see that another node has changed a row.
-  track_commit_timestamp: 'on',
-};
-
 export function defineLogicalRecipe<C extends ServerControl>(
   plan: Planner,
   control: (server: LogicalServer) => C,
@@ -50,7 +41,7 @@ export function defineLogicalRecipe<C extends ServerControl>(
     stopSignal: 'SIGINT',
     async prepare(node) {
       await sweepPostgres(node.dir);
-      writePgConfig(node, { ...logicalSettings, ...plan(node).settings });
+      writePgConfig(node, plan(node).settings);
       if (hasPgData(node.dir)) return { server: buildPgCommand(node) };
       if (!node.isFirstStart && node.readSetting().members.length > 1)
         throw new ReplabError('unsupported', {
@@ -114,7 +105,7 @@ export class LogicalServer {
     const node = this.#started;
     assert(node !== null, 'a server is configured only after `begin`');
     const plan = this.#plan(node);
-    await reloadPgConfig(this.#lines.steps, writePgConfig(node, { ...logicalSettings, ...plan.settings }));
+    await reloadPgConfig(this.#lines.steps, writePgConfig(node, plan.settings));
     await this.#fitSubscriptions(node, plan);
     await this.#fitSlots(plan);
   }

@@ -1,0 +1,113 @@
+import type { ServerConfig } from '../../model/spec.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import type { Installation } from './kind.ts';
+import type { ServerNode, ServerView } from './server.ts';
+
+/** Values by the name of their setting. */
+export type SettingTexts = Readonly<Record<string, string>>;
+
+/** A setting of a server that replab does not leave at its default. */
+export interface SettingRow<N extends ServerView = ServerNode> {
+  readonly name: string;
+  /** With `ofNode`, it is only for readers: the usual value, or a description in parentheses. */
+  readonly value: string | number | ((options: ModeOptions) => string | number);
+  /** Undefined: the node keeps the default. */
+  readonly ofNode?: (node: N) => string | number | undefined;
+  readonly why: string;
+  /** `--config` refuses the setting. A text says what to use instead. */
+  readonly owned?: true | string;
+}
+
+/** Further settings that `--config` refuses, although replab leaves them alone. */
+export interface ReservedSettings {
+  readonly names: RegExp;
+  readonly why: string;
+  readonly instead?: string;
+}
+
+/** The recipes of an engine write these rows, `replab engines NAME` prints them, and `--config` obeys them. */
+export interface SettingTable {
+  /** `when` names the clusters that have the rows; null: all. */
+  readonly groups: readonly { readonly when: string | null; readonly rows: readonly SettingRow[] }[];
+  readonly reserved: readonly ReservedSettings[];
+  /** The sign between the words of a name, if users write both `-` and `_`. */
+  readonly separator?: '-' | '_';
+  /** No two nodes can have the same value of these. */
+  readonly perNode?: readonly string[];
+  /** A command that reads the settings and starts no server. `dir` is empty. */
+  planTrial(installation: Installation, settings: SettingTexts, dir: string): SettingTrial;
+}
+
+export interface SettingTrial {
+  readonly command: readonly string[];
+  readonly input?: string;
+  /** The server's words about a wrong setting, if it has any. */
+  findRefusal(output: Readonly<Record<'stdout' | 'stderr', string>>): string | undefined;
+}
+
+/** The `ofNode` of a row whose value only the recipe or the control knows. */
+export const setElsewhere = (): undefined => undefined;
+
+/** The reasons that all engines share. */
+export const sharedRows = {
+  address: { value: '127.0.0.1', why: 'only this machine may reach the server', owned: true },
+  port: {
+    value: '(a free port)',
+    ofNode: (node) => node.endpoint.port,
+    why: 'clients reach the server through the proxy',
+    owned: '--port',
+  },
+  path: {
+    value: '(in the folder of the node)',
+    why: 'replab copies and removes the files of a node',
+    owned: 'XDG_STATE_HOME',
+  },
+  source: {
+    value: '(the link to the leader)',
+    ofNode: setElsewhere,
+    why: 'replab chooses the source of each follower',
+    owned: '`replab switchover`',
+  },
+} as const satisfies Record<string, Omit<SettingRow, 'name'>>;
+
+export const sharedReserves = {
+  listeners: { why: 'a server listens only on its port at 127.0.0.1, without TLS' },
+  paths: { why: sharedRows.path.why, instead: sharedRows.path.owned },
+  log: { why: 'replab reads the log of the server', instead: '`replab logs`' },
+} as const;
+
+/** What `--config` gives to a node. Its own settings win over those for all nodes. */
+export function pickNodeConfig(config: ServerConfig | undefined, node: NodeId): SettingTexts {
+  const all = Object.entries(config ?? {});
+  const own = all.filter(([key]) => key.startsWith(`${node}:`));
+  return Object.fromEntries([
+    ...all.filter(([key]) => !key.includes(':')),
+    ...own.map(([key, value]) => [key.slice(node.length + 1), value] as const),
+  ]);
+}
+
+export function readNodeConfig(node: ServerView): SettingTexts {
+  return pickNodeConfig(node.readSetting().config, node.id);
+}
+
+export function readRowValue({ value }: Pick<SettingRow, 'value'>, options: ModeOptions): string {
+  return String(typeof value === 'function' ? value(options) : value);
+}
+
+/** The values of only these rows at a node. `--config` wins. */
+export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): SettingTexts {
+  const given = readNodeConfig(node);
+  const { options } = node.readSetting();
+  return Object.fromEntries(
+    rows.flatMap((row) => {
+      const value = given[row.name] ?? (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
+      return value === undefined ? [] : [[row.name, String(value)]];
+    }),
+  );
+}
+
+/** All settings of a node: those of `--config`, and those of the rows. */
+export function resolveSettings(rows: readonly SettingRow[], node: ServerNode): SettingTexts {
+  return { ...readNodeConfig(node), ...resolveRows(rows, node) };
+}
