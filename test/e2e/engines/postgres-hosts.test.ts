@@ -26,7 +26,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       while (!switched.signal.aborted)
         await logIn(url).then(
           (client) => client.end(),
-          (error: NodeJS.ErrnoException) => outcomes.add(error.code),
+          (error: unknown) => outcomes.add((error as NodeJS.ErrnoException).code),
         );
     });
     expect(await ok('switchover', 'n2').finally(() => switched.abort())).toContain('writes failed or waited');
