@@ -1,3 +1,4 @@
+import type { DumpReader } from '../cluster/client/dumps/contract.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
@@ -9,6 +10,8 @@ export interface EngineRow extends Engine {
   readonly database: ServerEngine | null;
   /** The contract through which a mode steers the nodes: commands to replicas, or the `ServerControl` of a server. */
   readonly steering: 'replicas' | 'servers';
+  /** Absent if the engine has no files of statements. `what` names the files that `--init` takes. */
+  readonly dumps?: { readonly what: string; loadReader(): Promise<DumpReader> };
   loadHosting(): Promise<EngineHosting>;
   loadAccess(): Promise<EngineAccess>;
 }
@@ -18,7 +21,9 @@ const listTables = `select table_name as name from information_schema.tables
   and left(table_name, 7) <> 'replab_' order by 1`;
 
 /** Makes a row for a database server, from its driver and its recipes. */
-export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
+export function defineServerEngine(
+  engine: ServerEngine & Pick<EngineRow, 'dumps'>,
+): EngineRow & ServerEngine {
   return {
     namesSuspects: 'followers',
     variables: { url: 'DATABASE_URL' },

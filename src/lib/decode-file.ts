@@ -30,6 +30,8 @@ const signatures: readonly (readonly [string, string])[] = [
   ['{\\rtf', 'rich text (RTF)'],
   ['%PDF-', 'a PDF document'],
   ['\x1F\x8B', 'compressed with gzip'],
+  ['\xFD7zXZ', 'compressed with xz'],
+  ['\x28\xB5\x2F\xFD', 'compressed with zstd'],
   ['SQLite format 3\0', 'a database of SQLite'],
   ['PGDMP', 'an archive of pg_dump'],
 ];
@@ -91,7 +93,7 @@ function explainInvalid(bytes: Uint8Array, encoding: Encoding): string {
   return `is not valid UTF-8: line ${line} is damaged or in another encoding, such as Windows-1252`;
 }
 
-function lineAt(text: string, index: number): number {
+export function lineAt(text: string, index: number): number {
   let line = 1;
   for (let at = text.indexOf('\n'); at !== -1 && at < index; at = text.indexOf('\n', at + 1)) line += 1;
   return line;

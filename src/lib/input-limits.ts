@@ -20,6 +20,7 @@ export const inputLimits = {
   sql: { what: 'A text of SQL', bytes: 8 * mib, depth: 1000 },
   /** A longer text does not fit in one string. */
   history: { what: 'A history', bytes: 511 * mib, depth: 200 },
+  dump: { what: 'An unpacked dump', bytes: 511 * mib },
   document: { what: 'A document of JSON', bytes: 256 * mib, depth: 200 },
   token: { what: 'A token', bytes: mib, depth: 200 },
   answers: { what: 'A file of answers', bytes: mib, depth: 200 },

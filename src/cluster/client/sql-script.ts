@@ -33,7 +33,7 @@ export function checkSqlScript(sql: string, dialect: SqlDialect): void {
 }
 
 /** Web pages and slides have such spaces. A database takes them for a part of a name, and its error cannot show them. */
-function describeInvisible(word: string): string | null {
+export function describeInvisible(word: string): string | null {
   // SQLite skips a byte order mark before a word, as in files that were joined.
   const code = findInvisible(word.replace(/^\uFEFF/, ''));
   if (code === undefined) return null;
@@ -43,7 +43,7 @@ function describeInvisible(word: string): string | null {
 /** `text` begins with a statement or a backslash. */
 function describeClientCommand(text: string, { backslashClients = 'psql' }: SqlDialect): string | null {
   if (/^copy\s[^;']*\sfrom\s+stdin\b/i.test(text))
-    return 'COPY FROM stdin needs psql, which sends the rows that follow it. `pg_dump --inserts` writes them as SQL';
+    return 'COPY FROM stdin needs psql or --file, which send the rows that follow it';
   const [command] =
     /^(?:\\(?:[a-z]+\+?|[.!?])|\.[a-z]+|(?:delimiter|source)(?=[ \t]+[^\s:]))/i.exec(text) ?? [];
   if (command === undefined) return null;
@@ -58,7 +58,7 @@ function describeClientCommand(text: string, { backslashClients = 'psql' }: SqlD
 }
 
 /** Returns the index after the string or comment whose text begins at `from`. */
-function skipQuoted(
+export function skipQuoted(
   sql: string,
   from: number,
   opener: string,

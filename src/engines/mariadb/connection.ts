@@ -35,14 +35,15 @@ export class MariaConnection {
   readonly #waiting = new Set<(error: Error) => void>();
   #ending: Error | null = null;
 
-  constructor({ host, port, user, password, database }: Endpoint) {
+  /** `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. */
+  constructor({ host, port, user, password, database }: Endpoint, { sendsBytes = false } = {}) {
     this.#socket = connect({ host, port, noDelay: true });
     this.#client = mysql.createConnection({
       stream: this.#socket,
       user: user ?? '',
       password: password ?? '',
       database: database ?? '',
-      charset: 'utf8mb4_general_ci',
+      charset: sendsBytes ? 'binary' : 'utf8mb4_general_ci',
       // The callers have their own deadlines.
       connectTimeout: 0,
       multipleStatements: true,
@@ -51,7 +52,7 @@ export class MariaConnection {
       bigNumberStrings: true,
       dateStrings: true,
       jsonStrings: true,
-      flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
+      flags: ['-LOCAL_FILES', '-IGNORE_SPACE', ...(sendsBytes ? ['-SESSION_TRACK'] : [])],
     });
     this.#client.on('error', (error: Error) => this.close(error));
     this.#socket.once('close', () => this.close(new Error(connectionEndings.byServer)));

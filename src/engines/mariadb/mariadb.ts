@@ -85,6 +85,10 @@ export const mariadbEngine = defineServerEngine({
     'multi-leader': meshMode,
   },
   find: findMariadb,
+  dumps: {
+    what: 'SQL, or a dump of mariadb-dump',
+    loadReader: async () => (await import('./dump/reader.ts')).mariaDumpReader,
+  },
   loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
 });
 

@@ -17,7 +17,7 @@ function limitUntil(endMs: number): string {
 /** Runs the statements of a request in the open transaction, and collects the warnings of each. */
 export async function runMariaSql(
   connection: MariaConnection,
-  { sql, params = [] }: SqlText,
+  { sql, params = [], isNumbered }: SqlText,
   endMs: number,
 ): Promise<OrRefused<{ readonly result: SqlResult }>> {
   const parts = splitMariaStatements(sql, params);
@@ -33,6 +33,7 @@ export async function runMariaSql(
       .ask(`${limitUntil(endMs)};${text}`)
       .catch(async (error: unknown) => {
         await connection.ask(liftLimit);
+        if (isNumbered && error instanceof Error) error.message += ` (statement ${i + 1})`;
         throw error;
       });
     statements.push(...answers.map((answer) => toStatementResult(answer, outline)));

@@ -28,7 +28,8 @@ const piece =
   /(?<quoted>'(?:[^'\\]+|\\[^])*'?|"(?:[^"\\]+|\\[^])*"?|`[^`]*`?)|(?<comment>(?:#|--(?=\s|$))[^\n]*|\/\*(?!M?!)[^]*?(?:\*\/|$))|\w+|[^]/g;
 
 /** The body of such a statement has semicolons of its own. */
-const compound = /^\s*(?:begin\s+not\b|create\b[^(]*\b(?:trigger|procedure|function|event)\b[^]*\bbegin\b)/;
+export const mariaCompound =
+  /^\s*(?:begin\s+not\b|create\b[^(]*\b(?:trigger|procedure|function|event)\b[^]*\bbegin\b)/;
 
 /**
  * Splits a request, and puts in the parameters. A compound statement stays together with the rest of the request,
@@ -45,7 +46,7 @@ export function splitMariaStatements(
     [text, outline] = ['', ''];
   };
   for (const { 0: found, groups } of sql.matchAll(piece)) {
-    if (found === ';' && !compound.test(outline)) {
+    if (found === ';' && !mariaCompound.test(outline)) {
       endStatement();
       continue;
     }
@@ -64,7 +65,7 @@ export function splitMariaStatements(
 }
 
 /** Whether the statement would begin or end a transaction, or keep locks after the request. */
-export function controlsMariaTransaction({ outline }: MariaStatement): boolean {
+export function controlsMariaTransaction({ outline }: Pick<MariaStatement, 'outline'>): boolean {
   return /^(?:begin(?!\s+not\b)|start\s+transaction|commit|rollback(?!\s+(?:work\s+)?to\b)|xa|lock)\b/.test(
     outline,
   );

@@ -80,10 +80,18 @@ export class PgConnection {
 
   /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
   send(sql: string, isLimited = false): Promise<PgAnswer> {
+    return this.#submit(new TextRequest(sql, isLimited));
+  }
+
+  /** Like `send`, for texts with one character for each byte. `rows` is the input of `COPY … FROM stdin`. */
+  sendBytes(sql: string, rows: Iterable<string>): Promise<PgAnswer> {
+    return this.#submit(new ByteRequest(sql, rows));
+  }
+
+  #submit(request: TextRequest): Promise<PgAnswer> {
     return this.#requests.run(async () => {
       const notices: PgNotice[] = [];
       this.#notices = notices;
-      const request = new TextRequest(sql, isLimited);
       this.#client.query(request);
       const error = await request.ended.promise;
       if (error === null || isStatementError(error)) return { results: request.results, error, notices };
@@ -246,7 +254,7 @@ class TextRequest implements pg.Submittable {
     [this.#fields, this.#rows, this.#more] = [[], [], false];
   }
 
-  handleCopyInResponse(connection: { sendCopyFail(reason: string): void }): void {
+  handleCopyInResponse(connection: pg.Connection & { sendCopyFail(reason: string): void }): void {
     connection.sendCopyFail('replab sends no data for COPY');
   }
 
@@ -265,4 +273,45 @@ class TextRequest implements pg.Submittable {
   handleReadyForQuery(): void {
     this.ended.resolve(null);
   }
+}
+
+/** `pg` sends only UTF-8, but a dump names its own encoding. */
+class ByteRequest extends TextRequest {
+  readonly #sql: string;
+  readonly #rows: Iterable<string>;
+  #hasFailed = false;
+
+  constructor(sql: string, rows: Iterable<string>) {
+    super('', true);
+    this.#sql = sql;
+    this.#rows = rows;
+  }
+
+  override submit(connection: pg.Connection): void {
+    void writeMessage(connection, 'Q', `${this.#sql}\0`);
+  }
+
+  override handleCopyInResponse(connection: pg.Connection): void {
+    void this.#sendRows(connection);
+  }
+
+  override handleError(error: Error): void {
+    this.#hasFailed = true;
+    super.handleError(error);
+  }
+
+  async #sendRows(connection: pg.Connection): Promise<void> {
+    for (const chunk of this.#rows) {
+      await writeMessage(connection, 'd', chunk);
+      if (this.#hasFailed) return;
+    }
+    await writeMessage(connection, 'c', '');
+  }
+}
+
+/** The error of a write reaches the request through the connection. */
+function writeMessage({ stream }: pg.Connection, type: string, bytes: string): Promise<unknown> {
+  const message = Buffer.from(`${type}\0\0\0\0${bytes}`, 'latin1');
+  message.writeInt32BE(message.length - 1, 1);
+  return new Promise((resolve) => void stream.write(message, resolve));
 }

@@ -157,7 +157,11 @@ class PostgresDriver implements Driver {
     if (answer.error !== null)
       return op.kind === 'sql' && answer.error.code === readOnlyState
         ? refuse('not-leader')
-        : refuseSql(answer.error);
+        : refuseSql(
+            answer.error,
+            op.isNumbered &&
+              ` (statement ${findFailed([...opening, ...text.statements], answer) - opening.length + 1})`,
+          );
     if (op.kind === 'sql' && op.holdMs !== undefined) await this.#hold(op.holdMs);
     const end = await this.#commit(isAlone ? 'begin' : '', timeoutMs, refuseSql, 'reset all');
     if (end.type !== 'ok') return end;
@@ -260,8 +264,18 @@ function refuse(code: RefusedCode, detail?: string): Failure {
   return { type: 'refused', code, ...(detail === undefined ? {} : { detail }) };
 }
 
-function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>): Failure {
-  return refuse('sql-error', detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`);
+/** The server parses all statements before it runs the first, so only its position tells the place of a syntax error. */
+function findFailed(statements: readonly string[], { error, results }: PgAnswer): number {
+  if (error?.position === undefined) return results.length;
+  let left = Number(error.position);
+  return statements.findIndex((text) => (left -= Array.from(text).length + 1) <= 0);
+}
+
+function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>, place = ''): Failure {
+  return refuse(
+    'sql-error',
+    (detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`) + place,
+  );
 }
 
 function hasNul(value: unknown): boolean {

@@ -33,5 +33,9 @@ export const postgresEngine = defineServerEngine({
   },
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
+  dumps: {
+    what: 'SQL, or a dump of pg_dump or pg_dumpall',
+    loadReader: async () => (await import('./dump/reader.ts')).pgDumpReader,
+  },
   loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
 });

@@ -21,5 +21,9 @@ export const redisEngine = defineServerEngine({
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   modes: { 'single-leader': redisLeaderMode },
   find: (env) => findLoneServer(['redis-server', 'valkey-server'], env),
+  dumps: {
+    what: 'commands as redis-cli reads them',
+    loadReader: async () => (await import('./command-file.ts')).redisCommandReader,
+  },
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
 });

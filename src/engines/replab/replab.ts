@@ -17,6 +17,10 @@ export const replabEngine: EngineRow = {
   checksClientEpochs: true,
   sql: {},
   steering: 'replicas',
+  dumps: {
+    what: 'SQL, or a dump of sqlite3, with a single leader',
+    loadReader: async () => (await import('./dump/reader.ts')).sqliteDumpReader,
+  },
   loadHosting: async () => (await import('./hosting.ts')).replabHosting,
   loadAccess: async () => (await import('./access.ts')).replabAccess,
 };

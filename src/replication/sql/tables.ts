@@ -7,6 +7,8 @@ import { rowHash } from '../rows.ts';
 export interface SqlText {
   readonly sql: string;
   readonly params?: readonly ColumnValue[];
+  /** The refusal of a database server ends with `(statement N)`, as that of a built-in node does. */
+  readonly isNumbered?: true;
 }
 
 export interface SqlWriteOp extends SqlText {

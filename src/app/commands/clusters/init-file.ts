@@ -1,20 +1,50 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { usageError } from '../../../cluster/control/errors/errors.ts';
-import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
+import { findEngine } from '../../../engines/engines.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { Context } from '../command.ts';
-import { readText } from '../shared/input.ts';
+import {
+  checkDumpOfLab,
+  loadDumpFile,
+  locateDumpError,
+  unpackDump,
+  type DumpFile,
+} from '../shared/dump-file.ts';
+import { nameInput, readInput } from '../shared/input.ts';
 
-export interface InitFile {
-  readonly source: string;
-  readonly sql: string;
-}
+export type InitFile = DumpFile;
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
 export async function readInitFile(context: Context, path: string, kind: ClusterKind): Promise<InitFile> {
-  if (!kind.face.accepted.operations.includes('sql'))
-    throw usageError('up', '--init needs a cluster with SQL. Write the first keys with --setup.');
-  return { source: path, sql: await readText(context, path, inputLimits.sql, { keepLineEnds: true }) };
+  const { dumps, title, modes } = findEngine(kind.engine.name)!;
+  const hasSql = ({ face }: EngineMode): boolean => face.accepted.operations.includes('sql');
+  if (dumps === undefined || (!hasSql(kind) && Object.values(modes).some(hasSql))) {
+    const why =
+      dumps === undefined ? `${title} has no files of statements` : `The mode ${kind.face.name} has no SQL`;
+    throw usageError(
+      'up',
+      `${why}, so it cannot use --init. Write the first keys with a command: --setup 'replab put x 1'.`,
+    );
+  }
+  const reader = await dumps.loadReader();
+  context.progress(`reading ${nameInput(path)}`);
+  const file = await unpackDump(
+    context,
+    reader,
+    nameInput(path),
+    await readInput(context, path, inputLimits.dump),
+  );
+  try {
+    const dump = reader.read(file.text);
+    checkDumpOfLab(context, dump);
+    if (dump.statements.length === 0)
+      context.announce(escapeControls(`warning: ${file.source} contains no statement.`));
+    return { ...file, dump };
+  } catch (error) {
+    throw new ReplabError('init-failed', locateDumpError(file, error));
+  }
 }
 
 /** It does not wait for the followers. */
@@ -23,5 +53,17 @@ export async function loadInitFile(
   cluster: ClusterConnection,
   file: InitFile,
 ): Promise<void> {
-  await context.invoke(['sql', '-c', cluster.name, '--file', file.source]);
+  const { nodes, health } = await cluster.freshSnapshot();
+  const [node] = health.shards[0]!.writers;
+  if (node === undefined)
+    throw new ReplabError('unavailable', { cluster: cluster.name, detail: 'no node takes writes' });
+  const { warnings } = await loadDumpFile(context, cluster, file, {
+    node,
+    others: nodes.map(({ id }) => id).filter((id) => id !== node),
+    region: null,
+    findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
+  }).catch((error: unknown) => {
+    throw new ReplabError('init-failed', locateDumpError(file, error));
+  });
+  for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
 }

@@ -1,12 +1,13 @@
+import { statSync } from 'node:fs';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
-import { usageError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
 import {
@@ -18,7 +19,7 @@ import {
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files } from '../shared/completes.ts';
-import { readText, nameInput } from '../shared/input.ts';
+import { readInput, nameInput } from '../shared/input.ts';
 import {
   lostNote,
   nameWrite,
@@ -32,10 +33,10 @@ import {
 import { withCompletion, flag, lasting, optional, text, nodeOption } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
-import { formatResults } from '../shared/sql-text.ts';
-import type { Style } from '../style.ts';
-import { checkWord, countedMore } from './values.ts';
-import { escapeControls } from '../../../lib/controls.ts';
+import { formatResults, formatSqlWarnings } from '../shared/sql-text.ts';
+import { checkWord } from './values.ts';
+import { decodeFile } from '../../../lib/decode-file.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
@@ -47,7 +48,7 @@ const schema = 'replab.sql/1';
 const args = { statements: optional('STATEMENTS', 'SQL for SQLite or the engine, or - for standard input') };
 
 const options = {
-  file: withCompletion(files, text('PATH', 'read the statements from a file')),
+  file: withCompletion(files, text('PATH', 'read the statements from a file, or load a dump')),
   params: text('JSON', 'the values for each ? in the statements, as a list such as [1,"ann"]'),
   hold: lasting('keep the transaction open for this time before it commits'),
   background: flag('with --hold: return as soon as the transaction is open'),
@@ -68,13 +69,14 @@ export const sqlCommand = defineCommand({
   notes: [
     'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL.',
     'On PostgreSQL and MariaDB, the statements go to the server as they are, also with several leaders, and the keys are in the table `replab_kv`. To call a function that writes, put BEGIN and COMMIT around the SELECT.',
+    '`--file` and standard input also take a dump of pg_dump, mariadb-dump or sqlite3, also with gzip. A file that cannot be one transaction runs statement by statement, prints no rows, and stops at its first error with exit 9.',
     'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
     'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, `replab sql COMMIT` commits at once, and prints the outcome. Otherwise the leader commits when the time is over; `replab wait transactions` waits for that, but reports no outcome.',
     '`--json` describes the last statement that returns rows: `rows` has an object for each row, `count` is their number, and `value` is the first column of the first row. `statements` has the results of all statements.',
   ],
   args,
   options,
-  waitMs: (input) => input.options.hold ?? 0,
+  waitMs: (input) => (input.options.hold ?? 0) + allowTimeFor(input.options.file),
   look: () => ['log'],
   examples: [
     {
@@ -86,50 +88,84 @@ export const sqlCommand = defineCommand({
     { run: `replab sql "SELECT value FROM kv WHERE key = ?" --params '["x"]'`, does: 'pass a value' },
     { run: 'replab sql "CREATE TABLE notes (line)" --hold 200ms', does: 'commit after 200 ms' },
   ],
-  async run(context, input) {
-    const sql = await readStatements(context, input.args.statements, input.options.file);
-    const asked = parseSqlText(sql, parseParams(input.options.params));
+  async run(context, { args: { statements }, options: given }) {
+    const { sql, file } = await readStatements(context, statements, given.file);
+    const asked = sql === null ? null : parseSqlText(sql, parseParams(given.params));
     // A mistake that does not depend on the engine is found without a cluster.
-    if (onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(input.options, onlyReads(sql));
-    return withUser(context, input.options, (user) => {
+    if (sql !== null && onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(given, onlyReads(sql));
+    return withUser(context, given, async (user) => {
       requireTables(user.cluster);
-      const dialect = user.cluster.kind.engine.sql;
-      checkSqlScript(sql, dialect);
-      if (input.options.background && dialect.endsWithClient)
-        throw unsupportedByEngine(
-          user.cluster,
-          '--background',
-          'Leave out `--background`, and run the command in another terminal.',
-        );
-      const reads = (dialect.queriesMayWrite ? onlyReadsAtServer : onlyReads)(sql);
-      checkOptions(input.options, reads);
-      const own = sql === listTables && dialect.listTables ? { sql: dialect.listTables } : asked;
-      return (reads ? query : write)(context, user, own, input.options);
+      if (file === undefined) return await sendRequest(context, user, asked!, given);
+      const { runSqlFile } = await import('./sql-file.ts');
+      return await runSqlFile(context, user, {
+        ...file,
+        request: asked && (() => sendRequest(context, user, { ...asked, isNumbered: true }, given)),
+        requestOption: requestOptions.find((name) => given[name] !== null && given[name] !== false),
+        at: given.at,
+        region: given.region,
+      });
     });
   },
 });
 
+const requestOptions = ['params', 'hold', 'background', 'read', 'as'] as const;
+
+async function sendRequest(
+  context: Context,
+  user: User,
+  asked: SqlText,
+  given: Options,
+): Promise<DocumentResult> {
+  const { sql } = asked;
+  const dialect = user.cluster.kind.engine.sql;
+  checkSqlScript(sql, dialect);
+  if (given.background && dialect.endsWithClient)
+    throw unsupportedByEngine(
+      user.cluster,
+      '--background',
+      'Leave out `--background`, and run the command in another terminal.',
+    );
+  const reads = (dialect.queriesMayWrite ? onlyReadsAtServer : onlyReads)(sql);
+  checkOptions(given, reads);
+  const own = sql === listTables && dialect.listTables ? { sql: dialect.listTables } : asked;
+  return await (reads ? query : write)(context, user, own, given);
+}
+
+/** The default `--timeout` grows by a second for each 50 kB of a file, which may be compressed. */
+function allowTimeFor(file: string | null): number {
+  return file === null ? 0 : tryOr(() => Math.floor(statSync(file).size / 50), 0);
+}
+
 const listTables = `select name, sql from sqlite_schema
   where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
 
-async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
+interface GivenSql {
+  /** Null for a file that is too large for a request, or is no text. */
+  readonly sql: string | null;
+  readonly file?: { readonly source: string; readonly bytes: Buffer };
+}
+
+async function readStatements(context: Context, word: string | null, file: string | null): Promise<GivenSql> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
-  if (word !== null && /^[\w./-]+\.sql$/i.test(word))
+  if (word !== null && /^[\w./-]+\.(?:sql|sql\.gz|dump)$/i.test(word))
     throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
-  if (word !== null && /^\s*(\.tables|show\s+tables|\\dt?\+?);?\s*$/i.test(word)) return listTables;
-  if (word !== null && word !== '-') return checkWord(word, 'value');
+  if (word !== null && /^\s*(\.tables|show\s+tables|\\dt?\+?);?\s*$/i.test(word)) return { sql: listTables };
+  if (word !== null && word !== '-') return { sql: checkWord(word, 'value') };
   const path = file ?? word;
   if (path === null)
     throw usageError(
       'sql',
       'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
     );
-  const sql = await readText(context, path, inputLimits.sql, { keepLineEnds: true });
-  if (exceedsJsonBytes(sql, inputLimits.sql.bytes))
-    throw new ReplabError('over-limit', {
-      source: nameInput(path),
-      detail: `${describeSize(inputLimits.sql)} (${countedMore})`,
-    });
+  const [source, bytes] = [nameInput(path), await readInput(context, path, inputLimits.dump)];
+  return { sql: decodeRequest(bytes), file: { source, bytes } };
+}
+
+function decodeRequest(bytes: Buffer): string | null {
+  if (bytes.length > inputLimits.sql.bytes) return null;
+  const decoded = decodeFile(bytes, { keepLineEnds: true });
+  if ('wrong' in decoded || exceedsJsonBytes(decoded.text, inputLimits.sql.bytes)) return null;
+  const sql = decoded.text;
   // A comment ends only at LF, so it would swallow the rest of a file whose lines end with CR alone.
   return sql.includes('\n') || !/(?:^|[\r;]) *--/.test(sql) ? sql : sql.replaceAll('\r', '\n');
 }
@@ -198,7 +234,7 @@ async function query(
     kind: 'document',
     json,
     text: (style) => formatResults(answer.statements, style).join('\n\n'),
-    note: (style) => [clauses.flat().join('; '), ...formatWarnings(answer.warnings, style)].join('\n'),
+    note: (style) => [clauses.flat().join('; '), ...formatSqlWarnings(answer.warnings, style)].join('\n'),
   };
 }
 
@@ -248,14 +284,10 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
       [
         ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),
         writtenText(receipt, style),
-        ...formatWarnings(answer.warnings, style),
+        ...formatSqlWarnings(answer.warnings, style),
       ].join('\n'),
     note: () => lostNote(lost),
   };
-}
-
-function formatWarnings(warnings: readonly string[], style: Style): readonly string[] {
-  return warnings.map((warning) => `${style.caution('warning:')} ${escapeControls(warning)}`);
 }
 
 interface OpenTransaction {

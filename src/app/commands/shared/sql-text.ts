@@ -39,3 +39,7 @@ export function formatLiteral(value: ColumnValue): string {
   if ('integer' in value) return value.integer;
   return /^-?\d+$/.test(value.real) ? `${value.real}.0` : value.real;
 }
+
+export function formatSqlWarnings(warnings: readonly string[], style: Style): readonly string[] {
+  return warnings.map((warning) => `${style.caution('warning:')} ${escapeControls(warning)}`);
+}

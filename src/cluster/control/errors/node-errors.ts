@@ -97,10 +97,10 @@ export const nodeErrors = {
     (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
     (f) => endCause(f, seeEvents(f)),
   ),
-  'sql-error': row<'line' | 'database'>(
+  'sql-error': row<'source' | 'line' | 'database'>(
     refused,
     (f) =>
-      `${typeof f.line === 'number' ? `Line ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
+      `${typeof f.line === 'number' ? `${f.source ? `${f.source}, line` : 'Line'} ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
         /(?<![.?])$/,
         '.',
       ),
@@ -197,10 +197,17 @@ export const nodeErrors = {
     (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
     lookFirst,
   ),
-  'partly-done': row<'context'>(
+  'partly-done': row<'context' | 'source' | 'line'>(
     unknown,
-    (f) => `The request failed halfway: ${f.detail ?? 'a statement was refused'}`.replace(/(?<![.?])$/, '.'),
-    'MariaDB commits at each change of the schema, so the statements up to the last such change stay in effect.',
+    (f) =>
+      `${f.source ? `${f.source}, line ${f.line}` : 'The request failed halfway'}: ${f.detail ?? 'a statement was refused'}`.replace(
+        /(?<![.?])$/,
+        '.',
+      ),
+    (f) =>
+      f.source
+        ? 'The file is not one transaction, so statements before that line may stay in effect.'
+        : 'MariaDB commits at each change of the schema, so the statements up to the last such change stay in effect.',
     'Look at the tables, and send only the statements that are missing.',
   ),
   'node-stopping': row<CauseFact | 'sql' | 'key' | 'context'>(

@@ -9,6 +9,12 @@ export const programErrors = {
     (f) => detail(f, 'No folder of the PATH has it.'),
     "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
   ),
+  'init-failed': row<'source' | 'line'>(
+    exitCodes.refused,
+    (f) => `${f.source}, line ${f.line}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
+    'The file of --init did not load, so the cluster is down.',
+    "Correct that line, and start again. Or load the file with the database's own client, in --setup.",
+  ),
   'setup-failed': row<'exitCode'>(
     exitCodes.refused,
     (f) => `The command of --setup ended with exit ${f.exitCode}.`,

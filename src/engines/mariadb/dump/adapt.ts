@@ -1,0 +1,73 @@
+/** The ways in which a dump of another server has to change to fit a cluster of replab. */
+import { mariaLogins } from '../accounts.ts';
+
+export interface MariaAdaptation {
+  /** The statement that runs in place of the original; empty for none. */
+  readonly text: string;
+  readonly warning?: string;
+}
+
+const steersReplication =
+  /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
+const ownLogin = new RegExp(
+  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:${mariaLogins.join('|')})@127\\.0\\.0\\.1`,
+);
+const hasDefiner =
+  /^(?:create|alter) (?:or replace )?(?:algorithm ?= ?\w+ )?definer ?= ?(?! |current_|replab@127\.0\.0\.1)/;
+const namePart = /(?:`(?:[^`]|``)*`|'[^']*'|"[^"]*"|[\w.$%-]+)/.source;
+const definer = new RegExp(String.raw`definer\s*=\s*${namePart}(?:\s*@\s*${namePart})?`, 'i');
+const grantsAll = /^grant\s+all(?:\s+privileges)?(?=\s+on\s+\*\.\*)/i;
+
+/** The start of a statement in one spelling, without quotes and without the marks of comments that have a version. */
+export function outlineMariaStatement(text: string): string {
+  if (/^insert\b/i.test(text)) return 'insert';
+  return text
+    .slice(0, 1000)
+    .replaceAll(/\/\*M?!\d*|\*\//g, ' ')
+    .replaceAll(/['"`]/g, '')
+    .replaceAll(/\s+/g, ' ')
+    .trim()
+    .toLowerCase();
+}
+
+export function needsMariaAdaptation(outline: string): boolean {
+  return [
+    steersReplication,
+    ownLogin,
+    hasDefiner,
+    grantsAll,
+    /^(?:use|create database(?: if not exists)?) (?!replab\b|if )/,
+  ].some((pattern) => pattern.test(outline));
+}
+
+/** `rights`: the global rights of the user who loads. */
+export function adaptMariaStatement(text: string, outline: string, rights: string): MariaAdaptation {
+  if (steersReplication.test(outline))
+    return {
+      text: '',
+      warning: 'Statements that steer replication are left out, so that all nodes get the data.',
+    };
+  if (ownLogin.test(outline))
+    return { text: '', warning: 'The accounts of replab keep their passwords and their rights.' };
+  if (hasDefiner.test(outline))
+    return {
+      text: text.replace(definer, 'DEFINER=CURRENT_USER'),
+      warning: 'Views, triggers, routines and events have the user replab as their DEFINER.',
+    };
+  if (grantsAll.test(text))
+    return {
+      text: text.replace(grantsAll, `GRANT ${rights}`),
+      warning: 'GRANT ALL ON *.* gives the rights of the user replab, so followers still refuse writes.',
+    };
+  return { text };
+}
+
+/** MariaDB knows the collations of MySQL 8 from version 11.4.5 on, as other names of these. */
+export function replaceMysqlCollations(text: string): MariaAdaptation {
+  return {
+    text: text
+      .replaceAll('utf8mb4_0900_bin', 'utf8mb4_nopad_bin')
+      .replaceAll('utf8mb4_0900_', 'utf8mb4_uca1400_nopad_'),
+    warning: 'The collations utf8mb4_0900_* of MySQL are replaced by the closest ones of MariaDB.',
+  };
+}

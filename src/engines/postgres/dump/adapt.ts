@@ -1,0 +1,88 @@
+/** The ways in which a dump of another server has to change to fit a cluster of replab. */
+import type pg from 'pg';
+import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
+
+export interface PgAdaptation {
+  /** The statement that runs in place of the original; empty for none. */
+  readonly text: string;
+  readonly warning?: string;
+}
+
+const leftOut: PgAdaptation = { text: '' };
+
+/** A dump of a cluster of replab has these, and so has every cluster that needs them. */
+const ownObject =
+  /^(?:create|alter|drop|comment on) (?:(?:schema|publication) replab(?: |$)|function replab\.|event trigger replab_after_ddl\b|subscription from_n\d+\b|extension pg_walinspect\b|table (?:only )?public\.replab_kv (?:add|drop) constraint replab_kv_pkey\b)/;
+const ownRole = new RegExp(
+  `^(?:create|alter|drop) (?:role|user) (postgres|${pgNodeRole})(?:$| (?!set |reset |in database ))`,
+);
+
+/** The start of a statement in one spelling. */
+export function outlinePgStatement(text: string): string {
+  return text
+    .slice(0, 300)
+    .toLowerCase()
+    .replaceAll('"', '')
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/ if (?:not )?exists/g, '');
+}
+
+/** Null: the statement runs as it is. */
+export function adaptPgStatement(outline: string): PgAdaptation | null {
+  if (ownObject.test(outline)) return leftOut;
+  const role = ownRole.exec(outline)?.[1];
+  if (role !== undefined)
+    return {
+      text: '',
+      warning: `The role ${role} keeps its password and its rights, because replab logs in with it.`,
+    };
+  if (outline.startsWith('create table public.replab_kv ('))
+    return { text: pgKeyTable.replace('replab_kv', 'public.replab_kv') };
+  if (outline === 'drop table public.replab_kv') return { text: 'delete from public.replab_kv' };
+  if (
+    /^(?:(?:create|alter|drop|comment on|(?:grant|revoke) \w+ on) tablespace |set default_tablespace = (?!''))/.test(
+      outline,
+    )
+  )
+    return { text: '', warning: 'Tablespaces are left out, because the nodes would share their folders.' };
+  return null;
+}
+
+/** The SQLSTATEs for a missing table, object, function, schema and database. */
+const missing = ['42P01', '42704', '42883', '3F000', '3D000'];
+const settingOfDump =
+  /^set (?:transaction_timeout|idle_in_transaction_session_timeout|default_table_access_method|default_with_oids)\b/;
+const statistics = /^select \* from pg_catalog\.pg_restore_\w+_stats\(/;
+const machineOption =
+  /\s(?:\w*locale\w*|lc_collate|lc_ctype|icu_rules|collation_version|tablespace)\s*=?\s*(?:'[^']*'|"[^"]*"|\w+)/gi;
+
+/** `isCleaning`: the statement is one of the first of a dump, with which `--clean` drops what may exist. Null: the error stands. */
+export function mendPgStatement(
+  text: string,
+  { code = '', message }: pg.DatabaseError,
+  isCleaning: boolean,
+): PgAdaptation | null {
+  const outline = outlinePgStatement(text);
+  if (missing.includes(code) && (isCleaning || settingOfDump.test(outline) || statistics.test(outline)))
+    return leftOut;
+  // Older versions of pg_dump drop and create these.
+  if (isCleaning && /^drop (?:schema public|extension plpgsql)$/.test(outline)) return leftOut;
+  if (
+    ['42P06', '42710'].includes(code) &&
+    /^create (?:schema public|procedural language plpgsql)$/.test(outline)
+  )
+    return leftOut;
+  if (
+    code === '42501' &&
+    /^alter (?:event trigger|foreign data wrapper|publication|subscription) .* owner to /.test(outline)
+  )
+    return { text: '', warning: `An object that needs a superuser belongs to postgres (${message}).` };
+  const portable =
+    outline.startsWith('create database ') && code !== '42P04' ? text.replaceAll(machineOption, '') : text;
+  return portable === text
+    ? null
+    : {
+        text: portable,
+        warning: `A new database has the locale of the cluster, so texts may sort in another order (${message}).`,
+      };
+}
