@@ -23,6 +23,8 @@ export interface ClusterSpec {
   readonly shards: number;
   readonly options: ModeOptions;
   readonly durability: Durability;
+  /** The database of clients, if it is not the usual one of the engine. */
+  readonly database?: string;
   /** If it is absent, there is no distance between any places. */
   readonly regions?: Regions;
   readonly config?: ServerConfig;

@@ -35,6 +35,7 @@ const summaries: Readonly<Record<string, string>> = {
   attaching: 'watch and test a database cluster that runs elsewhere',
   comparing: 'what diff compares on each engine, and when it cannot tell',
   redis: 'connect any Redis client to the built-in nodes',
+  'own-database': 'your schema, data and server settings, and a reset to them',
   scripts: 'exit codes, JSON and expectations',
   library: 'clusters in tests of JavaScript and TypeScript',
   exercises: 'solve, write and grade tasks',

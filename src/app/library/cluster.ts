@@ -276,11 +276,11 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   }
 
   /**
-   * Returns the cluster to its state after `up`, with empty disks and without faults. This is much faster than a new
-   * cluster.
+   * Returns the cluster to its state after `up`, with the data of `init` and `setup`, and without faults. This is much
+   * faster than a new cluster. `empty` removes these data too.
    */
-  reset(): Promise<Ran> {
-    return this.run(['reset']);
+  reset(options: { readonly empty?: boolean } = {}): Promise<Ran> {
+    return this.run(['reset', ...(options.empty === true ? ['--empty'] : [])]);
   }
 
   /** Ends all processes of the cluster and removes its data. A second call has no effect. */

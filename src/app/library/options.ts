@@ -8,6 +8,8 @@ export interface UpOptions extends Settings, ClusterFields {}
 export interface ClusterOptions extends ListSettings, ClusterFields {
   /** More variables with a URL, for a program or for `setup`: `['READ_URL=replicas']`. */
   readonly env?: string | readonly string[];
+  /** Files with a schema or a dump, which are loaded in this order. `reset` returns to their data. */
+  readonly init?: string | readonly string[];
 }
 
 /** The options of `replab run`. */
@@ -27,6 +29,10 @@ interface ClusterFields {
   readonly name?: string;
   /** A real database instead of the built-in nodes, such as `postgres` or `redis`. It must be installed. */
   readonly engine?: string;
+  /** The database that clients get; on Redis, its number. */
+  readonly database?: string | number;
+  /** A shell command that runs after `init`, such as migrations. `reset` returns to its result. */
+  readonly setup?: string;
   readonly nodes?: number;
   /** The number of parts into which the keys are divided. Each part has its own leader. */
   readonly shards?: number;

@@ -69,7 +69,8 @@ export interface ClusterRecord {
   /** The settings and the layout in force, in modes that have no log for them. */
   readonly configuration?: Configuration;
   /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
-  readonly servedLife?: string;
+  readonly servedLife?: string | undefined;
+  readonly baseline?: BaselineRecord;
   readonly writers?: LeaderRecord;
   /** The process that cleans up after the servers of a real engine if the supervisor dies. */
   readonly reaper?: ProcessIdentity;
@@ -80,6 +81,17 @@ export interface ClusterRecord {
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
   readonly recording?: RecordingFacts;
+}
+
+/** The data after `--init` and `--setup`, to which `reset` returns. The record names them once they are complete. */
+export interface BaselineRecord {
+  /** The nodes whose disks were saved, and the regions that they had. */
+  readonly nodes: readonly NodeId[];
+  readonly regions: Readonly<Record<NodeId, string>>;
+  /** A reset can be in place while the servers have these: see `InPlaceReset`. */
+  readonly fingerprints: Readonly<Record<NodeId, string>> | null;
+  /** The last `life` that began with the baseline. */
+  readonly life: string;
 }
 
 /** The server of a real engine that should take the writes. It counts only for the data of `life`. */
@@ -234,6 +246,7 @@ const storedSpec = v.object({
   mode: v.string(),
   engine: v.string(),
   durability: v.string(),
+  database: v.optional(v.string()),
   nodes: texts,
   shards: v.optional(jsonCount),
   options: jsonObject,
@@ -268,6 +281,13 @@ const recordFields: FieldSchemas<ClusterRecord> = {
   removed: v.optional(texts),
   configuration: v.optional(v.object({ options: jsonObject, layout: jsonObject })),
   servedLife: v.optional(v.string()),
+  baseline: v.optional(
+    v.object({
+      nodes: v.pipe(texts, v.minLength(1)),
+      regions: jsonObject,
+      fingerprints: v.nullable(jsonObject),
+    }),
+  ),
   writers: v.optional(v.object({ node: v.string(), former: v.array(jsonCount) })),
   reaper: v.optional(identity),
   serverProgram: v.optional(v.string()),

@@ -177,10 +177,16 @@ export interface Methods {
     };
     item: never;
   };
-  /** Starts again with empty disks, without faults, with the first node as the leader and the settings of `up`. */
+  /** Saves the present data as the baseline. */
+  baseline: { params: Record<string, never>; result: Changed; item: { readonly progress: string } };
+  /** Starts again from the baseline or empty, without faults, with the first node as the leader and the settings of `up`. */
   reset: {
-    params: Record<string, never>;
+    params: { readonly empty?: boolean };
     result: Changed & {
+      /** The nodes have the data of the baseline. The supervisors of earlier releases leave out this field and the next. */
+      readonly baseline?: boolean;
+      /** The servers have kept their processes and disks. */
+      readonly inPlace?: boolean;
       /** The node that leads each shard; empty where no node leads. */
       readonly led: readonly { readonly shard: number; readonly node: NodeId; readonly epoch: string }[];
       /** The epoch of the first shard; null if no node leads it. */

@@ -46,7 +46,8 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
     node: v.string(),
     name: v.pipe(v.string(), v.regex(copyNamePattern)),
   },
-  reset: {},
+  baseline: {},
+  reset: { empty: optionalFlag },
   promote: {
     node: textOrNull,
     shard: v.optional(jsonCount),

@@ -66,6 +66,9 @@ export const paths = {
   /** A node's disk. Each new empty disk gets a new directory. */
   nodeData: (dir: string, node: NodeId, disk: DiskId): string =>
     join(dir, 'nodes', node, `disk-${lifeOf(disk)}`),
+  /** The disks to which `reset` returns. They are inside `nodes`, so that `down` of every release removes them. */
+  baseline: (dir: string): string => join(dir, 'nodes', 'baseline'),
+  baselineDisk: (dir: string, node: NodeId): string => join(paths.baseline(dir), node),
   nodeHome: (dir: string, node: NodeId): string => join(dir, 'nodes', node),
   savedDisks: (dir: string, node: NodeId): string => join(dir, 'nodes', node, 'saved'),
   /** A copy from `disk NODE save NAME`. */

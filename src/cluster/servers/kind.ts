@@ -45,6 +45,8 @@ export interface Engine {
   /** A request can name the newest epoch that its client has seen, which fences an older leader. */
   readonly checksClientEpochs?: true;
   readonly sql: SqlDialect;
+  /** The values of `--database`. Absent if the engine has only one space of keys. */
+  readonly databaseNames?: { readonly pattern: RegExp; readonly expected: string; readonly fallback: string };
   readonly variables: ClientVariables;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';

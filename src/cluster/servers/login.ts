@@ -9,9 +9,15 @@ import type { Endpoint } from '../control/attachment.ts';
  */
 export function buildEndpoint(
   engine: ServerEngine,
-  { token }: Pick<ClusterRecord, 'token'>,
+  { token, spec }: Pick<ClusterRecord, 'token' | 'spec'>,
   address: string,
 ): Endpoint {
   const password = createHash('sha256').update(`replab password ${token}`).digest('hex').slice(0, 24);
-  return { host: '127.0.0.1', port: Number(address.split(':').at(-1)), ...engine.login, password };
+  return {
+    host: '127.0.0.1',
+    port: Number(address.split(':').at(-1)),
+    user: engine.login.user,
+    database: spec.database ?? engine.login.database,
+    password,
+  };
 }

@@ -3,6 +3,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
 import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
+import type { BaselineControl } from './baseline-control.ts';
 
 /** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */
 export interface ServerRecipe<C extends ServerControl = ServerControl> {
@@ -72,7 +73,7 @@ export interface ServerNode extends ServerView {
   readonly logFile: string;
   readonly installation: Installation;
   readonly durability: Durability;
-  /** The cluster is new or was reset, and all nodes start together with empty disks. */
+  /** The cluster is new or was reset, and all nodes start together, with empty disks or those of the baseline. */
   readonly isFirstStart: boolean;
   /**
    * The node to follow. Null: start as the disk says; with an empty disk, or if `leads` is true, as the leader. A node
@@ -112,6 +113,7 @@ export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
   begin?(node: ServerNode): Promise<void>;
   /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options or the members. */
   configure(): Promise<void>;
+  readonly baseline?: BaselineControl;
   /** A hash of all data of the users that does not depend on their order on disk, and the number of keys. */
   digest(): Promise<{ readonly value: string; readonly keys: number }>;
   close(): void;

@@ -66,6 +66,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     disk: refuse('reach the disks of its servers'),
     promote: refuse('choose which server takes the writes'),
     set: refuse('change its settings'),
+    baseline: refuse('copy its disks'),
     reset: refuse('delete its data'),
     skip: refuse('change its replication'),
     repair: refuse('change its replication'),

@@ -12,6 +12,7 @@ import { addNode, changeCallOf, removeNode } from './node-changes.ts';
 import { resetCluster } from './reset.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { watchCluster } from './watch.ts';
+import { saveBaseline } from './baseline.ts';
 
 /** The part of the supervisor that the methods need. */
 export interface Life {
@@ -69,10 +70,6 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
-    reset: (_params, { item }) =>
-      changeNodes(() =>
-        cluster.addresses.duringReset(() => resetCluster(cluster, (progress) => item({ progress }))),
-      ),
     promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),
     skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
     set: ({ settings, expected }) => whileUp().then(() => cluster.operator.set(settings, expected)),
@@ -98,9 +95,14 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
 function createChangeHandlers(
   cluster: RunningCluster,
   inTurn: <T>(change: () => Promise<T>) => Promise<T>,
-): Pick<Handlers, 'node-add' | 'node-keys' | 'node-rm' | 'repair'> {
+): Pick<Handlers, 'node-add' | 'node-keys' | 'node-rm' | 'repair' | 'reset' | 'baseline'> {
   const { operator, spec } = cluster;
   return {
+    reset: (params, { item }) =>
+      inTurn(() =>
+        cluster.addresses.duringReset(() => resetCluster(cluster, params, (progress) => item({ progress }))),
+      ),
+    baseline: (_params, { item }) => inTurn(() => saveBaseline(cluster, (progress) => item({ progress }))),
     'node-add': (params, call) => inTurn(() => addNode(cluster, params, call)),
     'node-keys': async ({ node }, call) => ({
       moved: (await operator.members.awaitKeys?.(node, changeCallOf(cluster, call))) ?? null,

@@ -71,6 +71,10 @@ export class NodeDisk {
     return this.#prepare(({ dir }) => mkdir(dir, { recursive: true, mode: 0o700 }));
   }
 
+  prepareFrom(saved: string): Promise<NextDisk> {
+    return this.#prepare(({ id, dir }) => this.#world.runner.disk.copy(saved, dir, id));
+  }
+
   /**
    * Makes a new disk from a saved copy. It gets a new id, because replicas rely on what a disk with the old id has
    * confirmed.

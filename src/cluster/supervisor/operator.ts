@@ -4,11 +4,19 @@ import type { MethodCall } from '../control/server.ts';
 import type { Round } from './sampler.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
 import type { RunningCluster } from './cluster.ts';
+import type { NextDisk } from './node-disk.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
-  /** Makes the replicas of a new cluster serve. With `kept` data, it does so only in shards that have never served. */
-  setUp(kept: boolean): Promise<readonly Led[]>;
+  /**
+   * Makes the replicas of a new cluster serve. With `kept` data, it does so only in shards that have never served.
+   * `isRestored`: the nodes have the data of the baseline.
+   */
+  setUp(kept: boolean, isRestored?: boolean): Promise<readonly Led[]>;
+  /** The node of the baseline whose disk this node gets at a reset. Null: its own, if it has one there. */
+  chooseSavedDisk?(node: NodeId, saved: readonly NodeId[]): NodeId | null;
+  /** For modes in which the nodes of the cluster decide which data each one has. No process has these disks open yet. */
+  fitSavedDisks?(nexts: readonly NextDisk[], saved: readonly NodeId[]): void;
   /** Completes operations that a dead supervisor has left unfinished. Called while a cluster with kept data starts. */
   finishEarlier?(round: Round): Promise<void>;
   promote(

@@ -7,6 +7,8 @@ import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import { EtcdGateway, isEtcdDenial, withEtcdGateway, readEtcdPoint, type EtcdStatus } from './gateway.ts';
 import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from './keys.ts';
 import { enrollEtcdMember, findEtcdMember, findPeerUrl } from './members.ts';
+import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
+import { exportEtcdBaseline, importEtcdBaseline } from './baseline.ts';
 
 const probeMs = 5000;
 const changeMs = 20_000;
@@ -20,6 +22,10 @@ const memberNodes = new Map<string, NodeId>();
 export class EtcdControl implements LeaderControl {
   readonly needsAdmission = true;
   readonly handsOver = true;
+  readonly baseline: BaselineControl = {
+    exportTo: (dir) => this.#use((gateway) => exportEtcdBaseline(gateway, dir)),
+  };
+  readonly begin = importEtcdBaseline;
   readonly #view: ServerView;
   readonly #closing = new AbortController();
   #idle: EtcdGateway | null = null;

@@ -71,6 +71,12 @@ export class MariaAdmin {
     await this.acting().ask(sql);
   }
 
+  /** In a copy, tables of MyISAM and Aria that are still open would count as crashed. */
+  async prepareCopy(): Promise<'freeze'> {
+    await this.ask('FLUSH LOCAL TABLES; FLUSH LOCAL ENGINE LOGS');
+    return 'freeze';
+  }
+
   async closeClients(): Promise<void> {
     const users = await this.acting().readRows(`SELECT DISTINCT user FROM information_schema.processlist
       WHERE user NOT IN ('${mariaAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);

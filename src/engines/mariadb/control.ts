@@ -20,6 +20,7 @@ const neverMs = 2 ** 32 - 1;
 
 class MariaLeaderControl implements LeaderControl, FailoverSteps {
   readonly steps = this;
+  readonly baseline = { prepareCopy: () => this.#admin.prepareCopy() };
   readonly #node: ServerView;
   readonly #admin: MariaAdmin;
   /** It stays true while writes are held. */

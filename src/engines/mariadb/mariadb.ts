@@ -56,6 +56,12 @@ export const mariadbEngine = defineServerEngine({
   title: 'MariaDB',
   packages: { debian: 'mariadb-server', brew: 'mariadb' },
   schemes: ['mysql', 'mariadb'],
+  databaseNames: {
+    pattern: /^(?!(?:mysql|sys|(?:information|performance)_schema)$)\w[\w-]{0,62}$/i,
+    expected:
+      'a name of at most 63 letters, digits, dashes and underscores that the server does not use itself',
+    fallback: 'replab',
+  },
   login: { user: 'replab', database: 'replab' },
   variables: {
     url: 'DATABASE_URL',

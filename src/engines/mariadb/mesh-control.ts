@@ -24,6 +24,7 @@ const retryMs = 1000;
 const skipMs = 3000;
 
 class MariaMeshControl implements MeshControl {
+  readonly baseline = { prepareCopy: () => this.#admin.prepareCopy() };
   readonly #node: ServerView;
   readonly #admin: MariaAdmin;
   #retriedAt = 0;
@@ -100,6 +101,7 @@ class MariaMeshControl implements MeshControl {
   async #join(node: ServerNode): Promise<void> {
     const mark = join(node.dir, 'joined');
     if (existsSync(mark)) return;
+    if (node.source !== null && node.isFirstStart) await node.awaitNode(node.source);
     if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
     else if (!node.isFirstStart && node.readSetting().members.length > 1)
       throw new Error('its disk is empty, and no other node runs from which it could copy the data');

@@ -28,7 +28,7 @@ export async function prepareMariaServer(
   const { dir, endpoint, installation } = node;
   await mkdir(join(dir, 'tmp'), { recursive: true });
   if (existsSync(locateIncompleteMark(node)) || !existsSync(join(dir, 'data'))) await install(node);
-  await writeFile(join(dir, 'init.sql'), listInitStatements(endpoint.password ?? '').join(';\n') + ';\n', {
+  await writeFile(join(dir, 'init.sql'), listInitStatements(endpoint).join(';\n') + ';\n', {
     mode: 0o600,
   });
   const settings = resolveSettings([...mariaCommonRows, ...more], node);
@@ -56,11 +56,12 @@ async function install(node: ServerNode): Promise<void> {
 }
 
 /** Each server runs these itself. In its binary log, they would be transactions that no other server has. */
-function listInitStatements(password: string): readonly string[] {
+function listInitStatements({ password, database }: ServerNode['endpoint']): readonly string[] {
   return [
     'SET sql_log_bin = 0',
     'CREATE DATABASE IF NOT EXISTS replab',
+    `CREATE DATABASE IF NOT EXISTS \`${database}\``,
     createMariaKeyTable,
-    ...listLoginStatements(password),
+    ...listLoginStatements(password ?? ''),
   ];
 }

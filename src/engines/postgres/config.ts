@@ -56,12 +56,12 @@ export async function awaitPgCondition(
 }
 
 /** The libpq text with which a node reaches `peer` through its link. `name` shows in `pg_stat_replication`. */
-export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string): string {
+export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string, dbname = 'postgres'): string {
   return Object.entries({
     host: '127.0.0.1',
     port: String(node.readSetting().peers[peer]),
     user: pgNodeRole,
-    dbname: 'postgres',
+    dbname,
     passfile: locatePgFiles(node.dir).passwords,
     application_name: name,
     sslmode: 'disable',
@@ -74,9 +74,12 @@ export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string): s
     .join(' ');
 }
 
-/** The login of the supervisor. */
-export function buildPgControlEndpoint({ endpoint, isAttached }: ServerView): Endpoint {
-  return isAttached ? endpoint : { ...endpoint, user: pgNodeRole };
+/** The login of the supervisor. It stays out of the database of `--database`, so that a program can drop that. */
+export function buildPgControlEndpoint(
+  { endpoint, isAttached }: ServerView,
+  database = 'postgres',
+): Endpoint {
+  return isAttached ? endpoint : { ...endpoint, user: pgNodeRole, database };
 }
 
 function quoteSetting(value: string): string {

@@ -129,9 +129,16 @@ export class PgConnection {
   }
 
   /** Uses another database of the server. That connection ends at once, because it would block `DROP DATABASE`. */
-  async visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
-    const { signal } = this.#closed;
-    const other = await PgConnection.open({ ...this.#endpoint, database }, signal);
+  visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
+    return PgConnection.use({ ...this.#endpoint, database }, this.#closed.signal, use);
+  }
+
+  static async use<T>(
+    endpoint: Endpoint,
+    signal: AbortSignal,
+    use: (other: PgConnection) => Promise<T>,
+  ): Promise<T> {
+    const other = await PgConnection.open(endpoint, signal);
     return await useAndClose(other, signal, async () => {
       const result = await use(other);
       // The server would log each RST.
@@ -178,6 +185,11 @@ export class PgLine {
 
   async query<R = PgRow>(sql: string): Promise<readonly R[]> {
     return await (await this.connect()).query<R>(sql);
+  }
+
+  /** Uses another database. That connection outlasts a break of the line's own. */
+  visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
+    return PgConnection.use({ ...this.#endpoint, database }, this.#closed.signal, use);
   }
 
   close(): void {

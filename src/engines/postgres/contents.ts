@@ -108,20 +108,23 @@ function prefixNames(prefix: string, data: PgData | Error): PgData {
 
 /**
  * A hash of the tables of all databases, and the number of keys. It needs a superuser.
- * `onKeys` is called even if the hash is refused.
+ * `onKeys` is called even if the hash is refused. `home`: the database with the keys, if the connection has another.
  */
 export async function digestPgTables(
   connection: PgConnection,
   onKeys: (keys: number) => void,
+  home: string | null = null,
 ): Promise<{ value: string; keys: number }> {
   // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
   const writing = await connection.query(
     "select from pg_stat_activity where backend_xid is not null and state = 'active'",
   );
-  const { sums, keys } = await sumTables(connection);
-  const hash = createHash('sha256').update(sums);
+  const own = await sumTables(connection);
+  let { keys } = own;
+  const hash = createHash('sha256').update(own.sums);
   for (const database of await listOtherDatabases(connection)) {
     const other = await connection.visit(database, sumTables);
+    if (database === home) keys = other.keys;
     // The file of a dropped table stays until a checkpoint, which each node makes at its own time.
     if (database !== 'template1' || other.sums !== '') hash.update(JSON.stringify(database) + other.sums);
   }

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { quotePgText } from './connection.ts';
+import { quoteName } from '../../replication/sql/statements.ts';
 
 /** The role of the supervisor and of the other nodes. With it, a server can lock out its clients alone. */
 export const pgNodeRole = 'replab_node';
@@ -71,10 +72,19 @@ export function buildPgCommand(
 }
 
 /** Runs statements, one on each line, without a listening server. It recovers from a crash first. */
-export async function runPgAlone(
+export function runPgAlone(
   node: ServerNode,
   statements: readonly string[],
   ...settings: readonly string[]
+): Promise<void> {
+  return runAloneIn(node, 'postgres', statements, settings);
+}
+
+async function runAloneIn(
+  node: ServerNode,
+  database: string,
+  statements: readonly string[],
+  settings: readonly string[],
 ): Promise<void> {
   const flags = [
     'exit_on_error=on',
@@ -82,7 +92,7 @@ export async function runPgAlone(
     'log_min_error_statement=panic',
     ...settings,
   ].flatMap((one) => ['-c', one]);
-  await node.run([...buildPgCommand(node, '--single'), ...flags, 'postgres'], {
+  await node.run([...buildPgCommand(node, '--single'), ...flags, database], {
     input: statements.map((statement) => `${statement}\n`).join(''),
   });
 }
@@ -107,15 +117,31 @@ export async function initPgData(node: ServerNode, more: readonly string[] = [])
       '--wal-segsize=1',
       ...listPgSyncFlags(node),
     ]);
-    await runPgAlone(node, [
+    const home = node.endpoint.database!;
+    const roles = [
       `alter role postgres password ${password}`,
       `create role ${pgNodeRole} superuser login replication password ${password}`,
-      pgKeyTable,
-      'create schema replab',
-      "do $$ begin if exists (select from pg_available_extensions where name = 'pg_walinspect') then create extension pg_walinspect schema replab; end if; end $$",
-      ...more,
-    ]);
+    ];
+    if (home !== 'postgres') await runPgAlone(node, [`create database ${quoteName(home)}`]);
+    await runAloneIn(node, home, [...roles, ...listPgHomeStatements(home), ...more], []);
   });
+}
+
+/**
+ * Creates replab's objects in the database of clients. In a database of the user, the schema `public` stays empty,
+ * because some tools for migrations refuse to begin otherwise.
+ */
+export function listPgHomeStatements(home: string): readonly string[] {
+  return [
+    'create schema if not exists replab',
+    ...(home === 'postgres'
+      ? [pgKeyTable]
+      : [
+          pgKeyTable.replace('replab_kv', 'replab.replab_kv'),
+          `alter database ${quoteName(home)} set search_path = "$user", public, replab`,
+        ]),
+    "do $$ begin if exists (select from pg_available_extensions where name = 'pg_walinspect') then create extension if not exists pg_walinspect schema replab; end if; end $$",
+  ];
 }
 
 export function listPgSyncFlags({ durability }: ServerNode): readonly string[] {

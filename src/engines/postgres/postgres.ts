@@ -10,6 +10,12 @@ export const postgresEngine = defineServerEngine({
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
   attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },
+  databaseNames: {
+    pattern: /^(?!template[01]$|replab_baseline_)\w[\w-]{0,62}$/,
+    expected:
+      'a name of at most 63 letters, digits, dashes and underscores that the server does not use itself',
+    fallback: 'postgres',
+  },
   login: { user: 'postgres', database: 'postgres' },
   variables: {
     url: 'DATABASE_URL',

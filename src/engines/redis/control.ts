@@ -14,6 +14,8 @@ import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { resolveRows } from '../../cluster/servers/setting-table.ts';
 import { redisLiveRows } from './setting-table.ts';
+import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
+import { exportRedisBaseline } from './baseline.ts';
 
 const hourMs = 3_600_000;
 
@@ -36,6 +38,9 @@ export class RedisControl implements LeaderControl {
   readonly handsOver = true;
   readonly steps: FailoverSteps | undefined;
   readonly elect: LeaderControl['elect'];
+  readonly baseline: BaselineControl = {
+    exportTo: (dir) => exportRedisBaseline(this.#slowLine, this.#own!.dir, dir),
+  };
   readonly #view: ServerView;
   readonly #line: RedisLine;
   /** Digests take long, and `status` must not wait behind them. */

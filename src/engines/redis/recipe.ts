@@ -9,6 +9,7 @@ import { readRedisOption } from './mode.ts';
 import { prepareSentinel } from './sentinel.ts';
 import { resolveSettings } from '../../cluster/servers/setting-table.ts';
 import { redisServerRows } from './setting-table.ts';
+import { placeRedisBaseline } from './baseline.ts';
 
 export function createRedisRecipe(hasSentinels: boolean): ServerRecipe<LeaderControl> {
   return {
@@ -28,6 +29,7 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
   // Every full copy leaves a snapshot at both ends, which Redis would load at its start.
   const stale = persistence === 'rdb' ? /^temp-/ : /^temp-|^dump\.rdb$/;
   for (const name of await readdir(node.dir)) if (stale.test(name)) await rm(join(node.dir, name));
+  await placeRedisBaseline(node.dir, persistence === 'aof');
   await saveSource(node.dir, source);
   const config = await writeRedisConfig(node, 'redis.conf', [
     ...Object.entries(resolveSettings(redisServerRows, node)),

@@ -17,6 +17,7 @@ export const redisEngine = defineServerEngine({
   speaksResp: true,
   variables: respVariables,
   // redis-cli sends the user of a URL even if it is empty.
+  databaseNames: { pattern: /^(?:\d|1[0-5])$/, expected: 'a number from 0 to 15', fallback: '0' },
   login: { user: 'default', database: null },
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   modes: { 'single-leader': redisLeaderMode },

@@ -77,7 +77,7 @@ export class SentinelControl {
   constructor(view: ServerView, server: RedisLine) {
     this.#view = view;
     this.#server = server;
-    this.#line = new RedisLine({ ...view.endpoint, port: view.ports['sentinel']! });
+    this.#line = new RedisLine({ ...view.endpoint, database: null, port: view.ports['sentinel']! });
   }
 
   /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */

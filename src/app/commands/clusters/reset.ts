@@ -2,27 +2,45 @@ import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
+import { flag } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',
-  summary: 'remove all data of the cluster without ending it: every node gets an empty disk',
+  summary: 'return to the state after `up`: empty, or with the data of --init and --setup',
   notes: [
-    'The processes of the nodes stay. Nodes that are down or paused start again, and a node that does not react within 5s is killed and started. All faults are healed, and the leaders and settings are again those of `up`. Requests that were open end with an unknown outcome.',
+    'The data after --init and --setup are the baseline. Every node returns to it, without the file or the command. On a healthy PostgreSQL, that needs no restart: see `replab help own-database`.',
+    'The processes of built-in nodes stay. Nodes that are down or paused start again, and a node that does not react within 5s is killed and started. All faults are healed, and the leaders and settings are again those of `up`. Requests that were open end with an unknown outcome.',
     'The command returns when all followers have caught up. The numbers of epochs, events and faults continue, and copies made by `disk NODE save` stay.',
   ],
   args: {},
-  options: {},
+  options: { empty: flag('give every node an empty disk; the baseline stays for a later reset') },
+  // The disks of a large baseline take time to copy.
+  waitMs: () => 90_000,
   look: () => ['events'],
-  examples: [{ run: 'replab reset', does: 'return to the state after `replab up`' }],
-  run: (context) =>
+  examples: [
+    { run: 'replab reset', does: 'return to the state after `replab up`' },
+    { run: 'replab reset --empty', does: 'remove all data, also those of --init and --setup' },
+  ],
+  run: (context, { options }) =>
     withCluster(context, async (cluster) => {
-      const answer = await cluster.request('reset', {}, relayProgress(context));
+      const answer = await cluster.request(
+        'reset',
+        options.empty ? { empty: true } : {},
+        relayProgress(context),
+      );
       return {
         kind: 'document',
-        json: { schema: 'replab.reset/1', cluster: cluster.name, ...answer, leaders: answer.led },
+        json: {
+          schema: 'replab.reset/1',
+          cluster: cluster.name,
+          baseline: false,
+          inPlace: false,
+          ...answer,
+          leaders: answer.led,
+        },
         text: (style) =>
-          `${cluster.name} is empty${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${style.dim(`event ${answer.event}`)}`,
+          `${cluster.name} is ${answer.baseline === true ? 'back at its baseline' : 'empty'}${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${style.dim(`event ${answer.event}`)}`,
         next: [advise('put', cluster.name, ['greeting', 'hello'])],
       };
     }),

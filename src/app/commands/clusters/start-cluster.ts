@@ -22,6 +22,7 @@ import { findEngine, requireKind, refuseNewerKind } from '../../../engines/engin
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
+import { chooseDatabase } from './choose-database.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -50,9 +51,12 @@ export async function startCluster(
   const kind = await chooseKind(name, options, kept?.spec ?? null);
   const preset = expandPreset(options.preset, kind, 'up');
   const given = { ...preset, ...pickModeOptions(options) };
-  const { nodes, durability, shards, regions, latency } = options;
-  const asked = { nodes, durability, shards, regions, latency };
+  const { nodes, durability, shards, regions, latency, database } = options;
+  const asked = { database, nodes, durability, shards, regions, latency };
   const spec = await specOf(context, { name, ...kind }, kept, asked, given);
+  const makeBaseline = asksForBaseline(options)
+    ? await (await import('./make-baseline.ts')).planBaseline(context, options, kind, kept)
+    : null;
   const launched = await launchCluster({
     root: context.root,
     name,
@@ -65,13 +69,18 @@ export async function startCluster(
     onProgress: context.progress,
   });
   try {
-    const snapshot = await withSettings(context, launched, given);
+    const set = await withSettings(context, launched, given);
+    const snapshot = (await makeBaseline?.(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     return { ...launched, snapshot, kind, verified };
   } catch (error) {
     await endStarted(context, launched);
     throw error;
   }
+}
+
+export function asksForBaseline({ init, setup }: StartValues): boolean {
+  return init.length > 0 || setup !== null;
 }
 
 /** Takes the cluster down, also after an interruption. Data from before the start stay. */
@@ -91,6 +100,7 @@ interface Asked {
   readonly shards: number | null;
   readonly regions: string | null;
   readonly latency: string | null;
+  readonly database: string | null;
 }
 
 type Texts = Readonly<Record<string, string>>;
@@ -124,6 +134,7 @@ async function specOf(
     shards: asked.shards ?? kept?.spec.shards ?? startDefaults.shards,
     options,
     durability,
+    ...chooseDatabase(engine, asked.database, kept?.spec),
     ...(regions === undefined ? {} : { regions }),
   };
 }

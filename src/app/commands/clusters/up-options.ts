@@ -3,7 +3,7 @@ import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { Option, ValuesOf } from '../command.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { withCompletion, oneOf, text, notOneOf, UsageError, choice, integer } from '../params.ts';
+import { withCompletion, oneOf, repeated, text, notOneOf, UsageError, choice, integer } from '../params.ts';
 import { presetOption } from '../shared/presets.ts';
 import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
@@ -52,6 +52,14 @@ export const startOptions = {
     text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
   ),
   ...addressOptions,
+  database: text('NAME', 'the database that clients get; on Redis, its number'),
+  init: repeated(
+    withCompletion(files, text('FILE', 'load a schema or a dump; `reset` returns to these data')),
+  ),
+  setup: text(
+    'COMMAND',
+    'run a shell command after --init, such as your migrations; `reset` returns to its result',
+  ),
   env: envOption,
   file: withCompletion(
     files,

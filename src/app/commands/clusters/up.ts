@@ -13,7 +13,7 @@ import type { Style } from '../style.ts';
 import { describeVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { startOptions } from './up-options.ts';
-import { endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
+import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
 
 /** The name of the cluster if the user gives none. */
 const defaultName = 'c1';
@@ -54,7 +54,8 @@ export const upCommand = defineCommand({
   ],
   endless: ({ options }) => options.foreground,
   // With the default `--timeout`, this allows one minute in total, because fifty nodes start slowly on a busy machine.
-  waitMs: () => 30_000,
+  // A file or a command of the user takes as long as it needs.
+  waitMs: ({ options }) => (asksForBaseline(options) ? Infinity : 30_000),
   unwindMs: 5000,
   async run(context, { options }): Promise<CommandResult> {
     const launched = await startCluster(context, context.cluster ?? defaultName, options);

@@ -15,6 +15,12 @@ export const programErrors = {
     'The file of --init did not load, so the cluster is down.',
     "Correct that line, and start again. Or load the file with the database's own client, in --setup.",
   ),
+  'baseline-incomplete': row(
+    exitCodes.refused,
+    'The data of --init and --setup did not reach all nodes.',
+    (f) => `${f.detail}.`,
+    'A set-up must leave all nodes running and connected. With logical replication on PostgreSQL, create the tables with --init, which does so at each node. The cluster is down.',
+  ),
   'setup-failed': row<'exitCode'>(
     exitCodes.refused,
     (f) => `The command of --setup ended with exit ${f.exitCode}.`,

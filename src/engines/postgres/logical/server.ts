@@ -16,6 +16,7 @@ import { sweepPostgres } from '../sweep.ts';
 import { formatLsn } from '../wal-point.ts';
 import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
 import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
+import { preparePgCopy } from '../baseline.ts';
 
 /** The part of one server in logical replication. */
 export interface LogicalPlan {
@@ -66,7 +67,8 @@ export class LogicalServer {
   #keys = 0;
 
   constructor(view: ServerView, plan: Planner) {
-    const open = (): PgLine => new PgLine(buildPgControlEndpoint(view), 'set synchronous_commit = local');
+    const open = (): PgLine =>
+      new PgLine(buildPgControlEndpoint(view, view.endpoint.database!), 'set synchronous_commit = local');
     this.#plan = plan;
     this.#lines = { probe: open(), digest: open(), steps: open() };
     this.#probe = new LogicalProbe(this.#lines.probe);
@@ -84,6 +86,7 @@ export class LogicalServer {
         this.#probe.watchLog(node.logFile);
         await this.#lines.steps.query(publishKeyTable);
       },
+      baseline: { prepareCopy: () => preparePgCopy(this.#lines.steps) },
       configure: () => this.#configure(),
       digest: async () => digestPgTables(await this.#lines.digest.connect(), (keys) => (this.#keys = keys)),
       close: () => Object.values(this.#lines).forEach((line) => line.close()),
@@ -133,7 +136,7 @@ export class LogicalServer {
     const stale = new Map(rows.map((row) => [row['subname']!, row['subconninfo']!]));
     for (const source of sources) {
       const name = `${subscriptionPrefix}${source}`;
-      const conninfo = buildPgConninfo(node, source, node.id);
+      const conninfo = buildPgConninfo(node, source, node.id, node.endpoint.database!);
       const connection = `connection ${quotePgText(conninfo)}`;
       // `local` makes the worker flush each commit, so that it confirms the commit at once.
       const options = `connect = false, slot_name = '${slotPrefix}${node.id}', streaming = off, synchronous_commit = local`;

@@ -16,6 +16,9 @@ import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './setti
 import { askPgSource } from './source.ts';
 import { reserveTimelines } from './timelines.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import type { BaselineControl } from '../../../cluster/servers/baseline-control.ts';
+import { preparePgCopy } from '../baseline.ts';
+import { createTemplateReset } from './templates.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -25,6 +28,7 @@ const checkMs = 1000;
 
 export class PhysicalControl implements LeaderControl {
   readonly steps: FailoverSteps | undefined;
+  readonly baseline: BaselineControl;
   readonly #view: ServerView;
   readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
   readonly #probe: PhysicalProbe;
@@ -42,6 +46,10 @@ export class PhysicalControl implements LeaderControl {
     this.#view = view;
     this.#lines = { probe: new PgLine(endpoint), digest: new PgLine(endpoint), steps: new PgLine(endpoint) };
     this.#probe = new PhysicalProbe(view, this.#lines.probe);
+    this.baseline = {
+      prepareCopy: () => preparePgCopy(this.#lines.steps),
+      inPlace: createTemplateReset(this.#lines.steps, view.endpoint.database!),
+    };
     this.steps = view.isAttached
       ? undefined
       : {
@@ -81,7 +89,11 @@ export class PhysicalControl implements LeaderControl {
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {
-    return await digestPgTables(await this.#lines.digest.connect(), (keys) => (this.#keys = keys));
+    return await digestPgTables(
+      await this.#lines.digest.connect(),
+      (keys) => (this.#keys = keys),
+      this.#view.endpoint.database,
+    );
   }
 
   close(): void {

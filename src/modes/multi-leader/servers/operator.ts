@@ -19,7 +19,10 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
     ...keepConfiguration(dependencies),
     planStart(node) {
       const isFirstStart = record.now.servedLife !== record.now.life;
-      return { source: isFirstStart ? null : findDonor(dependencies, node), leads: true };
+      // After a reset to the baseline, the first node has the data for nodes that were added later.
+      const first = dependencies.nodes[0]!.id;
+      const restored = record.now.baseline?.life === record.now.life && node !== first ? first : null;
+      return { source: isFirstStart ? restored : findDonor(dependencies, node), leads: true };
     },
     promote() {
       const detail = `Every node of ${spec.name} is a leader: there is nothing to promote`;

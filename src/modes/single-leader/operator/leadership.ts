@@ -41,14 +41,21 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
   const { spec } = dependencies;
   recordElectedEpochs(dependencies);
   return {
-    async setUp(kept) {
+    async setUp(kept, isRestored = false) {
       const shards = kept ? await shardsWithoutEpoch(dependencies) : shardsOf(spec.shards);
       const settings = liveOptions(spec, dependencies.kind.face);
-      return await Promise.all(
+      // The logs of the baseline name disks that are gone, so these cannot vote.
+      const led = await Promise.all(
         shards.map((shard) =>
-          promote({ node: firstNodeOf(shard, spec.nodes), shard, force: false }, { settings }),
+          promote({ node: firstNodeOf(shard, spec.nodes), shard, force: isRestored }, { settings }),
         ),
       );
+      if (isRestored) await set(dependencies, settings);
+      return led;
+    },
+    chooseSavedDisk(node, saved) {
+      const shard = shardsOf(spec.shards).find((one) => firstNodeOf(one, spec.nodes) === node);
+      return shard === undefined ? null : firstNodeOf(shard, saved);
     },
     async finishEarlier(round) {
       for (const { node, shard } of brokenPromotions(dependencies, round))

@@ -67,7 +67,9 @@ export async function promoteNode(
     ...(settings === undefined ? {} : { settings }),
     reaches: dependencies.faults.readCuts(),
     draw(leader, answered) {
-      const drawn = drawEpoch(dependencies, { ...params, node: leader }, answered);
+      // Checkers take force as an excuse for lost writes. The first leader after a reset cannot lose any.
+      const force = params.force && settings === undefined;
+      const drawn = drawEpoch(dependencies, { ...params, force, node: leader }, answered);
       event ??= drawn.event;
       return drawn.epoch;
     },

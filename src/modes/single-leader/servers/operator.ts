@@ -42,6 +42,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
       recordLeader(dependencies, look.leader.id, look.leader.control.elect !== undefined);
       return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
     },
+    chooseSavedDisk: (node, saved) => (node === dependencies.nodes[0]!.id ? saved[0]! : null),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
     refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
     promote,

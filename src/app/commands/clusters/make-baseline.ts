@@ -1,0 +1,84 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { waitFor } from '../../../cluster/client/wait-for.ts';
+import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { conditionIn } from '../../../modes/conditions.ts';
+import type { Context } from '../command.ts';
+import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
+import { loadInitFile, readInitFile, type InitFile } from './init-file.ts';
+import type { StartValues } from './up-options.ts';
+import { refuseProgramInLab, runSetupCommand } from './user-program.ts';
+
+/** After a large file, a follower may need a whole new copy. */
+const spreadMs = 600_000;
+/** A subscriber that has halted tries again within this time. */
+const haltedMs = 3000;
+
+/** Checks `--init` and `--setup` before the cluster starts. Call the result when it runs. */
+export async function planBaseline(
+  context: Context,
+  { init, setup, env }: StartValues,
+  kind: ClusterKind,
+  kept: ClusterRecord | null,
+): Promise<(name: string) => Promise<Snapshot | null>> {
+  if (setup !== null) refuseProgramInLab(context, 'up', '--setup');
+  if (kept !== null) {
+    const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])].join(
+      ' and ',
+    );
+    const saved = kept.baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
+    return async (name) => {
+      context.announce(
+        `replab skips ${skipped}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
+      );
+      return null;
+    };
+  }
+  const files: InitFile[] = [];
+  for (const path of init) files.push(await readInitFile(context, path, kind));
+  return async (name) => {
+    const own = { ...context, cluster: name };
+    const cluster = await openClusterOf(own);
+    try {
+      for (const file of files) await loadInitFile(own, cluster, file);
+      // The command may read from a follower.
+      if (files.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
+      if (setup !== null) await runSetupCommand(own, cluster, setup, env);
+      await awaitAllNodes(own, cluster);
+      await cluster.request('baseline', {}, relayProgress(context));
+      return await cluster.freshSnapshot();
+    } finally {
+      cluster.close();
+    }
+  };
+}
+
+async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {
+  const { kind, name } = cluster;
+  const nodes = (await cluster.freshSnapshot()).nodes.map(({ id }) => id);
+  const hasLog = kind.rules.back === 'caught-up';
+  if (!hasLog) await cluster.request('repair', { nodes });
+  const condition = conditionIn(kind, hasLog ? 'caught-up' : 'converged').create(hasLog ? nodes : [], kind);
+  const refuse = (detail: string): Error => new ReplabError('baseline-incomplete', { cluster: name, detail });
+  let soundMs = performance.now();
+  const findMissing = (snapshot: Snapshot): string | null => {
+    const missing = condition(snapshot)?.text ?? null;
+    if (missing === null) return null;
+    if (!mayBeStuck(snapshot)) soundMs = performance.now();
+    if (performance.now() - soundMs > haltedMs) throw refuse(missing);
+    context.progress(`waiting until all nodes have the data: ${missing}`);
+    return missing;
+  };
+  const { missing } = await waitFor(cluster.freshSnapshot, findMissing, spreadMs);
+  if (missing !== null) throw refuse(missing);
+}
+
+function mayBeStuck({ nodes, faults, health }: Snapshot): boolean {
+  return (
+    faults.length > 0 ||
+    health.shards.some(({ findings }) => findings.some(({ manualFix }) => manualFix !== undefined)) ||
+    nodes.some(({ state, stopped }) => stopped !== null || !['running', 'starting'].includes(state))
+  );
+}

@@ -1,0 +1,28 @@
+/** The part of a server in saving the baseline, and in a return to it. Without it, replab copies the frozen disk. */
+export interface BaselineControl {
+  /**
+   * Called before the disks are copied, when all nodes have the same data. `stop`: the recovery from a crash would
+   * lose some of them, so the servers must end in order for the copy.
+   */
+  prepareCopy?(): Promise<'freeze' | 'stop'>;
+  /**
+   * For servers whose disks lack the data, or belong to certain members: fills an empty directory instead of a copy.
+   * At a reset, that becomes the disk of the first node, and the others start empty.
+   */
+  exportTo?(dir: string): Promise<void>;
+  readonly inPlace?: InPlaceReset | undefined;
+}
+
+/** A return to the baseline through the log of the leader, while all servers keep running. */
+export interface InPlaceReset {
+  /** On the leader: keeps a copy of the data inside the server. */
+  keep(): Promise<void>;
+  /**
+   * A hash of all that `restore` cannot bring back on this server, including its role. Null: the server is in a state
+   * in which `restore` is never exact.
+   */
+  readFingerprint(): Promise<string | null>;
+  closeClients(): Promise<void>;
+  /** On the leader. */
+  restore(): Promise<void>;
+}

@@ -1,0 +1,28 @@
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { rangeOfPartition } from '../../replication/versions-core.ts';
+import { withStoreErrors } from './database.ts';
+import { dataFileName } from './disk-names.ts';
+
+/** Replaces all versions on a disk by some partitions of other disks, by their directory. No process has any of them open. */
+export function replacePartitions(dir: string, sources: ReadonlyMap<string, readonly number[]>): void {
+  const file = join(dir, dataFileName(0));
+  withStoreErrors(file, () => {
+    const sql = new DatabaseSync(file);
+    try {
+      sql.exec('delete from replab_version; delete from replab_partition');
+      for (const [source, partitions] of sources) {
+        sql.prepare('attach ? as source').run(join(source, dataFileName(0)));
+        sql.exec(`begin; ${partitions.map(copyPartition).join('')} commit; detach source`);
+      }
+    } finally {
+      sql.close();
+    }
+  });
+}
+
+function copyPartition(partition: number): string {
+  const { from, width } = rangeOfPartition(partition);
+  return `insert into main.replab_partition select * from source.replab_partition where id = ${partition};
+    insert into main.replab_version select * from source.replab_version where hash >= ${from} and hash < ${from + width};`;
+}
