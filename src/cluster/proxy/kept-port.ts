@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { resetSocket, socketOptions } from './socket.ts';
 
 const host = '127.0.0.1';
-/** The time between two tries to get a port back from a program that has bound it by its number. */
+/** The time between two tries to listen again. A program may have bound the port by its number, or descriptors ran out. */
 const retryMs = 200;
 
 /**
@@ -66,8 +66,8 @@ export class KeptPort {
     if (this.#server !== null) return;
     const server = this.#listen(this.#port).on('connection', this.#accept);
     server.on('error', (error: NodeJS.ErrnoException) => {
-      // Any other failure, also one to accept, ends the proxy, and the host reports that.
-      if (error.code !== 'EADDRINUSE') throw error;
+      // A failure to accept ends the proxy, and the host reports that.
+      if (error.syscall !== 'listen') throw error;
       if (this.#server === server) this.#server = null;
       setTimeout(() => this.#update(), retryMs).unref();
     });

@@ -15,7 +15,7 @@ export interface MachineLimits {
  * the leader changes. The rest of the reserve is for clients. A process of Node.js has 7 threads, and the supervisor
  * has 8.
  */
-const filesFor = (nodes: number): number => nodes * nodes + 16 * nodes + 100;
+const filesFor = (nodes: number): number => nodes * nodes + Math.max(14 * nodes + 100, 15 * nodes + 65);
 const processesFor = (nodes: number): number => 7 * nodes + 2 * 8;
 
 /** Throws `limit-too-low` if a cluster of that many nodes would exceed the limits. */
