@@ -51,8 +51,6 @@ export function createLinks(): Links {
   let hits: ReadonlyMap<string, Hit> = new Map();
 
   const judgeLink = (link: Link): boolean => judgeFlows(link, faults, hits, timers);
-  const linksAt = (node: NodeId): readonly Link[] =>
-    [...links.values()].filter(({ id }) => id.from === node || id.to === node);
 
   return {
     async open({ links: ids, mostClients, recording }) {
@@ -91,7 +89,7 @@ export function createLinks(): Links {
     upstream(node, ports) {
       if (ports === null) upstreams.delete(node);
       else upstreams.set(node, ports);
-      updatePorts(linksAt(node), hubs);
+      updatePorts(linksAt(node, links), hubs);
       for (const entrance of entrances) entrance.noteUpstream(node);
     },
 
@@ -108,21 +106,11 @@ export function createLinks(): Links {
     },
 
     /** Resets every connection from and to a node whose machine died. */
-    discard: (node) => sumLosses(linksAt(node).map((link) => link.discard(node))),
+    discard: (node) => sumLosses(linksAt(node, links).map((link) => link.discard(node))),
 
-    closeLinks(node) {
-      hubs.close(node);
-      for (const link of linksAt(node)) {
-        links.delete(linkName(link.id));
-        link.close();
-      }
-    },
+    closeLinks: (node) => closeLinksAt(node, links, hubs),
 
-    counters: () => ({
-      links: viewLinks(links),
-      hits: viewsOf(hits),
-      addressConnections: sumEntrances(entrances),
-    }),
+    counters: () => readCounters(links, hits, entrances),
 
     close() {
       timers.close();
@@ -131,6 +119,26 @@ export function createLinks(): Links {
       links.clear();
     },
   };
+}
+
+function linksAt(node: NodeId, links: ReadonlyMap<string, Link>): readonly Link[] {
+  return [...links.values()].filter(({ id }) => id.from === node || id.to === node);
+}
+
+function closeLinksAt(node: NodeId, links: Map<string, Link>, hubs: Hubs): void {
+  hubs.close(node);
+  for (const link of linksAt(node, links)) {
+    links.delete(linkName(link.id));
+    link.close();
+  }
+}
+
+function readCounters(
+  links: ReadonlyMap<string, Link>,
+  hits: ReadonlyMap<string, Hit>,
+  entrances: readonly Entrance[],
+): ProxyCounters {
+  return { links: viewLinks(links), hits: viewsOf(hits), addressConnections: sumEntrances(entrances) };
 }
 
 function updatePorts(links: readonly Link[], hubs: Hubs): void {
