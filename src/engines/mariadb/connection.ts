@@ -52,8 +52,13 @@ export class MariaConnection {
       bigNumberStrings: true,
       dateStrings: true,
       jsonStrings: true,
-      flags: ['-LOCAL_FILES', '-IGNORE_SPACE', ...(sendsBytes ? ['-SESSION_TRACK'] : [])],
+      flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
     });
+    if (sendsBytes) {
+      // mysql2 follows SET NAMES, and would then encode each byte as a character.
+      const { charsetNumber } = this.#client.config;
+      Object.defineProperty(this.#client.config, 'charsetNumber', { get: () => charsetNumber, set() {} });
+    }
     this.#client.on('error', (error: Error) => this.close(error));
     this.#socket.once('close', () => this.close(new Error(connectionEndings.byServer)));
   }

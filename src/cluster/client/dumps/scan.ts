@@ -15,7 +15,7 @@ export function matchFrom(pattern: RegExp, text: string, at: number): RegExpExec
 /** The index of the next statement. `comment` is sticky, and matches the opener of a comment. */
 export function skipComments(text: string, from: number, comment: RegExp, dialect: SqlDialect): number {
   for (let at = from; ;) {
-    at += matchFrom(blank, text, at)![0].length;
+    at += matchFrom(blank, text, at)?.[0].length ?? 0;
     const opener = matchFrom(comment, text, at)?.[0];
     if (opener === undefined) return at;
     const end = skipQuoted(text, at + opener.length, opener, dialect);

@@ -10,12 +10,13 @@ export interface MariaAdaptation {
 const steersReplication =
   /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
 const ownLogin = new RegExp(
-  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:${mariaLogins.join('|')})@127\\.0\\.0\\.1`,
+  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mariaLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql|mariadb\\.sys)@localhost)`,
 );
 const hasDefiner =
   /^(?:create|alter) (?:or replace )?(?:algorithm ?= ?\w+ )?definer ?= ?(?! |current_|replab@127\.0\.0\.1)/;
 const namePart = /(?:`(?:[^`]|``)*`|'[^']*'|"[^"]*"|[\w.$%-]+)/.source;
 const definer = new RegExp(String.raw`definer\s*=\s*${namePart}(?:\s*@\s*${namePart})?`, 'i');
+const setsGlobal = /^set (?:global |@@global\.)/;
 const grantsAll = /^grant\s+all(?:\s+privileges)?(?=\s+on\s+\*\.\*)/i;
 
 /** The start of a statement in one spelling, without quotes and without the marks of comments that have a version. */
@@ -36,7 +37,8 @@ export function needsMariaAdaptation(outline: string): boolean {
     ownLogin,
     hasDefiner,
     grantsAll,
-    /^(?:use|create database(?: if not exists)?) (?!replab\b|if )/,
+    /^create (?:database|schema)(?: if not exists)? (?!replab\b|if )/,
+    setsGlobal,
   ].some((pattern) => pattern.test(outline));
 }
 
@@ -47,8 +49,16 @@ export function adaptMariaStatement(text: string, outline: string, rights: strin
       text: '',
       warning: 'Statements that steer replication are left out, so that all nodes get the data.',
     };
+  if (setsGlobal.test(outline))
+    return {
+      text: '',
+      warning: 'SET GLOBAL is left out, because it reaches only one node. --config reaches all.',
+    };
   if (ownLogin.test(outline))
-    return { text: '', warning: 'The accounts of replab keep their passwords and their rights.' };
+    return {
+      text: '',
+      warning: 'The accounts of replab and of the server keep their passwords and their rights.',
+    };
   if (hasDefiner.test(outline))
     return {
       text: text.replace(definer, 'DEFINER=CURRENT_USER'),

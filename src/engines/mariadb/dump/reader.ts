@@ -43,7 +43,9 @@ export const mariaDumpReader: DumpReader = {
     return {
       statements: sent,
       fitsRequest:
-        hasDelimiter || (statements.length > 1 && needsSession) || /COLLATE[ =]utf8mb4_0900_/.test(text)
+        hasDelimiter ||
+        (statements.length > 1 && needsSession) ||
+        (dumpHeader.test(text.slice(0, 300)) && text.includes('COLLATE=utf8mb4_0900_'))
           ? 'never'
           : 'yes',
       load(target) {

@@ -46,6 +46,7 @@ class PgDumpLoad {
       target.advance(at);
       if (database !== undefined) {
         await this.#switchTo(database, at);
+        hasCreated = false;
         continue;
       }
       const outline = outlinePgStatement(text);

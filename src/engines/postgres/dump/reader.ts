@@ -29,11 +29,8 @@ export const pgDumpReader: DumpReader = {
       fitsRequest: hasCommands || hasSeveralTransactions ? 'never' : isDump ? 'perhaps' : 'yes',
       startsProgram: statements.find((one) => one.startsProgram),
       load(target) {
-        const doubt = describeMissingEnd(
-          text,
-          /^-- PostgreSQL database dump/m,
-          '-- PostgreSQL database dump complete',
-        );
+        const title = /^-- PostgreSQL database (?:cluster )?dump/m;
+        const doubt = describeMissingEnd(text, title, `${title.exec(text.slice(0, 300))?.[0]} complete`);
         if (doubt !== null) target.warn(doubt);
         return loadPgDump(statements, isDump, target);
       },

@@ -15,7 +15,7 @@ const beginning = /^begin\b/i;
 const ending = /^(?:commit|end)\b/i;
 /** A node has its own settings, statistics and tables. */
 const concernsNode =
-  /^(?:pragma\s+(?!table_|index_|quick_check)|analyze\b|vacuum\s*$|(?:insert\s+into|delete\s+from|create\s+table(?:\s+if\s+not\s+exists)?)\s+["']?sqlite_(?:stat\d|sequence)\b)/i;
+  /^(?:pragma\b(?![^]*\b(?:table_|index_|quick_check))|analyze\b|vacuum\s*$|(?:insert\s+into|delete\s+from|create\s+table(?:\s+if\s+not\s+exists)?)\s+["']?sqlite_(?:stat\d|sequence)\b)/i;
 /** A dump of the file of a node has these. */
 const ownTable = /^CREATE TABLE kv \(key text primary key not null, value text not null\)/;
 const ownObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) "?replab_/i;
@@ -43,6 +43,8 @@ function classify({ at, text }: DumpStatement, isOfNode: boolean): SqliteDumpSta
   if (/^insert\s+into\s+"?sqlite_(?:schema|master)\b/i.test(text))
     throw new DumpError(at, 'this creates a virtual table, and the built-in nodes cannot replicate those');
   if (/^insert\s+into\s+"?sqlite_sequence\b/i.test(text)) return 'counter';
+  if (/^rollback\b/i.test(text))
+    throw new DumpError(at, 'the built-in nodes cannot roll a part of a file back');
   if (isOfNode && text.startsWith('INSERT INTO kv VALUES')) return 'key';
   if (isOfNode && (ownTable.test(text) || ownObject.test(text))) return 'left-out';
   return beginning.test(text) || ending.test(text) || concernsNode.test(text) ? 'left-out' : 'sql';
