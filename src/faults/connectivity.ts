@@ -46,6 +46,14 @@ export function connectivityAmong(
     const params = decodeFault(text, ids, regions);
     return typeof params === 'string' ? [] : [{ id, since: sinceMs, params }];
   });
+  return connectivityUnder(ids, active, engine);
+}
+
+export function connectivityUnder(
+  ids: readonly NodeId[],
+  active: readonly ActiveFault[],
+  engine: string,
+): Connectivity {
   if (active.length === 0)
     return {
       cutBy: () => [],

@@ -40,7 +40,20 @@ export type FlowFaultParams =
       readonly both: boolean;
       readonly lanes: readonly Lane[];
       readonly classes: readonly MessageClass[];
-    } & Omit<LinkConditions, 'only'>);
+    } & Omit<LinkConditions, 'only'>)
+  | {
+      readonly kind: 'lag';
+      readonly target: '@followers' | '@all' | readonly NodeId[];
+      /** Null: a pause. */
+      readonly delayMs: number | null;
+      /** The links that it delays now. They are no part of its text. */
+      readonly links?: readonly LateLink[];
+    };
+
+interface LateLink extends Pick<LinkConditions, 'delayMs' | 'only'> {
+  readonly from: readonly Place[];
+  readonly to: NodeId;
+}
 
 interface CutOptions {
   /** Reset connections instead of holding their bytes. */

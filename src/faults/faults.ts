@@ -14,6 +14,7 @@ import type {
   NodeFaultName,
 } from './fault.ts';
 import { isolate } from './isolate.ts';
+import { lag } from './lag.ts';
 import { limit } from './limit.ts';
 import { link } from './link.ts';
 import { partition } from './partition.ts';
@@ -26,6 +27,7 @@ export const faultKinds: { readonly [K in FaultKindName]: FaultKind<K> } = {
   cut,
   isolate,
   link,
+  lag,
   skew,
   limit,
   disk,

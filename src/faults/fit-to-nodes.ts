@@ -21,6 +21,8 @@ export function fitFaultToNodes(
 function replacePlaces(params: FaultParams, nodes: readonly NodeId[], beside: NodeId | null): FaultParams {
   const exists = (place: Place): boolean => isClientPlace(place) || nodes.includes(place);
   if ('from' in params) return { ...params, from: params.from.filter(exists), to: params.to.filter(exists) };
+  if ('target' in params && typeof params.target !== 'string')
+    return { ...params, target: params.target.filter(exists) };
   if (!('groups' in params)) return params;
   const added = nodes.filter((node) => !params.groups.flat().includes(node));
   const groups = params.groups

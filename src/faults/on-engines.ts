@@ -53,6 +53,7 @@ function nameMisfit(params: FaultParams): keyof typeof engineMisfits | null {
     case 'partition':
     case 'cut':
     case 'isolate':
+    case 'lag':
       return null;
     case 'skew':
     case 'limit':

@@ -80,6 +80,7 @@ const fault: Fields<FaultView> = {
   sinceMs: number,
   untilMs: number,
   hit: objectShape(hit),
+  lag: objectShape({ by: text, nodes: text }),
 };
 
 const shard: Fields<ShardHealth> = {

@@ -147,6 +147,8 @@ export interface FaultView {
   readonly sinceMs: number;
   readonly untilMs: number | null;
   readonly hit: HitView;
+  /** Only for `lag`: whether nodes apply late or receive late, and the nodes that do so now. */
+  readonly lag?: { readonly by: 'apply' | 'link'; readonly nodes: readonly NodeId[] };
 }
 
 /** The effects of a fault since it began, on links and on its node. */

@@ -73,6 +73,7 @@ export const commands = {
   cut: { group: 'network', load: async () => (await import('./faults/cut.ts')).cutCommand },
   isolate: { group: 'network', load: async () => (await import('./faults/isolate.ts')).isolateCommand },
   link: { group: 'network', load: async () => (await import('./faults/link.ts')).linkCommand },
+  lag: { group: 'network', load: async () => (await import('./faults/lag.ts')).lagCommand },
   heal: { group: 'network', load: async () => (await import('./faults/heal.ts')).healCommand },
   faults: { group: 'network', load: async () => (await import('./faults/faults.ts')).faultsCommand },
   skew: { group: 'machine', load: async () => (await import('./faults/skew.ts')).skewCommand },

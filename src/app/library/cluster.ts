@@ -245,6 +245,17 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     return this.#fault(['link', link], options);
   }
 
+  /** Makes nodes apply writes late or not at all: `lag('@followers', '2s')`, `lag('n2', { pause: true })`. */
+  lag(
+    nodes: string,
+    by: Duration | (FaultOptions & { readonly pause: true }),
+    options: FaultOptions = {},
+  ): Promise<Fault> {
+    return typeof by === 'string'
+      ? this.#fault(['lag', nodes, by], options)
+      : this.#fault(['lag', nodes], { ...by, ...options });
+  }
+
   /** Starts any other fault by its command line: `fault('limit n1 100/s')`, `fault('disk n2 full')`. */
   fault(line: string, options: FaultOptions = {}): Promise<Fault> {
     return this.#fault(wordsOf(line), options);

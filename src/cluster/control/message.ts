@@ -77,6 +77,8 @@ export interface Methods {
       readonly fault: FaultParams;
       /** Keeps the faults that it would replace. */
       readonly add?: boolean;
+      /** The fault begins again after each `reset`. */
+      readonly isStanding?: boolean;
       /** The fault ends by itself after this time. */
       readonly forMs?: number;
     };
@@ -86,7 +88,7 @@ export interface Methods {
       /** How many links it acts on, and how many open connections they have. */
       readonly links: number;
       readonly connections: number;
-      /** The nodes whose conditions have changed. A paused or stopped node applies them when it runs again. */
+      /** The nodes whose conditions have changed, or that lag. A paused or stopped node applies them when it runs again. */
       readonly nodes: readonly NodeId[];
       /** The faults that it replaced. */
       readonly replaced: readonly EndedFault[];

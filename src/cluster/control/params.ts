@@ -33,7 +33,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   snapshot: { fresh: v.boolean() },
   watch: { everyMs: jsonInteger },
   events: { after: jsonInteger, follow: v.boolean() },
-  fault: { fault: v.object({ kind: v.string() }), add: optionalFlag, forMs },
+  fault: { fault: v.object({ kind: v.string() }), add: optionalFlag, isStanding: optionalFlag, forMs },
   heal: { ids: v.nullable(texts) },
   node: { action: v.picklist(nodeActions), nodes: texts, process: optionalFlag, wipe: optionalFlag, forMs },
   'node-add': { region: textOrNull, bandwidth: textOrNull },

@@ -3,6 +3,7 @@ import type { ModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
+import type { Lagging } from './lagging.ts';
 
 /**
  * One mode on one engine. A process resolves it once, and hands it down. A client and a supervisor each add the code
@@ -55,6 +56,8 @@ export interface Engine {
 export interface EngineMode {
   /** The mode as this engine has it: with the options, operations and fields of the engine. */
   readonly face: ModeFace;
+  /** The way in which `lag` works with these options. */
+  lagging(options: ModeOptions): Lagging;
   /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
   findMisfit?(installation: Installation, options: ModeOptions): string | null;
   /** Why the options cannot give `--durability full`, in a sentence; null if they can. */

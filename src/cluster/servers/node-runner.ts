@@ -89,6 +89,8 @@ export interface NodeProcess {
    * deadline: a stopped process applies them when it runs again.
    */
   condition(conditions: NodeConditions, deadlineMs: number): Promise<ConditionHits | null>;
+  /** Lets a server put its `ServerPace` into force, and waits for that until the deadline. */
+  changePace?(deadlineMs: number): Promise<void>;
   /** Tells the node which nodes the cluster has now. A stopped process learns it when it runs again. */
   changeMembers(addresses: MemberAddresses): void;
   /** The state that the operating system shows; null once the process has ended. */

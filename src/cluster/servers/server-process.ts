@@ -194,6 +194,10 @@ export class ServerProcess implements NodeProcess {
     return Promise.resolve({});
   }
 
+  async changePace(deadlineMs: number): Promise<void> {
+    if (this.#serves) await within(this.#prober!.configure(), deadlineMs);
+  }
+
   changeMembers(): void {
     if (this.#serves) void this.#prober!.configure();
   }

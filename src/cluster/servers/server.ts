@@ -4,6 +4,7 @@ import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/p
 import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
 import type { BaselineControl } from './baseline-control.ts';
+import type { ServerPace } from './lagging.ts';
 
 /** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */
 export interface ServerRecipe<C extends ServerControl = ServerControl> {
@@ -39,7 +40,7 @@ export interface ServerCommands {
 }
 
 /** The part of a node's facts that changes while it runs. */
-export interface ServerSetting {
+export interface ServerSetting extends ServerPace {
   readonly members: readonly NodeId[];
   /** The options in force. */
   readonly options: ModeOptions;
@@ -111,7 +112,7 @@ export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
   status(): Promise<S>;
   /** Runs once after each start, before clients get to the server: it creates replab's table, or begins to follow. */
   begin?(node: ServerNode): Promise<void>;
-  /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options or the members. */
+  /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options, the members or the pace. */
   configure(): Promise<void>;
   readonly baseline?: BaselineControl;
   /** A hash of all data of the users that does not depend on their order on disk, and the number of keys. */

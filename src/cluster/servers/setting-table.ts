@@ -14,6 +14,8 @@ export interface SettingRow<N extends ServerView = ServerNode> {
   readonly value: string | number | ((options: ModeOptions) => string | number);
   /** Undefined: the node keeps the default. */
   readonly ofNode?: (node: N) => string | number | undefined;
+  /** The value of a timeout while a fault delays replication: see `ServerPace.isPatient`. */
+  readonly onSlowLink?: number;
   readonly why: string;
   /** `--config` refuses the setting. A text says what to use instead. */
   readonly owned?: true | string;
@@ -98,10 +100,13 @@ export function readRowValue({ value }: Pick<SettingRow, 'value'>, options: Mode
 /** The values of only these rows at a node. `--config` wins. */
 export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): SettingTexts {
   const given = readNodeConfig(node);
-  const { options } = node.readSetting();
+  const { options, isPatient } = node.readSetting();
   return Object.fromEntries(
     rows.flatMap((row) => {
-      const value = given[row.name] ?? (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
+      const value =
+        given[row.name] ??
+        (isPatient && row.onSlowLink) ??
+        (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
       return value === undefined ? [] : [[row.name, String(value)]];
     }),
   );

@@ -28,6 +28,7 @@ import type { Installation } from '../servers/kind.ts';
 import type { SupervisorKind } from './supervisor-kind.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
+import { Pacer } from './pacer.ts';
 
 /** The parts of a running cluster. */
 export interface RunningCluster {
@@ -105,7 +106,15 @@ export async function createCluster(
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
-  const faults = new FaultControl({ ...world, engine, regions: regionNames(spec.regions), nodes, nowMs });
+  const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
+  const faults = new FaultControl({
+    ...world,
+    pacer,
+    engine,
+    regions: regionNames(spec.regions),
+    nodes,
+    nowMs,
+  });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
   const operator = kind.createOperator(parts);
   const loads = new Loads(world);

@@ -15,7 +15,7 @@ import {
 import { fitFaultToNodes } from '../../faults/fit-to-nodes.ts';
 import { findEngineMisfit } from '../../faults/on-engines.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Proxy } from '../proxy/host.ts';
+import type { Pacer } from './pacer.ts';
 import type { FaultsSet } from '../proxy/message.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import type { ManagedNode } from './node.ts';
@@ -24,6 +24,8 @@ import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { Engine } from '../servers/kind.ts';
 import type { RunningCluster } from './cluster.ts';
 import { connectivityAmong } from '../../faults/connectivity.ts';
+import { findLag } from '../../faults/lag.ts';
+import { majorityOf } from '../../replication/quorum.ts';
 
 export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'events' | 'nowMs'> {
   readonly cluster: string;
@@ -32,7 +34,7 @@ export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'even
   readonly nodes: readonly Pick<ManagedNode, 'id' | 'condition'>[];
   /** The hits that nodes have reported for the faults on them. */
   readonly hits: NodeHits;
-  readonly proxy: Pick<Proxy, 'setFaults'>;
+  readonly pacer: Pacer;
 }
 
 /**
@@ -46,6 +48,7 @@ export class FaultControl {
   readonly #endings: ExpiryTimers;
   /** Runs one change after the other, so that the faults in force stay the same while a command changes them. */
   readonly #turns: SerialQueue;
+  #standing: FaultParams | null = null;
 
   constructor(world: FaultDependencies) {
     this.#world = world;
@@ -58,8 +61,22 @@ export class FaultControl {
     });
   }
 
-  inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']> {
-    return this.#turns.run(() => this.#inject(request));
+  get pacer(): Pacer {
+    return this.#world.pacer;
+  }
+
+  async inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']> {
+    const { fault, isStanding } = request;
+    const answer = await this.#turns.run(() => this.#inject(request));
+    if (isStanding === true) this.#standing = fault;
+    if (fault.kind !== 'lag') return answer;
+    await this.pacer.awaitLags(fault.delayMs ?? 0);
+    return { ...answer, nodes: this.pacer.viewLag(answer.id).nodes };
+  }
+
+  /** Begins the lag of `up --lag` again. */
+  async restoreStanding(): Promise<void> {
+    if (this.#standing !== null) await this.inject({ fault: this.#standing });
   }
 
   /** Null: all faults. */
@@ -95,6 +112,7 @@ export class FaultControl {
       sinceMs: Math.round(this.#since.get(fault.id) ?? 0),
       untilMs: this.#endings.of(fault.id),
       hit: hitOf(fault, hits, this.#world.hits),
+      ...(fault.params.kind === 'lag' && { lag: this.pacer.viewLag(fault.id) }),
     }));
   }
 
@@ -115,7 +133,7 @@ export class FaultControl {
 
   async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {
     const { record, events, nowMs, regions } = this.#world;
-    const params = checked(fault, this.#ids, regions);
+    const params = fitLag(this.#world, checked(fault, this.#ids, regions));
     refuseEngineMisfit(this.#world, params);
     const { faults, nextFault } = record.now;
     const since = Date.now();
@@ -203,7 +221,7 @@ interface CarriedOut {
 
 /** Applies new faults. The proxy and each node get a message only if something changes for them. */
 async function carryOut(
-  { proxy, nodes, hits: nodeHits }: FaultDependencies,
+  { pacer, nodes, hits: nodeHits }: FaultDependencies,
   before: readonly ActiveFault[],
   after: readonly ActiveFault[],
 ): Promise<CarriedOut> {
@@ -219,7 +237,7 @@ async function carryOut(
   const flows = onFlows(after);
   const isSame = flows.length === onFlows(before).length && flows.every((fault) => before.includes(fault));
   const [{ reach, hits }] = await Promise.all([
-    isSame ? { reach: {}, hits: {} } : proxy.setFaults(flows),
+    isSame ? { reach: {}, hits: {} } : pacer.setFaults(flows),
     ...told,
   ]);
   return { reach, hits, nodes: touched.map(({ id }) => id) };
@@ -258,6 +276,23 @@ function refuseEngineMisfit({ cluster, engine }: FaultDependencies, params: Faul
   throw new ReplabError('unsupported', {
     detail: `\`${misfit.name}\` does not work on ${engine.name}: ${misfit.why}`,
     advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${cluster}\`.`,
+  });
+}
+
+/** Rounds a lag up to a time that the servers take, and refuses a pause that would leave no leader. */
+function fitLag(
+  { cluster, engine, pacer, nodes, record }: FaultDependencies,
+  params: FaultParams,
+): FaultParams {
+  if (params.kind !== 'lag') return params;
+  const { stepMs = 1, needsMajority = false } = pacer.lagging;
+  if (params.delayMs !== null) return { ...params, delayMs: Math.ceil(params.delayMs / stepMs) * stepMs };
+  const faults = [...record.now.faults, { id: '', since: 0, params }];
+  const going = nodes.filter(({ id }) => findLag(faults, id, true)?.params.delayMs !== null);
+  if (!needsMajority || going.length >= majorityOf(nodes.length)) return params;
+  throw new ReplabError('unsupported', {
+    detail: `${engine.title} keeps its leader only while a majority of the nodes is not paused`,
+    advice: `Pause fewer nodes, or give a time: \`replab lag -c ${cluster} ${String(params.target)} 1s\`.`,
   });
 }
 

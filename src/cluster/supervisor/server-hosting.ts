@@ -49,7 +49,13 @@ async function loadRunner(
     readSetting(node) {
       const { roster } = cluster();
       const { members, peers, configuration } = roster.addressesFor(node);
-      return { members, peers, hubs: roster.hubs, options: configuration?.options ?? spec.options };
+      return {
+        members,
+        peers,
+        hubs: roster.hubs,
+        ...cluster().faults.pacer.paceOf(node),
+        options: configuration?.options ?? spec.options,
+      };
     },
     findNode: (_host, port) => cluster().roster.findNodeAt(port),
     linkPortOf: (node) => cluster().roster.addressesFor(node).clientPorts[node]!,

@@ -13,6 +13,7 @@ import { type Life, createHandlers } from './methods.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
 import { limitToAttached } from './attached.ts';
+import { steerLagAround } from './lag-handlers.ts';
 
 export interface SupervisorOptions extends ClaimOptions, ClusterStart {
   /** The cluster's directory. */
@@ -83,7 +84,7 @@ export class Supervisor implements Life {
     const { record, events, proxy, recorder } = this.#cluster;
     const { socket, token, spec, attached } = record.now;
     if (this.claim.reaped > 0) events.append(null, 'reaped', { processes: this.claim.reaped });
-    const all = createHandlers(this.#cluster, this);
+    const all = steerLagAround(createHandlers(this.#cluster, this), this.#cluster);
     const handlers = attached === undefined ? all : limitToAttached(all, spec.name, attached);
     this.#server = await serveControl({ socketPath: socket, token, handlers });
     const { kept } = this.claim;

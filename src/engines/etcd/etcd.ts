@@ -6,6 +6,7 @@ import { electionTimeout, fixedWordOption, wordOption } from '../../replication/
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { singleLeader } from '../../replication/single-leader/mode.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
+import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 /** etcd does not start with a longer election timeout. */
 const longestTimeoutMs = 50_000;
@@ -47,6 +48,7 @@ const etcdLeaderMode: ServerMode = {
         settings: { failover: 'quorum', sync: 'majority', 'read-level': 'barrier' },
       })),
   },
+  lagging: () => ({ ...laggingByLink, growsSlowly: true, needsMajority: true, delaysChanges: ['members'] }),
   findMisfit: ({ version }) =>
     /^(2|3\.[0-3])\./.test(version) ? `replab needs etcd 3.4 or newer, and this is ${version}.` : null,
   loadRecipe: async () => (await import('./recipe.ts')).etcdRecipe,

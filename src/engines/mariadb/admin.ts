@@ -11,13 +11,20 @@ import {
 import { readSilenceSeconds } from './options.ts';
 import { quoteMariaName, quoteMariaText } from './sql-text.ts';
 import { sumMariaTables } from './tables.ts';
+import { MariaPace } from './pace.ts';
 
 /** One connection of a server to a source, from `SHOW ALL SLAVES STATUS`. */
 export interface MariaChannel {
   readonly name: string;
   readonly source: NodeId | null;
   readonly isHeard: boolean;
+  /** Its IO thread runs, with or without a connection. */
+  readonly isReceiving: boolean;
+  /** The handshake with the source is over. */
+  readonly isStreaming: boolean;
   readonly isApplying: boolean;
+  /** The place of the SQL thread in the relay log. */
+  readonly relay: { readonly file: string; readonly position: number; readonly isApplied: boolean };
   /** The GTIDs up to which it has received. */
   readonly received: string;
   /** The source has refused to send from the position of this server. The channel does not try again. */
@@ -32,10 +39,12 @@ const positionRefused = 1236;
 export class MariaAdmin {
   readonly probing;
   readonly acting;
+  readonly pace: MariaPace;
   readonly #summing;
   readonly #node: ServerView;
 
-  constructor(node: ServerView) {
+  constructor(node: ServerView, hasOneSource: boolean) {
+    this.pace = new MariaPace(this, hasOneSource);
     this.#node = node;
     this.probing = keepAdminConnection(node.endpoint);
     this.acting = keepAdminConnection(node.endpoint);
@@ -46,7 +55,15 @@ export class MariaAdmin {
     return nameColumns(answer).map((row) => ({
       name: String(row['Connection_name']),
       source: this.#node.findNode(String(row['Master_Host']), Number(row['Master_Port'])),
-      isHeard: row['Slave_IO_Running'] === 'Yes',
+      isHeard:
+        row['Slave_IO_Running'] === 'Yes' || this.pace.restarting.includes(String(row['Connection_name'])),
+      isReceiving: row['Slave_IO_Running'] !== 'No',
+      isStreaming: row['Slave_IO_State'] === 'Waiting for master to send event',
+      relay: {
+        file: String(row['Relay_Log_File']),
+        position: Number(row['Relay_Log_Pos']),
+        isApplied: String(row['Slave_SQL_Running_State']).includes('has read all relay log'),
+      },
       isApplying: row['Slave_SQL_Running'] === 'Yes',
       received: String(row['Gtid_IO_Pos']),
       isRefused: row['Slave_IO_Running'] === 'No' && Number(row['Last_IO_Errno']) === positionRefused,
@@ -63,8 +80,9 @@ export class MariaAdmin {
     const { peers, options } = this.#node.readSetting();
     await this.ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
       MASTER_USER = '${mariaAdmin}', MASTER_PASSWORD = ${quoteMariaText(this.#node.endpoint.password ?? '')},
-      MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5};
-      START SLAVE '${name}'`);
+      MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5},
+      MASTER_DELAY = ${this.pace.delaySeconds};
+      START SLAVE '${name}' ${this.pace.isPaused ? 'IO_THREAD' : ''}`);
   }
 
   async ask(sql: string): Promise<void> {

@@ -29,7 +29,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 
   constructor(node: ServerView) {
     this.#node = node;
-    this.#admin = new MariaAdmin(node);
+    this.#admin = new MariaAdmin(node, true);
   }
 
   async status(): Promise<ServerStatus> {
@@ -44,6 +44,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 
   async begin(node: ServerNode): Promise<void> {
     this.#leads = false;
+    await this.#admin.pace.change(node);
     const [channel] = await this.#admin.listChannels();
     if (node.source !== null) {
       if (node.isFirstStart) await node.awaitNode(node.source);
@@ -54,8 +55,9 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     if (channel.source !== null) await this.#startFollowing(channel.source);
   }
 
-  configure(): Promise<void> {
-    return this.#setSemiSync(this.#leads);
+  async configure(): Promise<void> {
+    await this.#setSemiSync(this.#leads);
+    await this.#admin.pace.change(this.#node);
   }
 
   digest(): ReturnType<LeaderControl['digest']> {

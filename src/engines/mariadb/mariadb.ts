@@ -20,6 +20,14 @@ const syncOption: OptionSpec = {
   },
 };
 
+const lagging: ServerMode['lagging'] = () => ({
+  by: 'apply',
+  delay: 'MASTER_DELAY',
+  pause: 'a stopped SQL thread',
+  stepMs: 1000,
+  caveat: 'MariaDB counts whole seconds: replab rounds up, and a write can be up to 1s early.',
+});
+
 const leaderMode: ServerMode = {
   face: defineLeaderEngineMode({
     summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
@@ -37,6 +45,7 @@ const leaderMode: ServerMode = {
     operations: sqlEngineOperations,
     unit: 'transaction',
   }),
+  lagging,
   loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
 };
 
@@ -47,6 +56,7 @@ const meshMode: ServerMode = {
     operations: sqlEngineOperations,
     unit: 'transaction',
   }),
+  lagging,
   loadRecipe: async () => (await import('./mesh-control.ts')).mariaMeshRecipe,
 };
 

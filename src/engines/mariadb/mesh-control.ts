@@ -31,7 +31,7 @@ class MariaMeshControl implements MeshControl {
 
   constructor(node: ServerView) {
     this.#node = node;
-    this.#admin = new MariaAdmin(node);
+    this.#admin = new MariaAdmin(node, false);
   }
 
   async status(): Promise<MeshStatus> {
@@ -67,6 +67,7 @@ class MariaMeshControl implements MeshControl {
   async configure(): Promise<void> {
     const setting = this.#node.readSetting();
     await this.#spreadIds(setting.members);
+    await this.#admin.pace.change(this.#node);
     const wanted = listMeshSources(this.#node.id, setting);
     const present = (await this.#admin.listChannels()).map(({ name }) => name);
     for (const name of present) if (!wanted.includes(name)) await this.#removeChannel(name);

@@ -86,7 +86,11 @@ export const mariaCommonRows: readonly SettingRow[] = [
     value: 'ON',
     why: 'otherwise only an admin can create triggers and functions',
   },
-  { name: 'slave_net_timeout', value: readSilenceSeconds, why: 'follows --election-timeout' },
+  {
+    name: 'slave_net_timeout',
+    value: readSilenceSeconds,
+    why: 'follows --election-timeout; off on a slow link',
+  },
   { name: 'skip_slave_start', value: 'ON', why: sharedRows.source.why, owned: true },
   { name: 'read_only', value: 'ON', why: 'replab turns it off only at a leader', owned: '`replab promote`' },
 ];

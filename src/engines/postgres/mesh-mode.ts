@@ -3,6 +3,7 @@ import { listMeshEdges } from '../../replication/multi-leader/servers/topology.t
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 export const pgMeshMode: ServerMode = {
   face: defineMeshEngineMode({
@@ -17,6 +18,7 @@ export const pgMeshMode: ServerMode = {
         ? null
         : 'topology: PostgreSQL needs all-to-all, because a server with origin=none does not pass on the changes of others',
   }),
+  lagging: () => laggingByLink,
   findMisfit: (installation) =>
     readMajorVersion(installation) >= 16
       ? null

@@ -7,6 +7,7 @@ import { pickLeaderOptions, supervisedOptions } from '../../replication/single-l
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 const logKeep = pickLeaderOptions('log-keep')[0]!;
 
@@ -41,6 +42,10 @@ export const pgLeaderMode: ServerMode = {
     operations: sqlEngineOperations,
     unit: 'byte',
   }),
+  lagging: (options) =>
+    options['log'] === 'logical'
+      ? laggingByLink
+      : { by: 'apply', delay: 'recovery_min_apply_delay', pause: 'pg_wal_replay_pause()' },
   findMisfit: (installation, options) => {
     const [needed, lack] =
       options['log'] === 'logical'

@@ -111,7 +111,8 @@ export const pgLeaderRows: readonly SettingRow[] = [
   {
     name: 'wal_sender_timeout',
     value: (options) => `${Math.max(readPatientMs(options), 5000)}ms`,
-    why: 'follows --election-timeout',
+    onSlowLink: 0,
+    why: 'follows --election-timeout; off on a slow link',
   },
   {
     name: 'wal_receiver_timeout',
@@ -119,7 +120,8 @@ export const pgLeaderRows: readonly SettingRow[] = [
       const { failover, electionTimeoutMs } = readSettings(options);
       return `${failover === 'manual' ? readPatientMs(options) : electionTimeoutMs}ms`;
     },
-    why: 'follows --election-timeout',
+    onSlowLink: 0,
+    why: 'follows --election-timeout; off on a slow link',
   },
 ];
 
@@ -150,8 +152,18 @@ export const pgLogicalRows: readonly SettingRow[] = [
 ];
 
 export const pgMeshRows: readonly SettingRow[] = [
-  { name: 'wal_sender_timeout', value: '6s', why: 'a node notices a cut link' },
-  { name: 'wal_receiver_timeout', value: '6s', why: 'a node notices a cut link' },
+  {
+    name: 'wal_sender_timeout',
+    value: '6s',
+    onSlowLink: 0,
+    why: 'a node notices a cut link; off on a slow link',
+  },
+  {
+    name: 'wal_receiver_timeout',
+    value: '6s',
+    onSlowLink: 0,
+    why: 'a node notices a cut link; off on a slow link',
+  },
   {
     name: 'max_active_replication_origins',
     value: 100,

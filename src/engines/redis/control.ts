@@ -180,8 +180,9 @@ export class RedisControl implements LeaderControl {
     // Other masters ping less often, by default every 10 s.
     if (this.#view.isAttached) return isUp || isCopying;
     const state = [isUp, info.get('master_port'), info.get('slave_read_repl_offset')].join();
-    if (state !== this.#heard.state) this.#heard = { state, atMs: performance.now() };
-    const timeoutMs = readRedisMs(this.#view.readSetting().options, 'election-timeout');
+    const { options, isPatient } = this.#view.readSetting();
+    if (state !== this.#heard.state || isPatient) this.#heard = { state, atMs: performance.now() };
+    const timeoutMs = readRedisMs(options, 'election-timeout');
     return isCopying || (isUp && performance.now() - this.#heard.atMs < timeoutMs);
   }
 

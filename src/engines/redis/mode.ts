@@ -5,6 +5,7 @@ import { durationFrom, fixedWordOption, wordOption } from '../../replication/sha
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
+import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 const [sync] = pickLeaderOptions('sync');
 const [electionTimeout] = pickLeaderOptions('election-timeout');
@@ -86,6 +87,7 @@ export const redisLeaderMode: ServerMode = {
       : '--durability full needs --persistence aof, because only that file has every write.',
   findMisfit: ({ version }) =>
     Number.parseInt(version) < 7 ? `replab needs Redis 7.0 or newer, and this is ${version}.` : null,
+  lagging: () => laggingByLink,
   loadRecipe: async (given) =>
     (await import('./recipe.ts')).createRedisRecipe(given['failover'] === 'sentinel'),
 };

@@ -14,6 +14,7 @@ import { isRedisMaster } from './log-point.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 import { resolveRows } from '../../cluster/servers/setting-table.ts';
 import { redisLiveRows, redisProcessRows } from './setting-table.ts';
+import { endlessMs } from '../../cluster/servers/lagging.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */
 const masterName = 'replab';
@@ -23,11 +24,11 @@ const startMs = 30_000;
 /** Each step of a handover has this long, while the leader refuses writes. */
 const handoverMs = 5000;
 
-function listSentinelSettings({ members, options }: ServerSetting) {
+function listSentinelSettings({ members, options, isPatient }: ServerSetting) {
   const silenceMs = Math.ceil(readRedisMs(options, 'election-timeout'));
   return {
     quorum: majorityOf(members.length),
-    'down-after-milliseconds': silenceMs,
+    'down-after-milliseconds': isPatient ? endlessMs : silenceMs,
     // After a split vote, a Sentinel waits twice this long.
     'failover-timeout': 2 * silenceMs,
   };

@@ -10,6 +10,7 @@ import { parseSize } from '../../lib/size.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { formatRedisConfig } from './files.ts';
 import { readRedisMs, readRedisOption } from './mode.ts';
+import { endlessMs } from '../../cluster/servers/lagging.ts';
 
 const password: Omit<SettingRow, 'name'> = {
   value: '(the password of the cluster)',
@@ -58,7 +59,12 @@ export const redisLiveRows: readonly SettingRow<ServerView>[] = [
     owned: '--min-replicas',
   },
   { name: 'min-replicas-max-lag', value: readSilence, why: 'follows --election-timeout' },
-  { name: 'repl-timeout', value: (options) => readSilence(options) + 3, why: 'follows --election-timeout' },
+  {
+    name: 'repl-timeout',
+    value: (options) => readSilence(options) + 3,
+    onSlowLink: endlessMs / 1000,
+    why: 'follows --election-timeout; off on a slow link',
+  },
   {
     name: 'repl-ping-replica-period',
     value: 1,

@@ -1,12 +1,19 @@
 import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { EngineRow } from '../engine-row.ts';
+import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
+
+const lagging: Lagging = {
+  ...laggingByLink,
+  only: ['append', 'changes', 'state', 'store', 'hint', 'handoff', 'repaired'],
+  delaysChanges: ['members', 'settings'],
+};
 
 export const replabEngine: EngineRow = {
   name: 'replab',
   aliases: [],
   title: 'replab',
-  modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face }])),
+  modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face, lagging: () => lagging }])),
   database: null,
   sendsFrames: true,
   faultMisfits: {},

@@ -29,6 +29,13 @@ const faultWords: Readonly<Record<string, FaultWords>> = {
       return `put ${shape} on the link ${sayEnds(ends)}${sayIf(options.includes('--both'), ' and back')}`;
     },
   },
+  lag: {
+    noun: 'fault',
+    did: (target, [time]) => {
+      const who = { '@followers': 'the followers', '@all': 'all nodes' }[target] ?? sayNames(target);
+      return time === '--pause' ? `paused replication at ${who}` : `made ${who} lag by ${time}`;
+    },
+  },
   skew: { noun: 'fault', did: (node, options) => `skewed the clock of ${node}: ${sayOptions(options)}` },
   limit: { noun: 'fault', did: (node, [rate]) => `limited ${node} to a rate of ${rate}` },
   disk: {

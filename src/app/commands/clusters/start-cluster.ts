@@ -23,6 +23,7 @@ import { requireInstallation } from '../../../cluster/servers/require-engine.ts'
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
+import { startLag } from './start-lag.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -72,7 +73,8 @@ export async function startCluster(
     const set = await withSettings(context, launched, given);
     const snapshot = (await makeBaseline?.(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
-    return { ...launched, snapshot, kind, verified };
+    const lagged = await startLag(context, launched.client, kind, options.lag);
+    return { ...launched, snapshot: lagged ?? snapshot, kind, verified };
   } catch (error) {
     await endStarted(context, launched);
     throw error;

@@ -10,6 +10,7 @@ import { presetNames } from './regions.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
 import { addressOptions } from './address-options.ts';
+import { lagOption } from './start-lag.ts';
 
 /** `--engine`, an option of `up`. */
 const engineOption = withCompletion(
@@ -60,6 +61,7 @@ export const startOptions = {
     'COMMAND',
     'run a shell command after --init, such as your migrations; `reset` returns to its result',
   ),
+  lag: lagOption,
   env: envOption,
   file: withCompletion(
     files,

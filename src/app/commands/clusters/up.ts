@@ -14,6 +14,7 @@ import { describeVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { startOptions } from './up-options.ts';
 import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
+import { describeStartLag } from './start-lag.ts';
 
 /** The name of the cluster if the user gives none. */
 const defaultName = 'c1';
@@ -97,11 +98,15 @@ function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, snapshot }
   };
 }
 
-function upText({ kind, kept, migrated, reaped, verified, snapshot }: StartedCluster, style: Style): string {
+function upText(
+  { kind, spec, kept, migrated, reaped, verified, snapshot }: StartedCluster,
+  style: Style,
+): string {
   const warnings = kind.face.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const { warning } = kind.engine;
   const notes = [
     ...describeVerifiedLinks(verified, style),
+    ...describeStartLag(kind.lagging(spec.options), snapshot),
     ...(warning === undefined ? [] : [style.caution(warning)]),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),

@@ -63,7 +63,7 @@ export function faultCommand(spec: FaultCommand): Command {
         const target = meant.includes('@')
           ? expandSelectors(meant, await cluster.freshSnapshot(), context)
           : args.target;
-        const fault = understood(kind, [target, ...wordsOf(words, given)], args.target, cluster);
+        const fault = understandFault(kind, [target, ...wordsOf(words, given)], args.target, cluster);
         const forMs = given['for'] as number | null;
         return injectFault(cluster, { fault, forMs, add: given['add'] === true, does: doneText });
       }),
@@ -77,10 +77,12 @@ export interface AskedFault {
   readonly add?: boolean;
   /** Describes the effect of the fault, for people. */
   readonly does: (fault: FaultParams, answer: Methods['fault']['result']) => string;
+  /** Sentences that warn of other effects. */
+  readonly notes?: readonly string[];
 }
 
 export async function injectFault(cluster: ClusterConnection, asked: AskedFault): Promise<DocumentResult> {
-  const { fault, forMs, add, does } = asked;
+  const { fault, forMs, add, does, notes = [] } = asked;
   const answer = await cluster.request('fault', {
     fault,
     ...(add && { add }),
@@ -93,7 +95,11 @@ export async function injectFault(cluster: ClusterConnection, asked: AskedFault)
     kind: 'document',
     json,
     text: (style) =>
-      `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
+      [
+        `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}`,
+        ...notes.map((note) => style.caution(note)),
+        style.dim(`event ${answer.event}`),
+      ].join('\n'),
     next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
   };
 }
@@ -119,7 +125,7 @@ function wordsOf(
   });
 }
 
-function understood(
+export function understandFault(
   kind: FaultKindName,
   words: readonly string[],
   typed: string,

@@ -33,6 +33,7 @@ function describeTraffic({ byClass, bytes, payload }: HitView, frames: number): 
 /** `2 connections reset`, or for a fault on a node `40 requests` or `350ms wait`. The end of the name is the unit. */
 function countText(name: string, number: number): string {
   if (name === 'reset') return `${count(number, 'connection')} reset`;
+  if (name === 'behindMs') return `behind for ${formatDuration(number)}`;
   const [, what] = /^(.+)Ms$/.exec(name) ?? [];
   if (what !== undefined) return `${formatDuration(number)} ${what}`;
   const words =
@@ -55,6 +56,7 @@ const holding = ['partition', 'cut', 'isolate'];
 export function effectText(hit: HitView, text: string): string {
   if (listHits(hit).length === 0) return 'it affected nothing';
   const { refused = 0, reset = 0, closedPorts = 0 } = hit.counts;
+  if ('behindMs' in hit.counts) return `it kept nodes ${hitText(hit)}`;
   if (isOnNode(hit) && refused > 0) return `it refused ${count(refused, 'write')}`;
   const endings = [
     ...(reset > 0 ? [`reset ${count(reset, 'connection')}`] : []),

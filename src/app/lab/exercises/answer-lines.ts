@@ -39,6 +39,7 @@ const acting: Readonly<Record<string, string>> = {
   isolate: 'reset for',
   link: 'both delay jitter latency scale bandwidth loss duplicate reorder lane class add for',
   heal: '',
+  lag: 'pause for',
   skew: 'offset drift monotonic-drift for',
   limit: 'for',
   disk: 'for',

@@ -19,6 +19,7 @@ import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { BaselineControl } from '../../../cluster/servers/baseline-control.ts';
 import { preparePgCopy } from '../baseline.ts';
 import { createTemplateReset } from './templates.ts';
+import type { ServerPace } from '../../../cluster/servers/lagging.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -36,6 +37,7 @@ export class PhysicalControl implements LeaderControl {
   #source: NodeId | null = null;
   #hold: 'read-only' | 'closed' | null = null;
   readonly #reloads = new SerialQueue();
+  #applyDelay: ServerPace['applyDelay'];
   #keys = 0;
   #needsCopy = false;
   #pause: { readonly applied: number; readonly reason: string | null } | null = null;
@@ -79,12 +81,17 @@ export class PhysicalControl implements LeaderControl {
 
   async configure(): Promise<void> {
     if (this.#view.isAttached) return;
-    await this.#reloads.run(() => {
+    await this.#reloads.run(async () => {
+      const { applyDelay } = this.#view.readSetting();
+      // A shorter delay must not let writes through before the pause.
+      if (applyDelay === 'paused') await this.#paceReplay(applyDelay);
       const settings = {
         ...listPhysicalSettings(this.#node, this.#source),
         ...(this.#hold !== null && { default_transaction_read_only: 'on' }),
+        ...(typeof applyDelay === 'number' && { recovery_min_apply_delay: applyDelay }),
       };
-      return reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
+      await reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
+      await this.#paceReplay(applyDelay);
     });
   }
 
@@ -121,6 +128,21 @@ export class PhysicalControl implements LeaderControl {
       this.#pause = { applied, reason: own === undefined ? null : reason };
     }
     return { stopped: this.#pause?.reason ?? null };
+  }
+
+  /** It acts only on a change, so that a pause by hand stays. */
+  async #paceReplay(applyDelay: ServerPace['applyDelay']): Promise<void> {
+    if (applyDelay === this.#applyDelay) return;
+    const line = this.#lines.steps;
+    // The postmaster passes a reload on to the process that replays only after this connection has got it.
+    const [row] = await line.query("select pid from pg_stat_activity where backend_type = 'startup'");
+    const replayer = row === undefined ? null : identify(Number(row['pid']));
+    if (replayer !== null) killIdentity(replayer, 'SIGHUP');
+    if (applyDelay === 'paused' || this.#applyDelay === 'paused')
+      await line.query(
+        `select pg_wal_replay_${applyDelay === 'paused' ? 'pause' : 'resume'}() where pg_is_in_recovery()`,
+      );
+    this.#applyDelay = applyDelay;
   }
 
   async #setSource(source: NodeId | null): Promise<void> {

@@ -50,7 +50,8 @@ export async function awaitJoin(
       if (view === undefined)
         throw new ReplabError('no-such-node', { ...facts, nodes: nodes.map(({ id }) => id).join(', ') });
       const missing = isDown(view) ? `${node} is ${view.state}` : findMissing(snapshot)?.text;
-      if (missing === undefined) return null;
+      // A new node begins to lag only after it has joined.
+      if (missing === undefined || snapshot.faults.some(({ lag }) => lag?.nodes.includes(node))) return null;
       progress(missing);
       const reached = view.replicas.map(({ copy, applied }) => `${copy?.bytes} ${applied?.index}`).join();
       if (reached !== last.reached) last = { reached, atMs: performance.now() };

@@ -106,7 +106,7 @@ class LeaderKeeper {
 
   change(change: LeaderChange, onPromoted?: (changed: ChangedLeader) => void): Promise<ChangedLeader> {
     this.#waiting += 1;
-    return this.#changes.run(async () => {
+    const carryOut = async (): Promise<ChangedLeader> => {
       try {
         // An order that still runs could point the new leader at the old one.
         await within(this.#reconciler.settle(), followMs);
@@ -118,7 +118,8 @@ class LeaderKeeper {
         this.#waiting -= 1;
         this.#detector.forget();
       }
-    });
+    };
+    return this.#changes.run(() => this.#world.faults.pacer.withoutLag(carryOut));
   }
 
   /** Waits only for nodes that can follow: not for those that are cut off, stay out, or lead without fencing. */

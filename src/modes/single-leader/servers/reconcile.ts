@@ -53,7 +53,9 @@ export class Reconciler {
     const last = this.#last.get(id);
     const isNew = last?.situation !== situation;
     const follows = hasRightSource && (status.hearsSource || status.copy !== null || status.stopped !== null);
-    if (!follows && !isNew && performance.now() - last.atMs < repeatMs) return false;
+    // Another order would interrupt a handshake on a slow link.
+    const isSlow = hasRightSource && !isForked && this.#world.faults.pacer.paceOf(id).isPatient === true;
+    if (!follows && !isNew && (isSlow || performance.now() - last.atMs < repeatMs)) return false;
     this.#last.set(id, { situation, atMs: performance.now() });
     // A server that has just got the right source needs time to connect.
     return !follows && !(isNew && hasRightSource && !isForked);

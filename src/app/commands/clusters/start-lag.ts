@@ -1,0 +1,49 @@
+import type { ControlClient } from '../../../cluster/control/client.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { longestLagMs } from '../../../faults/lag.ts';
+import { exactDuration, parseDuration } from '../../../lib/duration.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { Context } from '../command.ts';
+import { text, UsageError } from '../params.ts';
+import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
+import type { Lagging } from '../../../cluster/servers/lagging.ts';
+
+export const lagOption = text(
+  'DURATION',
+  'make the followers this late, after the set-up and after each `reset`; see `replab lag`',
+  (given) => {
+    if ((readMs(given) ?? Infinity) <= longestLagMs) return given;
+    throw new UsageError(`a duration of at most ${exactDuration(longestLagMs)}, such as 1s`);
+  },
+);
+
+/** `--lag 0` turns off the lag of replab.yaml. */
+function readMs(given: string): number | null {
+  return given === '0' || given === 'none' ? 0 : parseDuration(given);
+}
+
+/** Returns a snapshot with the lag; null if none is asked for. Without a single leader, every node is late. */
+export async function startLag(
+  { signal, progress }: Context,
+  client: ControlClient,
+  { face }: ClusterKind,
+  given: string | null,
+): Promise<Snapshot | null> {
+  const delayMs = Math.ceil(readMs(given ?? '0')!);
+  if (delayMs === 0) return null;
+  progress('beginning the lag');
+  const fault = { kind: 'lag', target: 'leader' in face.roles ? '@followers' : '@all', delayMs } as const;
+  await client.request('fault', { fault, isStanding: true }, { signal });
+  return await client.request('snapshot', { fresh: false }, { signal });
+}
+
+export function describeStartLag(lagging: Lagging, snapshot: Snapshot): readonly string[] {
+  return snapshot.faults.flatMap(({ id, text: fault, lag }) =>
+    lag === undefined
+      ? []
+      : [
+          `${id}  ${fault}: ${describeLagEffect(lagging, lag.nodes, false)}`,
+          ...listLagCaveats(lagging, snapshot, false),
+        ],
+  );
+}

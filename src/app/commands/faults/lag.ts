@@ -1,0 +1,68 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { longestLagMs } from '../../../faults/lag.ts';
+import { parseDuration } from '../../../lib/duration.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { flag, optional, required, withCompletion } from '../params.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { forOption, injectFault, understandFault } from './fault-command.ts';
+
+export const lagCommand = defineCommand({
+  name: 'lag',
+  summary: 'make followers apply each write late, or not at all',
+  notes: [
+    'Standbys of PostgreSQL and MariaDB receive each write at once and apply it late, so the usual lag queries see the lag, and a failover loses nothing. Other nodes get their writes over a delayed link. `replab engines NAME` says which.',
+    '`@followers` and `all` stay with the role, also through a failover and for new nodes. Other selectors mean the nodes that they match now. A lag that names a node wins over the lag of its role. A leader does not lag, unless the cluster has several.',
+    'A follower that restarts, or gets a new leader, first catches up and then lags again. `heal` ends the lag. `replab help fault-kinds` has the details.',
+  ],
+  args: {
+    nodes: withCompletion(nodeWords, required('NODES', '@followers, all, or nodes such as n2,n3')),
+    time: optional('DURATION', 'how late each write is, at most 1h'),
+  },
+  options: { pause: flag('apply no write until the fault ends'), ...forOption },
+  look: () => ['faults'],
+  // On etcd the delay has to grow first.
+  waitMs: ({ args }) => Math.min(parseDuration(args.time ?? '') ?? 0, longestLagMs),
+  examples: [
+    { run: 'replab lag @followers 2s', does: 'reads at every follower are 2 s old' },
+    { run: 'replab lag n2 --pause', does: 'n2 keeps answering with the data that it has now' },
+    { run: 'replab lag n3 500ms --for 10s', does: 'n3 is late for ten seconds' },
+  ],
+  run(context, { args: { nodes, time }, options }) {
+    if (parseDuration(nodes) !== null && time === null)
+      throw usageError('lag', `Name the nodes before the time, as in \`replab lag @followers ${nodes}\`.`);
+    return withCluster(context, async (cluster) => {
+      const snapshot = await cluster.freshSnapshot();
+      const target = chooseTarget(nodes, cluster, snapshot, context);
+      const words = [target, ...(time === null ? [] : [time]), ...(options.pause ? ['--pause'] : [])];
+      const fault = understandFault('lag', words, nodes, cluster);
+      const lagging = cluster.kind.lagging(cluster.spec.options);
+      if (lagging.growsSlowly === true)
+        context.progress('raising the delay slowly, so that no election begins');
+      return await injectFault(cluster, {
+        fault,
+        forMs: options.for,
+        does: (_, answer) => describeLagEffect(lagging, answer.nodes, options.pause),
+        notes: listLagCaveats(lagging, snapshot, options.pause),
+      });
+    });
+  },
+});
+
+function chooseTarget(
+  word: string,
+  { kind }: ClusterConnection,
+  snapshot: Snapshot,
+  context: Context,
+): string {
+  if (word === 'all' || word === '@all') return '@all';
+  const isRole = word === '@followers' || word === '@follower';
+  // With one leader, the role may be empty for now.
+  if (isRole && 'leader' in kind.face.roles) return '@followers';
+  const nodes = selectNodes([word], snapshot, context);
+  return isRole ? '@followers' : nodes.join();
+}
