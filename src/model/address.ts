@@ -1,4 +1,4 @@
-import { exactDuration, longestTimerMs, parseDuration } from '../lib/duration.ts';
+import { longestTimerMs, parseDuration } from '../lib/duration.ts';
 
 /** What the cluster address does when the leader changes: the value of `--address`. */
 export type AddressBehaviour =
@@ -37,6 +37,7 @@ export const noAddressConnections: AddressConnections = {
 };
 
 export const defaultAddressBehaviour = 'close';
+export const addressBehaviourWords = ['close', 'stale', 'stale:30s', 'silent'];
 export const addressBehaviourForms = 'close, stale, silent, or stale with a time, such as stale:30s';
 
 export function parseAddressBehaviour(text: string): AddressBehaviour | null {
@@ -44,9 +45,4 @@ export function parseAddressBehaviour(text: string): AddressBehaviour | null {
   if (text === 'stale') return { kind: text, forMs: 10_000 };
   const forMs = text.startsWith('stale:') ? parseDuration(text.slice('stale:'.length)) : null;
   return forMs === null || forMs > longestTimerMs ? null : { kind: 'stale', forMs };
-}
-
-export function describeAddressBehaviour(behaviour: AddressBehaviour): string {
-  if (behaviour.kind === 'stale') return `follows a new leader ${exactDuration(behaviour.forMs)} late`;
-  return behaviour.kind === 'silent' ? 'old connections hear nothing' : 'resets old connections';
 }

@@ -20,7 +20,7 @@ import {
   type Settings,
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
-import type { Duration, Fault, FaultOptions, ClusterOptions, ProgramOptions } from './options.ts';
+import type { Duration, Fault, FaultOptions, UrlOptions, ClusterOptions, ProgramOptions } from './options.ts';
 import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
 
 /**
@@ -117,10 +117,9 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   }
 
   /** The URL, with the password, for a client of the engine. Without a node, it always leads to the current leader. */
-  async url(
-    node?: string,
-    options: { readonly from?: string; readonly direct?: boolean } = {},
-  ): Promise<string> {
+  async url(nodeOrOptions?: string | UrlOptions, ofNode: UrlOptions = {}): Promise<string> {
+    const [node, options] =
+      typeof nodeOrOptions === 'object' ? [undefined, nodeOrOptions] : [nodeOrOptions, ofNode];
     const { document } = await this.run([
       'url',
       ...(node === undefined ? [] : [node]),

@@ -32,7 +32,14 @@ export type {
 } from './client.ts';
 export { ReplabError };
 export { Cluster } from './cluster.ts';
-export type { ClusterOptions, Fault, FaultOptions, ProgramOptions, UpOptions } from './options.ts';
+export type {
+  ClusterOptions,
+  Fault,
+  FaultOptions,
+  ProgramOptions,
+  UpOptions,
+  UrlOptions,
+} from './options.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';

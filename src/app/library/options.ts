@@ -42,6 +42,10 @@ interface ClusterFields {
   readonly preset?: string;
   /** The way in which a silent leader is replaced. */
   readonly failover?: 'manual' | 'naive' | 'quorum';
+  /** What happens to connections at an old leader: they are reset, they stay, or they hear nothing more. */
+  readonly address?: 'close' | 'stale' | `stale:${string}` | 'silent';
+  /** The port of the cluster address. */
+  readonly port?: number;
   readonly durability?: 'normal' | 'full';
   /** The regions: `eu,us,ap`, or `eu:n1,n2/us:n3`. `latency`: a preset, `150ms`, `eu:us=80ms,…`, or a file. */
   readonly regions?: string;
@@ -61,6 +65,15 @@ interface ClusterFields {
   /** After how long a node ends a request of SQL. */
   readonly sqlTimeLimit?: Duration;
 }
+
+/** The options of `replab url`. */
+export type UrlOptions = {
+  readonly from?: string;
+  readonly direct?: boolean;
+  /** The address that leads to the followers. */
+  readonly replicas?: boolean;
+  readonly format?: 'url' | 'hosts' | 'jdbc' | 'jdbc-hosts';
+};
 
 /** A duration as on the command line: `250ms`, `10s`, `1m`. */
 export type Duration = string;

@@ -4,6 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
 import type { Lagging } from './lagging.ts';
+import type { UrlForms } from './url-forms.ts';
 
 /**
  * One mode on one engine. A process resolves it once, and hands it down. A client and a supervisor each add the code
@@ -49,6 +50,7 @@ export interface Engine {
   /** The values of `--database`. Absent if the engine has only one space of keys. */
   readonly databaseNames?: { readonly pattern: RegExp; readonly expected: string; readonly fallback: string };
   readonly variables: ClientVariables;
+  readonly urlForms?: UrlForms;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
 }

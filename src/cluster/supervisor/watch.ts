@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { MethodCall } from '../control/server.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
+import { noAddressConnections } from '../../model/address.ts';
 
 /** The shortest interval. People cannot see more, and a number from the socket must not keep the supervisor busy. */
 const leastEveryMs = 50;
@@ -59,6 +60,7 @@ export function gistOf(snapshot: Snapshot): string {
     ...snapshot,
     seq: 0,
     tMs: 0,
+    addressConnections: noAddressConnections,
     nodes: snapshot.nodes.map(gistOfNode),
     links: odd.map((link) => ({ ...link, connections: 0, bytes: 0, frames: 0 })),
   } satisfies Snapshot);

@@ -17,6 +17,16 @@ export const postgresEngine = defineServerEngine({
     fallback: 'postgres',
   },
   login: { user: 'postgres', database: 'postgres' },
+  urlForms: {
+    hostQuery: { leader: 'target_session_attrs=read-write', replicas: 'target_session_attrs=prefer-standby' },
+    jdbc: {
+      scheme: 'jdbc:postgresql',
+      hostQuery: {
+        leader: 'targetServerType=primary',
+        replicas: 'targetServerType=preferSecondary&loadBalanceHosts=true',
+      },
+    },
+  },
   variables: {
     url: 'DATABASE_URL',
     list: ({ host, port, user, password, database }) => ({

@@ -1,5 +1,6 @@
 import {
   addressBehaviourForms,
+  addressBehaviourWords,
   defaultAddressBehaviour,
   parseAddressBehaviour,
 } from '../../../model/address.ts';
@@ -10,7 +11,7 @@ import { fixed } from '../shared/completes.ts';
 export const addressOptions = {
   address: {
     ...withCompletion(
-      fixed('close', 'stale', 'stale:30s', 'silent'),
+      fixed(...addressBehaviourWords),
       text(
         'close|stale|silent',
         'what happens to connections at an old leader: they are reset; they stay, and new ones go there for 10s (or stale:30s); they hear nothing more',

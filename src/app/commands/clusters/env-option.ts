@@ -17,6 +17,7 @@ const urlOptions = new Map<string, NamedUrl['options']>([
   ['admin', { admin: '' }],
   ['hosts', { format: 'hosts' }],
   ['jdbc', { format: 'jdbc' }],
+  ['jdbc-hosts', { format: 'jdbc-hosts' }],
 ]);
 
 /** Users also name a URL by its usual variable: `--env READ_URL=REPLICA_URL`. */

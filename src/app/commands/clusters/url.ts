@@ -6,14 +6,17 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { regionWords } from '../shared/completes.ts';
-import { withCompletion, flag, text, optionalNode } from '../params.ts';
+import { withCompletion, flag, oneOf, text, optionalNode } from '../params.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import type { ClientPlace } from '../../../model/place.ts';
+import { reformatUrl, urlFormats, type HostChoice } from './url-formats.ts';
 
 export const urlCommand = defineCommand({
   name: 'url',
   summary: 'print the URL, with the password, at which your own programs reach the cluster or a node',
   notes: [
     'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
+    'With `--replicas`, new connections go to the followers in turn, and to the leader only while no follower runs. `replab help failovers` describes both addresses and the formats.',
     'The port of `--direct` can change when the node starts again.',
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
     'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
@@ -25,6 +28,12 @@ export const urlCommand = defineCommand({
       text('REGION', 'the region of the client; without it, there is no distance'),
     ),
     replicas: flag('the address that spreads connections over the followers'),
+    format: oneOf(
+      'FORMAT',
+      'url; hosts: with all nodes, for a client that chooses; jdbc; or jdbc-hosts',
+      urlFormats,
+      'url',
+    ),
     direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
     sentinel: flag(
       "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",
@@ -32,14 +41,25 @@ export const urlCommand = defineCommand({
   },
   examples: [
     { run: 'replab url', does: 'the URL that follows the leader' },
+    { run: 'replab url --replicas', does: 'the URL that leads to the followers' },
+    { run: 'replab url --format hosts', does: 'the form that names all nodes' },
     { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
   ],
-  async run(context, { args, options: { from, replicas, direct, sentinel } }) {
+  async run(context, { args, options: { from, replicas, format, direct, sentinel } }) {
     if (sentinel && (direct || from !== null))
       throw usageError('url', '--sentinel takes neither --direct nor --from.');
+    if (sentinel && (replicas || format !== 'url'))
+      throw usageError('url', '--sentinel takes neither --replicas nor --format.');
+    if (replicas && args.node !== null) throw usageError('url', 'Use either --replicas or a node.');
     if (direct && args.node === null) throw usageError('url', '--direct needs a node, such as n1.');
     if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
     return await withCluster(context, async (cluster) => {
+      const { urlForms = {}, name: engine } = cluster.kind.engine;
+      if (format.startsWith('jdbc') && urlForms.jdbc === undefined)
+        throw new ReplabError('unsupported', {
+          detail: `the engine ${engine} has no JDBC driver`,
+          advice: 'Leave out --format, or use --format hosts.',
+        });
       const place = placeIn(cluster, from);
       const snapshot = await cluster.freshSnapshot();
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
@@ -49,7 +69,7 @@ export const urlCommand = defineCommand({
           snapshot.nodes.filter(({ id }) => id === (node ?? id)),
         );
       const view = snapshot.nodes.find(({ id }) => id === node);
-      const shared = (replicas ? (snapshot.replicaAddresses ?? []) : snapshot.addresses).filter(
+      const shared = (replicas ? requireReplicaAddresses(snapshot) : snapshot.addresses).filter(
         ({ region }) => region === from,
       );
       if (view === undefined && shared.length !== 1)
@@ -59,12 +79,35 @@ export const urlCommand = defineCommand({
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
       const target = { node: node ?? snapshot.nodes[0]!.id, address };
-      const { url, httpHost } = cluster.kind.access.revealUrl(cluster, target);
+      const { url: plain, httpHost } = cluster.kind.access.revealUrl(cluster, target);
+      const choice = node === null && format.endsWith('hosts') ? listHosts(snapshot, place, replicas) : null;
+      const url = reformatUrl(plain, format, urlForms, choice);
       const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };
       return { kind: 'document', json, text: () => url };
     });
   },
 });
+
+function requireReplicaAddresses({ cluster, replicaAddresses }: Snapshot): Snapshot['addresses'] {
+  if (replicaAddresses !== undefined) return replicaAddresses;
+  throw new ReplabError('unsupported', {
+    detail: `an older replab has started the cluster ${cluster}, without an address of the followers`,
+    advice: `Start it again: \`replab down -c ${cluster} --keep\`, then \`replab up -c ${cluster}\`.`,
+  });
+}
+
+/** Nodes that are down count too, because they keep their ports. */
+function listHosts(snapshot: Snapshot, place: ClientPlace, replicas: boolean): HostChoice {
+  const { writers, roles } = snapshot.health.shards[0]!;
+  const followers = roles['followers']?.length ? roles['followers'] : writers.slice(1);
+  const toAddresses = (nodes: readonly string[]): readonly string[] =>
+    nodes.flatMap((id) => targetIn(snapshot, id, place)?.address ?? []);
+  return {
+    role: replicas ? 'replicas' : 'leader',
+    all: toAddresses(snapshot.nodes.map(({ id }) => id)),
+    fitting: toAddresses(replicas ? followers : writers),
+  };
+}
 
 function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): DocumentResult {
   const sentinels = nodes.flatMap(({ id: node, address: { sentinel: address } }) =>

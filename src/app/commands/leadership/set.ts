@@ -17,6 +17,8 @@ import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 import { findMode } from '../../../replication/modes.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import { addressBehaviourForms, parseAddressBehaviour } from '../../../model/address.ts';
 
 const presetPrefix = 'preset=';
 
@@ -25,6 +27,7 @@ export const setCommand = defineCommand({
   summary: 'list or change the settings of a running cluster',
   notes: [
     'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. The other modes have no common log: replab tells each node, and no fault affects that.',
+    '`address` is the option of `up`. It belongs to no log, and applies at once: see `replab help failovers`.',
     ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],
@@ -58,7 +61,7 @@ export const setCommand = defineCommand({
         ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, cluster.kind, 'set'),
         ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
       };
-      const { before, ...answer } = await cluster.request('set', { settings });
+      const { before, ...answer } = await changeSettings(cluster, settings);
       const json = { schema: 'replab.set/1', cluster: cluster.name, ...answer };
       return {
         kind: 'document',
@@ -82,8 +85,27 @@ export const setCommand = defineCommand({
   },
 });
 
+/** The nodes come first, so that the address stays as it is if they refuse. */
+async function changeSettings(
+  cluster: ClusterConnection,
+  { address, ...settings }: Readonly<Record<string, string>>,
+): Promise<Methods['set']['result']> {
+  if (address === undefined) return await cluster.request('set', { settings });
+  const ofNodes = Object.keys(settings).length === 0 ? null : await cluster.request('set', { settings });
+  const { changed, event, before } = await cluster.request('address', { behaviour: address });
+  return {
+    changed: changed || ofNodes?.changed === true,
+    event,
+    settings: { ...ofNodes?.settings, address },
+    before: { ...ofNodes?.before, address: before },
+    at: ofNodes?.at ?? null,
+    positions: ofNodes?.positions ?? [],
+  };
+}
+
 async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
-  const { options: settings } = await cluster.freshSnapshot();
+  const { options, addressBehaviour: address } = await cluster.freshSnapshot();
+  const settings = { ...options, ...(address !== undefined && { address }) };
   const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
   const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };
   return { kind: 'document', json, text: (style) => table(['SETTING', 'VALUE'], rows, style) };
@@ -92,9 +114,10 @@ async function listSettings(cluster: ClusterConnection): Promise<DocumentResult>
 /** Refuses `set sync 1` and `set x 1`, and suggests `sync=1` and `put x 1`. */
 function refusePair([name = '', value, ...more]: readonly string[], known: readonly OptionSpec[]): void {
   if (value === undefined || more.length > 0 || name.includes('=') || value.includes('=')) return;
-  const meant = known.some((option) => option.name === name)
-    ? `${name}=${value}`
-    : `put ${quoteWord(name)} ${quoteWord(value)}`;
+  const meant =
+    name === 'address' || known.some((option) => option.name === name)
+      ? `${name}=${value}`
+      : `put ${quoteWord(name)} ${quoteWord(value)}`;
   const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
   throw usageError('set', message);
 }
@@ -122,6 +145,10 @@ function parseSetting(
       .map((one) => one.name)
       .join(', '),
   };
+  if (name === 'address') {
+    if (parseAddressBehaviour(value) !== null) return [name, value];
+    throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${addressBehaviourForms}` });
+  }
   if (option === undefined)
     throw new ReplabError('bad-setting', { ...facts, ...explainUnknown(name, value, known, spec) });
   const expected = option.check(value, nodes);
@@ -147,7 +174,17 @@ function parseSetting(
 }
 
 /** The options of `up` that belong to no mode. */
-const clusterShape = ['mode', 'engine', 'nodes', 'shards', 'regions', 'latency', 'durability', 'recording'];
+const clusterShape = [
+  'mode',
+  'engine',
+  'nodes',
+  'shards',
+  'regions',
+  'latency',
+  'durability',
+  'recording',
+  'port',
+];
 
 function explainUnknown(
   name: string,

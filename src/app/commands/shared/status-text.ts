@@ -1,7 +1,7 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { clientAt } from '../../../model/place.ts';
 import { eachShard, shardCount } from '../../../model/shard-view.ts';
-import { formatDuration } from '../../../lib/duration.ts';
+import { exactDuration, formatDuration } from '../../../lib/duration.ts';
 import { fold } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
 import { faultTable } from './fault-text.ts';
@@ -11,11 +11,17 @@ import type { Style } from '../style.ts';
 import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
+import { parseAddressBehaviour } from '../../../model/address.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {
   const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
-  const about = [aboutLine(kind, snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
+  const about = [
+    aboutLine(kind, snapshot),
+    ...distanceLine(snapshot),
+    ...addressLine(snapshot),
+    ...behaviourLine(snapshot),
+  ];
   const parts = [
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
     nodeTable(kind, snapshot, style),
@@ -63,6 +69,18 @@ function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot): string {
 /** The line about a cluster begins with its database, if it has one. */
 export function listDatabase({ database }: Engine): readonly string[] {
   return database === null ? [] : [database.title];
+}
+
+/** Empty for the default of `--address`. */
+function behaviourLine({ addressBehaviour = '', addressConnections }: Snapshot): readonly string[] {
+  const behaviour = parseAddressBehaviour(addressBehaviour);
+  if (behaviour === null || behaviour.kind === 'close') return [];
+  const left = addressConnections?.atOldLeader ?? 0;
+  const effect =
+    behaviour.kind === 'stale' ? `moves ${exactDuration(behaviour.forMs)} late` : 'old connections hang';
+  return [
+    `address ${behaviour.kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'connection')} at an old leader`}`,
+  ];
 }
 
 /** `cluster address 127.0.0.1:41000`. Only `--json` has the addresses for clients in regions. */

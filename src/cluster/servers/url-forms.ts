@@ -1,0 +1,13 @@
+/** What the clients of an engine accept beside a URL with one host. */
+export interface UrlForms {
+  /** The query that makes a client choose among several hosts. Without it, clients take a list of URLs. */
+  readonly hostQuery?: QueryByRole;
+  readonly jdbc?: {
+    readonly scheme: string;
+    /** The scheme for several hosts, if it differs. */
+    readonly hostsScheme?: string;
+    readonly hostQuery?: QueryByRole;
+  };
+}
+
+type QueryByRole = Readonly<Record<'leader' | 'replicas', string>>;
