@@ -1,4 +1,6 @@
 import type { SeenEvent, ShownReplica } from './observer.ts';
+import type { NodeId } from './node-id.ts';
+import type { ModeOptions } from './protocol.ts';
 
 /** The facts about a mode that the page of a recorded run needs. */
 export interface ModePage {
@@ -10,6 +12,28 @@ export interface ModePage {
   /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
   countLost?(snapshot: object): number;
   createLossFinder?(life: RecordedLife): LossFinder;
+  /** Why a running node cannot get a write acknowledged; null if it can. Absent if a write needs no other node. */
+  findWriteObstacle?(situation: WriteSituation): WriteObstacle | null;
+}
+
+export interface WriteSituation {
+  readonly node: NodeId;
+  readonly members: readonly NodeId[];
+  /** The other nodes that have a process, and those of them that can confirm a write of `node`. */
+  readonly alive: readonly NodeId[];
+  readonly reached: readonly NodeId[];
+  readonly options: ModeOptions;
+  /** The last known fields of the leader; may be empty. */
+  readonly replica: ShownReplica;
+}
+
+export interface WriteObstacle {
+  /** A few words, such as `no majority`. */
+  readonly why: string;
+  /** Writes stop only after this time. */
+  readonly afterMs?: number;
+  /** Writes go on after this time. */
+  readonly forMs?: number;
 }
 
 /** A recording between two resets. */

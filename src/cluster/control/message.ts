@@ -5,6 +5,7 @@ import type { FaultParams } from '../../faults/fault.ts';
 import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
+import type { FailoverDrop } from '../../model/dropped-rows.ts';
 
 /**
  * A request on the control socket: newline-delimited JSON over a unix socket that only the user can open. Each request
@@ -268,6 +269,12 @@ export interface Methods {
   'load-stop': {
     params: { readonly id: string | null };
     result: Changed & { readonly id: string };
+    item: never;
+  };
+  /** Saves what the failovers of a real engine have dropped so far: see `drop-files.ts`. `unsaved`: the disk refused these. */
+  drops: {
+    params: Record<string, never>;
+    result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
   /** The running loads. */

@@ -61,6 +61,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'load-end': { id: v.string(), figures: jsonRecord(figure) },
   'load-start': { plan, withinMs: jsonInteger },
   'load-stop': { id: textOrNull },
+  drops: {},
   loads: {},
   down: { keep: v.boolean() },
 };

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerControl } from './server.ts';
+import type { LogTail } from '../../model/dropped-rows.ts';
 
 /** The steps from which the supervisor builds failovers on a real engine. */
 export interface LeaderControl extends ServerControl<ServerStatus> {
@@ -23,6 +24,18 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   knowsMembers?(running: number): Promise<boolean>;
   /** A follower leaves out the transaction that `stopped` describes. Absent if the engine cannot do that. */
   skip?(): Promise<void>;
+  /**
+   * Called on an old leader, which may be dead, when `next` has taken over at the offset `fork`. `last` is its last
+   * status. Absent if no failover drops a commit.
+   */
+  openTail?(last: ServerStatus, fork: number, next: LeaderControl): TailReader;
+}
+
+/** Reads the commits after a fork from the files of an old leader, and changes none of them. */
+export interface TailReader {
+  read(): Promise<LogTail>;
+  /** Under `sync`, the server answers no commit without its followers. */
+  readonly waitsForFollowers: boolean;
 }
 
 export interface FailoverSteps {

@@ -44,6 +44,8 @@ export interface ServerWorld extends Pick<ServerNode, 'awaitNode' | 'findNode'> 
   readSetting(node: NodeId): ServerSetting;
   linkPortOf(node: NodeId): number;
   reaches(a: NodeId, b: NodeId): boolean;
+  /** The start of a follower may rewind or replace its log. */
+  beforeFollowing?(node: NodeId): Promise<void>;
   planStart(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads' | 'isFirstStart'>;
 }
 
@@ -110,6 +112,7 @@ export class ServerProcess implements NodeProcess {
     const { recipe, user } = this.#world;
     const node = await this.#describeNode(init);
     const prober = this.#prober!;
+    if (node.source !== null) await this.#world.beforeFollowing?.(node.id);
     if (readdirSync(init.dir).length > 0) await recipe.sweep?.(init.dir);
     await user.adopt(init.dir);
     const commands = await recipe.prepare(node);

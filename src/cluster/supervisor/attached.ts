@@ -60,6 +60,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
       requireWritePermission(attached, cluster);
       return handlers['load-start'](params, call);
     },
+    drops: handlers.drops,
     'load-end': handlers['load-end'],
     'load-stop': handlers['load-stop'],
     node: refuse('end, pause or start its servers'),

@@ -86,6 +86,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       return await loads.start(plan, withinMs);
     },
     'load-stop': ({ id }) => loads.stop(id),
+    drops: async () => ({ unsaved: (await cluster.operator.settleDrops?.()) ?? [] }),
     loads: () => Promise.resolve({ loads: loads.running() }),
     down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
   };

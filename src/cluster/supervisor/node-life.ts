@@ -179,14 +179,19 @@ export class NodeLife {
     }
   }
 
-  async stop(process: NodeProcess): Promise<Acted> {
+  /** `rejoins`: the supervisor itself restarts the node, so that it can follow. */
+  async stop(process: NodeProcess, rejoins = false): Promise<Acted> {
     // A server closes its port some time before it ends.
     const refusing = this.#admitClients(process, false);
     this.#expectsEnd = true;
     await refusing;
     await process.stop();
     const { code, signal } = await process.exited;
-    return { ...unchanged, changed: true, event: this.emit('stopped', { code, signal }) };
+    return {
+      ...unchanged,
+      changed: true,
+      event: this.emit('stopped', { code, signal, ...(rejoins && { rejoins }) }),
+    };
   }
 
   #onExit(process: NodeProcess, { code, signal, reason }: NodeExit): void {

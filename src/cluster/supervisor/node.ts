@@ -120,7 +120,8 @@ export class ManagedNode {
     return this.#turns.run(async () => {
       if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
       this.#comesBack = only !== undefined;
-      const stopping = this.process === null ? Promise.resolve(null) : this.#life.stop(this.process);
+      const stopping =
+        this.process === null ? Promise.resolve(null) : this.#life.stop(this.process, this.#comesBack);
       const first = await stopping.finally(() => (this.#comesBack = false));
       const { event } = await this.#life.start();
       return { ...unchanged, changed: true, event: first?.event ?? event };

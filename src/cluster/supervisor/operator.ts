@@ -5,6 +5,7 @@ import type { Round } from './sampler.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { NextDisk } from './node-disk.ts';
+import type { FailoverDrop } from '../../model/dropped-rows.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
@@ -32,6 +33,11 @@ export interface ClusterOperator {
   planStart?(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads'>;
   /** Throws if the node could not start again with another disk. */
   refuseOtherDisk?(node: NodeId): void;
+  /**
+   * For real engines: saves what failovers have dropped, and returns what the disk has refused. `rejoining`: a node that
+   * is about to give up its log.
+   */
+  settleDrops?(rejoining?: NodeId): Promise<readonly FailoverDrop[]>;
   readonly members: MemberOperator;
 }
 

@@ -63,7 +63,7 @@ async function resetInPlace(
   const servers = cluster.nodes.flatMap((node) => findBaselineControl(node)?.inPlace ?? []);
   if (fingerprints === null || !isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
   try {
-    const event = beginLife(cluster, baseline);
+    const event = beginLife(cluster, baseline, true);
     await Promise.all(servers.map((server) => server.closeClients()));
     await servers[0]!.restore();
     return await resumeService(cluster, event, baseline, progress);
@@ -120,10 +120,18 @@ async function turnToNew(cluster: RunningCluster, baseline: BaselineRecord | und
  * With the new id, tokens from before the reset are refused. If the record cannot be written, nodes answer that the
  * writes behind these tokens are lost. Returns the number of the event.
  */
-function beginLife({ record, events }: RunningCluster, baseline: BaselineRecord | undefined): number {
+function beginLife(
+  { record, events }: RunningCluster,
+  baseline: BaselineRecord | undefined,
+  inPlace = false,
+): number {
   const life = newLife();
   record.tryChange({ life, ...(baseline && { baseline: { ...baseline, life } }) });
-  return events.append(null, 'reset', baseline === undefined ? {} : { baseline: true });
+  return events.append(
+    null,
+    'reset',
+    baseline === undefined ? {} : { baseline: true, ...(inPlace && { inPlace }) },
+  );
 }
 
 async function resumeService(

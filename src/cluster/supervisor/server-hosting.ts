@@ -61,6 +61,7 @@ async function loadRunner(
     linkPortOf: (node) => cluster().roster.addressesFor(node).clientPorts[node]!,
     reaches: (a, b) => isRunning(cluster(), b) && cluster().faults.linksPass(a, b),
     awaitNode: (id) => awaitNode(cluster(), id),
+    beforeFollowing: async (node) => void (await cluster().operator.settleDrops?.(node)),
     planStart: (node, control) => ({
       ...(cluster().operator.planStart?.(node, control) ?? { source: null, leads: false }),
       isFirstStart: record.now.servedLife !== record.now.life,

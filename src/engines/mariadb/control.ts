@@ -2,12 +2,15 @@ import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import { readSettings } from '../../replication/single-leader/settings.ts';
 import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
-import type { FailoverSteps, LeaderControl } from '../../cluster/servers/leader-control.ts';
+import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import { MariaAdmin } from './admin.ts';
 import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { prepareMariaServer } from './start.ts';
 import { mariaLeaderRows } from './setting-table.ts';
+import { within } from '../../cluster/servers/server-prober.ts';
+import { readBinlogTables } from './binlog-rows.ts';
+import { readBinlogTail } from './binlog-tail.ts';
 
 export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
   stopSignal: 'SIGTERM',
@@ -26,6 +29,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   /** It stays true while writes are held. */
   #leads = false;
   #wasDegraded = false;
+  #started: ServerNode | null = null;
 
   constructor(node: ServerView) {
     this.#node = node;
@@ -43,6 +47,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   }
 
   async begin(node: ServerNode): Promise<void> {
+    this.#started = node;
     this.#leads = false;
     await this.#admin.pace.change(node);
     const [channel] = await this.#admin.listChannels();
@@ -62,6 +67,15 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 
   digest(): ReturnType<LeaderControl['digest']> {
     return this.#admin.digest();
+  }
+
+  openTail(last: ServerStatus, fork: number, next: MariaLeaderControl): TailReader {
+    // Without an answer, columns have numbers in place of names.
+    const tables = within(readBinlogTables(next.#admin), 10_000).catch(() => null);
+    return {
+      read: () => readBinlogTail(this.#started!, last, fork, tables),
+      waitsForFollowers: next.#node.readSetting().options['on-sync-lost'] === 'block',
+    };
   }
 
   close(): void {

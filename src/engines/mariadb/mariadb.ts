@@ -117,6 +117,8 @@ async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null>
     if (path === null) return null;
     programs[name] = path;
   }
+  const binlog = findProgram(['mariadb-binlog'], env);
+  if (binlog !== null) programs['mariadb-binlog'] = binlog;
   const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };
 }

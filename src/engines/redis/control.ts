@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
-import type { FailoverSteps, LeaderControl } from '../../cluster/servers/leader-control.ts';
+import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import { RedisConnection, RedisLine } from './connection.ts';
 import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
@@ -16,6 +16,7 @@ import { resolveRows } from '../../cluster/servers/setting-table.ts';
 import { redisLiveRows } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
+import { AofMarks } from './aof-tail.ts';
 
 const hourMs = 3_600_000;
 
@@ -52,6 +53,7 @@ export class RedisControl implements LeaderControl {
   #heard = { state: '', atMs: 0 };
   #backlog: Promise<void> | null = null;
   #isHeld = false;
+  #marks: AofMarks | null = null;
 
   constructor(view: ServerView, hasSentinel: boolean) {
     this.#view = view;
@@ -65,6 +67,7 @@ export class RedisControl implements LeaderControl {
 
   async status(): Promise<ServerStatus> {
     const info = await this.#readInfo();
+    this.#marks?.note(info);
     const leads = isRedisMaster(info);
     const point = readRedisPoint(info);
     const source = leads
@@ -102,6 +105,7 @@ export class RedisControl implements LeaderControl {
   }
 
   async begin(node: ServerNode): Promise<void> {
+    this.#marks = new AofMarks(node, this.#line);
     this.#own = { dir: node.dir, resyncs: new ResyncWatcher(node) };
     await this.#sentinel?.awaitStart(node);
   }
@@ -119,6 +123,10 @@ export class RedisControl implements LeaderControl {
     const connection = await this.#slowLine.connect();
     const value = (await digestRedisContents(connection)).slice(0, 16);
     return { value, keys: countKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))) };
+  }
+
+  openTail(_last: ServerStatus, fork: number, next: RedisControl): TailReader {
+    return this.#marks!.openTail(fork, { endpoint: next.#view.endpoint, line: next.#line });
   }
 
   close(): void {

@@ -3,6 +3,7 @@ import type { Cell, ModeFields, ShownReplica } from '../observer.ts';
 import { noRepairCounts } from '../repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
 import { createGauge } from '../mode-page.ts';
+import { leaderlessSettings } from './settings.ts';
 
 const hintTotals = ['held', 'delivered', 'expired'];
 const repairTotals = [...Object.keys(noRepairCounts), 'rounds'];
@@ -18,6 +19,12 @@ export const leaderlessFields: ModeFields = {
       createGauge('Hints that each node holds', 'hints', ['hints', 'held']),
       createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
     ],
+    findWriteObstacle({ options, members, reached }) {
+      const { n, w, sloppy } = leaderlessSettings(options, members);
+      const missing = members.length - 1 - reached.length;
+      if (reached.length + 1 < w) return { why: 'no write quorum' };
+      return sloppy || n - missing >= w ? null : { why: 'some keys may lack a quorum' };
+    },
   },
   picture: {
     sketch(replica) {

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
+import { keepDrops } from '../status/lost/drops.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',
@@ -24,6 +25,7 @@ export const resetCommand = defineCommand({
   ],
   run: (context, { options }) =>
     withCluster(context, async (cluster) => {
+      await keepDrops(cluster);
       const answer = await cluster.request(
         'reset',
         options.empty ? { empty: true } : {},

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import { identify, killIdentity } from '../../../cluster/control/process-identity.ts';
 import type { ServerNode, ServerView } from '../../../cluster/servers/server.ts';
-import type { FailoverSteps, LeaderControl } from '../../../cluster/servers/leader-control.ts';
+import type { FailoverSteps, LeaderControl, TailReader } from '../../../cluster/servers/leader-control.ts';
 import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';
 import { PgLine } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
@@ -20,6 +20,9 @@ import type { BaselineControl } from '../../../cluster/servers/baseline-control.
 import { preparePgCopy } from '../baseline.ts';
 import { createTemplateReset } from './templates.ts';
 import type { ServerPace } from '../../../cluster/servers/lagging.ts';
+import { within } from '../../../cluster/servers/server-prober.ts';
+import { readDatabaseFacts } from './tail/fork-catalog.ts';
+import { readWalTail } from './tail/wal-tail.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -101,6 +104,15 @@ export class PhysicalControl implements LeaderControl {
       (keys) => (this.#keys = keys),
       this.#view.endpoint.database,
     );
+  }
+
+  openTail(last: ServerStatus, fork: number, next: PhysicalControl): TailReader {
+    // Now the new leader still has the tables of the fork. A test may drop them before the old leader ends.
+    const line = new PgLine(buildPgControlEndpoint(next.#view));
+    const facts = within(line.connect().then(readDatabaseFacts), 10_000)
+      .catch(() => null)
+      .finally(() => line.close());
+    return { read: () => readWalTail(this.#node, last, fork, facts), waitsForFollowers: true };
   }
 
   close(): void {

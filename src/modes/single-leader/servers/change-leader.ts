@@ -118,12 +118,16 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
     if (mark === null) throw new ReplabError('node-silent', { cluster: world.spec.name, node: old.id });
     const look = await lookUntil(world, handoverMs, (one) => hasAll(one, mark));
     if (!hasAll(look, mark)) throw refuseHandover(world, look, mark, id);
-    const promoted = await promoteServer(world, look, findServer(look, id)!, { handover: true });
+    const promoted = await promoteServer(world, look, findServer(look, id)!, { handover: true }, heldAtMs);
     world.handedOver.add(old.id);
     return { ...promoted, from: old.id, replaced: old.id, heldMs: Math.round(performance.now() - heldAtMs) };
   } catch (error) {
     if (readLeaderRecord(world).node === old.id)
       await finishStep(old.control.steps!.holdWrites(false)).catch(() => {});
+    world.events.append(id, 'promote-failed', {
+      why: error instanceof ReplabError ? error.code : messageOf(error),
+      heldMs: Math.round(performance.now() - heldAtMs),
+    });
     throw error;
   }
 }
@@ -193,6 +197,7 @@ async function promoteServer(
   before: ServersLook,
   heir: LiveServer,
   fields: Readonly<Record<string, boolean>>,
+  heldAtMs?: number,
 ): Promise<ChangedLeader> {
   const { id, control, status } = heir;
   const event = world.events.append(id, 'promote', fields);
@@ -215,7 +220,11 @@ async function promoteServer(
       detail: failure ?? 'It does not answer as a leader',
     });
   const changed = describeChange(world, look, look.leader);
-  world.events.append(id, 'promoted', { epoch: changed.epoch, handover: fields['handover']! });
+  world.events.append(id, 'promoted', {
+    epoch: changed.epoch,
+    handover: fields['handover']!,
+    ...(heldAtMs !== undefined && { heldMs: Math.round(performance.now() - heldAtMs) }),
+  });
   return { ...changed, event };
 }
 

@@ -18,6 +18,7 @@ import { skipAtFollower } from './skip-transaction.ts';
 import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
+import { DropLedger } from './drop-ledger.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
 const followMs = 15_000;
@@ -46,6 +47,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
     refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
     promote,
+    settleDrops: (rejoining) => keeper.drops.settle(rejoining),
     skip: (node) => skipAtFollower(dependencies, node),
     members: createServerMembers(dependencies, promote),
     async set(settings, expected) {
@@ -75,6 +77,7 @@ async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<Ser
 
 /** Runs the changes of the leader one after the other. Between them, it acts on each round of probes. */
 class LeaderKeeper {
+  readonly drops: DropLedger;
   readonly #world: ChangeWorld;
   readonly #reconciler: Reconciler;
   readonly #detector: LeaderLossDetector;
@@ -90,6 +93,7 @@ class LeaderKeeper {
 
   constructor(dependencies: OperatorDependencies) {
     this.#world = { ...dependencies, detached: new Set(), handedOver: new Set() };
+    this.drops = new DropLedger(dependencies);
     this.#reconciler = new Reconciler(this.#world);
     this.#detector = new LeaderLossDetector(dependencies);
     const { sampler, events, record } = dependencies;
@@ -141,6 +145,7 @@ class LeaderKeeper {
     const isElecting = look.servers.some(({ control }) => control.elect !== undefined);
     if (isElecting) this.#noteElection(look);
     else if (look.leader?.id === readLeaderRecord(this.#world).node) this.#remember(look);
+    this.drops.note(look);
     if (isElecting || this.#waiting > 0) return;
     this.#reconciler.reconcile(look);
     const detection = this.#world.record.now.phase === 'ready' ? this.#detector.detect(look) : null;

@@ -10,6 +10,7 @@ import {
 } from '../../position.ts';
 import { epochView } from '../../position-view.ts';
 import { parseShards } from '../../token.ts';
+import { findLeaderObstacle } from './write-obstacle.ts';
 
 /** `unit`: the plural of what the log counts, such as `entries`. */
 export function createLeaderPage(unit: string): ModePage {
@@ -24,6 +25,7 @@ export function createLeaderPage(unit: string): ModePage {
     countLost: ({ lost }: { readonly lost?: { readonly acknowledged: number | null } }) =>
       lost?.acknowledged ?? 0,
     createLossFinder,
+    findWriteObstacle: findLeaderObstacle,
   };
 }
 

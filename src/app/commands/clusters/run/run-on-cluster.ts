@@ -27,6 +27,9 @@ import {
   startUserProgram,
 } from '../user-program.ts';
 import { passSignals } from './pass-signals.ts';
+import { describeRun } from './summary-text.ts';
+import { summarizeRun, type ProgramSummary } from './summary.ts';
+import type { Snapshot } from '../../../../model/snapshot.ts';
 
 interface RunValues extends StartValues {
   readonly 'leave-up': boolean;
@@ -41,6 +44,7 @@ interface Ended {
 }
 
 interface Review {
+  readonly summary: ProgramSummary | null;
   readonly report: string | null;
   /** Sentences about the parts that are missing. */
   readonly problems: readonly string[];
@@ -61,9 +65,9 @@ export async function runOnNewCluster(
   const started = await startCluster(context, cluster, options);
   let leftUp = false;
   try {
-    const { afterEvent, ...ended } = await runUntilEnd(context, command, options);
+    const { before, ...ended } = await runUntilEnd(context, command, options);
     context.logLine(cluster);
-    const { unwritten, ...review } = await reviewRun(context, afterEvent, options.report);
+    const { unwritten, ...review } = await reviewRun(context, before, options.report);
     leftUp = ended.exit !== 0 && options['leave-up'] && (await started.release());
     const json = { schema: 'replab.run/1', cluster, command, ...ended, ...review, leftUp };
     return {
@@ -103,8 +107,8 @@ async function runUntilEnd(
   context: Context,
   command: readonly string[],
   { env, timeout }: RunValues,
-): Promise<Ended & { readonly afterEvent: number }> {
-  const [variables, { events: afterEvent }] = await withCluster(
+): Promise<Ended & { readonly before: Snapshot }> {
+  const [variables, before] = await withCluster(
     context,
     async (cluster) =>
       [await buildProgramEnv(context, cluster, env), await cluster.recentSnapshot()] as const,
@@ -119,7 +123,7 @@ async function runUntilEnd(
     const exit = await awaitUserProgram(program, AbortSignal.any([context.signal, late]));
     context.signal.throwIfAborted();
     const tookMs = Math.round(performance.now() - beganMs);
-    return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted, afterEvent };
+    return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted, before };
   } finally {
     await program.end();
     keepSignals();
@@ -127,7 +131,7 @@ async function runUntilEnd(
 }
 
 /** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
-async function reviewRun(context: Context, _afterEvent: number, file: string | null): Promise<Review> {
+async function reviewRun(context: Context, before: Snapshot, file: string | null): Promise<Review> {
   const problems: string[] = [];
   const note = (what: string, thrown: unknown): ReplabError => {
     context.signal.throwIfAborted();
@@ -137,12 +141,18 @@ async function reviewRun(context: Context, _afterEvent: number, file: string | n
     );
     return error;
   };
-  if (file === null) return { problems, report: null, unwritten: null };
+  const summary = await withCluster(context, (cluster) => summarizeRun(cluster, before)).catch(
+    (error: unknown) => {
+      note('replab cannot say what the program went through.', error);
+      return null;
+    },
+  );
+  if (file === null) return { summary, problems, report: null, unwritten: null };
   try {
     await callCommand((await import('../../status/report.ts')).reportCommand, context, [], { output: file });
-    return { problems, report: resolve(file), unwritten: null };
+    return { summary, problems, report: resolve(file), unwritten: null };
   } catch (error) {
-    return { problems, report: null, unwritten: note(`replab did not write ${file}.`, error) };
+    return { summary, problems, report: null, unwritten: note(`replab did not write ${file}.`, error) };
   }
 }
 
@@ -155,6 +165,7 @@ function describeEnd(
   const where = count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
   return [
     `replab: ${run.command[0]} ${(run.exit === 0 ? style.good : style.bad)(how)} after ${formatDuration(run.tookMs)}, on ${where}`,
+    ...(run.summary === null ? [] : [describeRun(run.summary, style)]),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
     ...(run.leftUp ? [style.caution(`The cluster ${spec.name} is still up.`)] : []),

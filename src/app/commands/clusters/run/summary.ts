@@ -1,26 +1,89 @@
+import { openAxisClock } from '../../../../cluster/client/axis-clock.ts';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { snapshotJournal } from '../../../../cluster/control/recording-facts.ts';
+import { findJournals } from '../../../../cluster/recording/files.ts';
 import { readRecordedEvents } from '../../../../cluster/recording/read-events.ts';
-import { listFaultRanges } from '../../../report/spans.ts';
-import type { Context } from '../../command.ts';
-import type { Style } from '../../style.ts';
+import { readRecordedSnapshots } from '../../../../cluster/recording/read-snapshots.ts';
+import {
+  defaultAddressBehaviour,
+  noAddressConnections,
+  type AddressConnections,
+} from '../../../../model/address.ts';
+import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
+import type { Snapshot } from '../../../../model/snapshot.ts';
+import { findWriteStops, sumRanges, type WriteStop } from '../../../report/write-stops.ts';
+import { countFaults, type FaultCount } from './count-faults.ts';
 
 /** What a program went through. */
-export interface RunSummary {
-  readonly faults: readonly string[];
+export interface ProgramSummary {
+  /** In the order in which each first happened. */
+  readonly faults: readonly FaultCount[];
+  readonly resets: number;
+  /** The time in which no write could be acknowledged. */
+  readonly noWrites: {
+    readonly totalMs: number;
+    readonly times: number;
+    readonly longestMs: number;
+    readonly causes: readonly { readonly why: string; readonly ms: number }[];
+  };
+  /** The time in which `--address stale` sent new connections to an old leader. */
+  readonly staleAddressMs: number;
+  readonly connections: AddressConnections;
+  /** The value of `--address` at the end. */
+  readonly address: string;
+  /** Null: the leader never changed. */
+  readonly dropped: readonly FailoverDrop[] | null;
+  /** Sentences about events that could not be read. */
+  readonly gaps: readonly string[];
 }
 
-/** `afterEvent` is the last event before the program began. */
-export async function summarizeRun(
-  _context: Context,
-  cluster: ClusterConnection,
-  afterEvent: number,
-): Promise<RunSummary> {
-  const events = readRecordedEvents(cluster.dir, []);
-  const fromMs = events.find(({ seq }) => seq === afterEvent)?.tMs ?? 0;
-  const ranges = listFaultRanges({ events, endMs: Infinity }).filter(({ toMs }) => toMs > fromMs);
-  return { faults: ranges.map(({ text }) => text) };
+/** `before` is a snapshot from just before the program began. */
+export async function summarizeRun(cluster: ClusterConnection, before: Snapshot): Promise<ProgramSummary> {
+  const { dir, spec, kind } = cluster;
+  const after = await cluster.recentSnapshot();
+  const toMs = openAxisClock(dir)();
+  const gaps: string[] = [];
+  const events = readRecordedEvents(dir, gaps);
+  if ((events.at(-1)?.seq ?? 0) < after.events) gaps.push('The last events are missing.');
+  const own = events.filter(({ seq }) => seq > before.events);
+  const { faults, hasNewLeader } = countFaults(before.faults, own);
+  const journal = faults.length === 0 ? [] : (findJournals(dir).get(snapshotJournal) ?? []);
+  const address = before.addressBehaviour ?? defaultAddressBehaviour;
+  const past = { spec, events, snapshots: readRecordedSnapshots(journal, []), address };
+  const { stops, staleAddressMs } = findWriteStops(past, kind.face, {
+    fromMs: toMs - (after.tMs - before.tMs),
+    toMs,
+  });
+  return {
+    faults,
+    resets: own.filter(({ name }) => name === 'reset').length,
+    noWrites: sumStops(stops),
+    staleAddressMs,
+    connections: countConnections(before, after),
+    address: after.addressBehaviour ?? address,
+    dropped: hasNewLeader
+      ? await (await import('../../status/lost/drops.ts')).findDrops(cluster, before.events)
+      : null,
+    gaps,
+  };
 }
 
-export function describeRun({ faults }: RunSummary, style: Style): string {
-  return `${style.bold('faults on links')}  ${faults.join(', ') || 'none'}`;
+function sumStops(stops: readonly WriteStop[]): ProgramSummary['noWrites'] {
+  const lengths: number[] = [];
+  for (const [i, { fromMs, toMs }] of stops.entries())
+    lengths.push(toMs - fromMs + (stops[i - 1]?.toMs === fromMs ? lengths.pop()! : 0));
+  const causes = [...Map.groupBy(stops, ({ why }) => why)].map(([why, own]) => ({ why, ms: sumRanges(own) }));
+  return {
+    totalMs: sumRanges(stops),
+    times: lengths.length,
+    longestMs: Math.round(Math.max(0, ...lengths)),
+    causes: causes.toSorted((a, b) => b.ms - a.ms),
+  };
+}
+
+function countConnections(before: Snapshot, after: Snapshot): AddressConnections {
+  const counts = { ...(after.addressConnections ?? noAddressConnections) };
+  for (const name of Object.keys(counts) as (keyof AddressConnections)[])
+    if (name !== 'atOldLeader') counts[name] -= before.addressConnections?.[name] ?? 0;
+  return counts;
 }

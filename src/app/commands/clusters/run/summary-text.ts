@@ -1,0 +1,88 @@
+import { formatDuration } from '../../../../lib/duration.ts';
+import { foldWords } from '../../../../lib/fold.ts';
+import { count } from '../../../../lib/text.ts';
+import { describeDrops } from '../../status/lost/drops-text.ts';
+import type { Style } from '../../style.ts';
+import type { FaultCount } from './count-faults.ts';
+import type { ProgramSummary } from './summary.ts';
+
+const labelWidth = 15;
+const width = 80 - labelWidth;
+/** `--json` has all of them. */
+const most = { faults: 12, rows: 8 };
+
+export function describeRun(summary: ProgramSummary, style: Style): string {
+  const { faults, resets, noWrites, staleAddressMs, dropped, gaps } = summary;
+  const drops = describeDrops(dropped ?? [], most.rows, width, style);
+  const parts = {
+    faults: foldList([...listFaults(faults), ...(resets > 0 ? [`with ${count(resets, 'reset')}`] : [])]),
+    writes: [
+      ...(faults.length > 0 || noWrites.times > 0 ? describeStops(noWrites, style) : []),
+      ...(staleAddressMs > 0
+        ? [style.caution(`the stale address led to an old leader for ${formatDuration(staleAddressMs)}`)]
+        : []),
+    ],
+    connections: describeConnections(summary, style),
+    dropped: dropped === null || drops.length > 0 ? drops : [style.good('no committed change')],
+    incomplete: gaps.map((gap) => style.caution(gap)),
+  };
+  return Object.entries(parts)
+    .flatMap(([label, lines]) =>
+      lines.map((line, i) => style.dim(`  ${i === 0 ? label : ''}`.padEnd(labelWidth)) + line),
+    )
+    .join('\n');
+}
+
+function foldList(items: readonly string[]): readonly string[] {
+  return foldWords(
+    items.map((item, i) => (i < items.length - 1 ? `${item},` : item)),
+    width,
+    0,
+  );
+}
+
+/** A long list names only the kinds. */
+function listFaults(faults: readonly FaultCount[]): readonly string[] {
+  if (faults.length === 0) return ['none'];
+  const groups = Map.groupBy(faults, ({ text }) =>
+    faults.length > most.faults ? text.split(' ')[0]! : text,
+  );
+  return [...groups].map(([kind, own]) => {
+    const times = own.reduce((sum, one) => sum + one.times, 0);
+    return `${own.length === 1 ? own[0]!.text : kind}${times === 1 ? '' : ` (${times} times)`}`;
+  });
+}
+
+function describeStops(
+  { totalMs, times, longestMs, causes }: ProgramSummary['noWrites'],
+  style: Style,
+): readonly string[] {
+  if (times === 0) return ['possible all the time'];
+  const spread = times === 1 ? '' : ` in all (${times} times, at most ${formatDuration(longestMs)})`;
+  const head = `not possible for ${formatDuration(totalMs)}${spread}:`;
+  const [first, ...more] = causes.map(({ why, ms }) =>
+    causes.length === 1 ? why : `${why} ${formatDuration(ms)}`,
+  );
+  const lines =
+    times === 1 ? foldList([`${head} ${first}`, ...more]) : [head, ...foldList([first!, ...more])];
+  return lines.map((line) => style.caution(line));
+}
+
+function describeConnections(
+  { connections, dropped, address }: ProgramSummary,
+  style: Style,
+): readonly string[] {
+  const { opened, openedToReplicas, stayed, sentToOldLeader, silenced } = connections;
+  if (opened + openedToReplicas === 0)
+    return [style.caution('the program never connected to the cluster address or REPLICA_URL')];
+  const old = [
+    ...(stayed > 0 ? [`${stayed} stayed at an old leader`] : []),
+    ...(sentToOldLeader > 0 ? [`${count(sentToOldLeader, 'new one')} went to an old leader`] : []),
+    ...(silenced > 0 ? [`${silenced} went silent at an old leader`] : []),
+  ];
+  const none = `none stayed at an old leader${address === 'close' ? ' (--address stale lets them stay)' : ''}`;
+  return [
+    `${opened} to the cluster address, ${openedToReplicas} to the followers`,
+    ...(old.length > 0 ? foldList(old).map((line) => style.caution(line)) : dropped === null ? [] : [none]),
+  ];
+}

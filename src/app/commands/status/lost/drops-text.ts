@@ -1,0 +1,67 @@
+import { shortenToCells } from '../../../../lib/cells.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
+import { count } from '../../../../lib/text.ts';
+import type { DroppedRow, FailoverDrop } from '../../../../model/dropped-rows.ts';
+import type { Style } from '../../style.ts';
+
+const remarks = {
+  yes: '',
+  perhaps: ', perhaps never acknowledged',
+  no: ' that still waited for --sync, so no promise broke',
+} as const;
+
+/** Empty if it is known that nothing was dropped. `most`: the number of rows to show of each kind. */
+export function describeDrops(
+  drops: readonly FailoverDrop[],
+  most: number,
+  width: number,
+  style: Style,
+): readonly string[] {
+  const lists = (['yes', 'perhaps', 'no'] as const).flatMap((acknowledged) => {
+    const own = drops.filter((one) => one.acknowledged === acknowledged && one.count > 0);
+    if (own.length === 0) return [];
+    const total = own.reduce((sum, one) => sum + one.count, 0);
+    const least = own.some(({ unknown }) => unknown !== null) ? 'at least ' : '';
+    const head = `${least}${count(total, acknowledged === 'no' ? 'change' : 'committed change')}${remarks[acknowledged]}${nameFailovers(own)}`;
+    const rows = own.flatMap((one) => one.rows);
+    const shown = pickRows(rows, most);
+    return [
+      style[acknowledged === 'yes' ? 'bad' : 'caution'](head),
+      ...shown.map((row) => `  ${shortenToCells(describeRow(row), width - 2)}`),
+      ...(total > shown.length ? [style.dim(`  and ${total - shown.length} more`)] : []),
+    ];
+  });
+  const doubts = new Set(drops.flatMap(({ unknown }) => unknown ?? []));
+  const lead = lists.length === 0 ? 'not known' : 'more are not known';
+  return [...lists, ...[...doubts].map((why) => style.caution(`${lead}: ${escapeControls(why)}`))];
+}
+
+function nameFailovers(drops: readonly FailoverDrop[]): string {
+  const { from, to } = drops[0]!;
+  if (from === null) return '';
+  return drops.length === 1 ? ` (failover from ${from} to ${to})` : ` (${drops.length} failovers)`;
+}
+
+/** Each table and action gets its turn, so that a thousand inserts do not hide one delete. */
+function pickRows(rows: readonly DroppedRow[], most: number): readonly DroppedRow[] {
+  const ranked = [...Map.groupBy(rows, ({ action, table }) => `${action} ${table}`).values()]
+    .flatMap((group) => [...group.entries()])
+    .toSorted(([a], [b]) => a - b);
+  const picked = new Set(ranked.slice(0, most).map(([, row]) => row));
+  return rows.filter((row) => picked.has(row));
+}
+
+function describeRow({ action, table, values, unread = [] }: DroppedRow): string {
+  if (action === 'schema') return 'a change of the schema';
+  const show = (text: string | null): string =>
+    text !== null && /^(?!null$)[\w.:@-]+$/.test(text) ? text : JSON.stringify(text);
+  const words =
+    table === null
+      ? Object.values(values).map(show)
+      : [
+          table,
+          ...Object.entries(values).map(([name, text]) => `${name}=${show(text)}`),
+          ...unread.map((name) => `${name}=?`),
+        ];
+  return escapeControls([action, ...words].join(' '));
+}

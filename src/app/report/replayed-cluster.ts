@@ -1,0 +1,142 @@
+import { connectivityUnder, type Connectivity } from '../../faults/connectivity.ts';
+import type { ActiveFault } from '../../faults/fault.ts';
+import { decodeFault, faultKinds, judgeFlow } from '../../faults/faults.ts';
+import { processEndings, type ClusterEvent } from '../../model/event.ts';
+import { clientPlace, regionOfClient } from '../../model/place.ts';
+import { clientPlaces } from '../../model/regions.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { WriteObstacle } from '../../replication/mode-page.ts';
+import type { ModeFace } from '../../replication/mode.ts';
+import { compareNodes, type NodeId } from '../../replication/node-id.ts';
+import type { NodeState, ShownReplica } from '../../replication/observer.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+
+/** The state of one shard at a moment of the past. Events give the exact times, and snapshots the roles that have no event. */
+export class ReplayedCluster {
+  readonly states = new Map<NodeId, NodeState>();
+  readonly #spec: ClusterSpec;
+  readonly #face: ModeFace;
+  readonly #shard: number;
+  #options: ModeOptions;
+  #faults: readonly ActiveFault[] = [];
+  #links: Connectivity | null = null;
+  /** The newest leader. Null: the first node, as with new data. */
+  #leader: NodeId | null = null;
+  #leads = true;
+  #isHandingOver = false;
+  /** An answer from before this time says nothing about the leader. */
+  #changedMs = 0;
+  #replica: ShownReplica = {};
+
+  constructor(spec: ClusterSpec, face: ModeFace, shard: number) {
+    [this.#spec, this.#face, this.#shard, this.#options] = [spec, face, shard, spec.options];
+  }
+
+  /** A `reset` has yet to start some node. */
+  get isStarting(): boolean {
+    return [...this.states.values()].some((state) => state === 'starting');
+  }
+
+  get #members(): readonly NodeId[] {
+    return [...this.states.keys()].toSorted(compareNodes);
+  }
+
+  get #leaderId(): NodeId {
+    return this.#leader ?? this.#members[0]!;
+  }
+
+  takeEvent(event: ClusterEvent): void {
+    const { name, node, fields } = event;
+    this.#takeFault(event);
+    if (name === 'set') this.#options = { ...this.#options, ...(fields as ModeOptions) };
+    if (name === 'reset') this.#options = this.#spec.options;
+    if (isRestartingReset(event)) {
+      for (const id of this.states.keys()) this.states.set(id, 'starting');
+      [this.#leader, this.#leads] = [null, true];
+    }
+    if (node === null) return;
+    if (name === 'started' || name === 'resumed') this.states.set(node, 'running');
+    else if (name === 'paused') this.states.set(node, 'paused');
+    else if (name === 'node-removed') this.states.delete(node);
+    else if (
+      Object.hasOwn(processEndings, name) &&
+      this.states.has(node) &&
+      this.states.get(node) !== 'starting'
+    )
+      this.states.set(node, 'killed');
+    if ((fields['shard'] ?? this.#shard) === this.#shard) this.#takeRole(event);
+  }
+
+  #takeRole({ name, node, fields, tMs }: ClusterEvent): void {
+    if (name.startsWith('promote'))
+      this.#isHandingOver =
+        name === 'promote' && fields['handover'] !== false && this.listLeaders().length > 0;
+    if (name === 'promoted') this.#leader = node;
+    if (node !== this.#leaderId || !['promoted', 'stepped-down', 'started'].includes(name)) return;
+    [this.#changedMs, this.#replica] = [tMs, {}];
+    if (name !== 'started') this.#leads = name === 'promoted';
+  }
+
+  #takeFault({ name, fields }: ClusterEvent): void {
+    const ended = String(fields['ids'] ?? fields['replaced'] ?? '').split(' ');
+    this.#faults = this.#faults.filter(({ id }) => name !== 'up' && !ended.includes(id));
+    this.#links = null;
+    if (!Object.hasOwn(faultKinds, name)) return;
+    const regions = clientPlaces(this.#spec.regions).flatMap((place) => regionOfClient(place) ?? []);
+    const params = decodeFault(String(fields['text']), this.#members, regions);
+    if (typeof params !== 'string')
+      this.#faults = [...this.#faults, { id: String(fields['id']), since: 0, params }];
+  }
+
+  takeSnapshot({ nodes, tMs }: Snapshot): void {
+    const view = nodes.find(({ id }) => id === this.#leaderId);
+    const replica = view?.replicas[this.#shard];
+    if (replica?.role == null || this.isStarting || tMs - view!.seenMs! <= this.#changedMs + 1) return;
+    this.#replica = { ...replica };
+    this.#leads = this.#face.fields.page.isLeading?.(this.#replica) ?? true;
+  }
+
+  /** The running nodes that take writes. The cluster address leads to the first. */
+  listLeaders(): readonly NodeId[] {
+    const running = this.#members.filter((id) => this.states.get(id) === 'running');
+    return this.#face.fields.page.hasOneLead === true
+      ? running.filter((id) => this.#leads && id === this.#leaderId)
+      : running;
+  }
+
+  /** Null: a client beside the nodes can get a write acknowledged at some node. */
+  findObstacle(): WriteObstacle | null {
+    const obstacles = this.listLeaders().map((id) => this.#findObstacleAt(id));
+    if (obstacles.length > 0) return obstacles.includes(null) ? null : obstacles[0]!;
+    if (this.#face.fields.page.hasOneLead !== true) return { why: 'no node running' };
+    if (this.states.get(this.#leaderId) === 'paused') return { why: 'leader paused' };
+    return { why: this.#isHandingOver ? 'switchover' : 'no leader' };
+  }
+
+  #findObstacleAt(node: NodeId): WriteObstacle | null {
+    const members = this.#members;
+    const { cutBy } = (this.#links ??= connectivityUnder(members, this.#faults, this.#spec.engine));
+    const answers = judgeFlow(this.#faults, { from: clientPlace, to: node, direction: 'back' });
+    if (cutBy(clientPlace, node).length > 0 || answers.state !== 'pass') return { why: 'clients cut off' };
+    const isFull = (id: NodeId): boolean =>
+      this.#faults.some(
+        ({ params }) => params.kind === 'disk' && params.trouble === 'full' && params.node === id,
+      );
+    if (isFull(node)) return { why: 'disk full' };
+    const alive = members.filter((id) => id !== node && this.states.get(id) !== 'killed');
+    const reached = alive.filter(
+      (id) =>
+        this.states.get(id) === 'running' &&
+        !isFull(id) &&
+        cutBy(node, id).length + cutBy(id, node).length === 0,
+    );
+    const situation = { node, members, alive, reached, options: this.#options, replica: this.#replica };
+    return this.#face.fields.page.findWriteObstacle?.(situation) ?? null;
+  }
+}
+
+/** Such a `reset` ends and starts the nodes, and these events are no faults. */
+export function isRestartingReset({ name, fields }: ClusterEvent): boolean {
+  return name === 'reset' && fields['inPlace'] !== true;
+}

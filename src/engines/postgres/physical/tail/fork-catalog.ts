@@ -1,0 +1,146 @@
+import type { PgConnection } from '../../connection.ts';
+import { withoutRoleLimits } from '../../session-settings.ts';
+import type { HeapChange } from './heap-changes.ts';
+import { decodeTuple, printPgName, type StoredColumn, type StoredTypes } from './tuple-values.ts';
+
+export interface StoredTable {
+  readonly oid: number;
+  readonly name: string;
+  readonly schema: number;
+  readonly file: number;
+  /** The `ctid` of its row in `pg_class`. */
+  readonly place: string | undefined;
+  readonly columns: StoredColumn[];
+}
+
+export interface DatabaseFacts extends StoredTypes {
+  readonly oid: number;
+  readonly name: string;
+  readonly schemas: Record<number, string>;
+  readonly tables: readonly StoredTable[];
+}
+
+const oids = { attributes: 1249, classes: 1259, schemas: 2615, toastSchema: 99, firstOfUsers: 16_384 };
+
+/** The row of a table in `pg_class` begins with these fields in all versions. */
+const classRow = { name: 4, schema: 68, file: 88, bytes: 92 };
+
+const selectFacts = `${withoutRoleLimits} select json_build_object(
+  'oid', (select oid::int8 from pg_database where datname = current_database()), 'name', current_database(),
+  'schemas', (select json_object_agg(oid, nspname) from pg_namespace),
+  'outputs', (select json_object_agg(oid, typoutput::text) from pg_type where typcategory not in ('A', 'C')),
+  'labels', (select json_object_agg(oid, enumlabel) from pg_enum),
+  'tables', (select json_agg(json_build_object('oid', c.oid::int8, 'name', relname, 'schema', relnamespace::int8,
+      'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'place', c.ctid, 'columns', array(
+        select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign)
+        from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes}) order by attnum)))
+    from pg_class c where relkind in ('r', 't') or c.oid >= ${oids.firstOfUsers})) as facts`;
+
+/** The tables of all databases that can be read. The database of the connection comes first. */
+export async function readDatabaseFacts(connection: PgConnection): Promise<readonly DatabaseFacts[]> {
+  const read = async (one: PgConnection): Promise<DatabaseFacts> =>
+    JSON.parse((await one.query(selectFacts))[0]!['facts']!) as DatabaseFacts;
+  const all = [await read(connection)];
+  const others = await connection.query<{ datname: string }>(
+    'select datname from pg_database where datallowconn and not datistemplate and datname <> current_database()',
+  );
+  // A program may drop a database meanwhile.
+  for (const { datname } of others)
+    await connection.visit(datname, read).then(
+      (facts) => all.push(facts),
+      () => {},
+    );
+  return all;
+}
+
+/** The tables of one database at the fork. It follows the changes that the old leader has made to them since. */
+export class ForkCatalog {
+  readonly types: StoredTypes;
+  readonly #schemas: Record<number, string>;
+  readonly #byOid: Map<number, StoredTable>;
+  readonly #byFile: Map<number, StoredTable>;
+  readonly #prefix: string;
+
+  /** A database that is younger than the fork begins with the system's tables. Names in `main` get no prefix. */
+  constructor(all: readonly DatabaseFacts[], database: number, main: string) {
+    const own = all.find(({ oid }) => oid === database);
+    const facts = structuredClone(own ?? all[0]!);
+    const tables = facts.tables.filter(({ oid }) => own !== undefined || oid < oids.firstOfUsers);
+    [this.types, this.#schemas] = [facts, facts.schemas];
+    this.#byOid = new Map(tables.map((table) => [table.oid, table]));
+    this.#byFile = new Map(tables.map((table) => [table.file, table]));
+    this.#prefix = own === undefined || own.name === main ? '' : `${own.name}.`;
+  }
+
+  /** The number of files that tables and indexes have had. */
+  get files(): number {
+    return this.#byFile.size;
+  }
+
+  findByFile(file: number): StoredTable | undefined {
+    return this.#byFile.get(file);
+  }
+
+  nameTable(oid: number): string {
+    const table = this.#byOid.get(oid);
+    if (table === undefined) return `${this.#prefix}(table ${oid})`;
+    const schema = this.#schemas[table.schema] ?? 'public';
+    return `${this.#prefix}${schema === 'public' ? '' : `${schema}.`}${table.name}`;
+  }
+
+  /** Takes a change of a table of the system. */
+  follow(table: StoredTable, change: HeapChange): void {
+    const { action, tuple } = change;
+    if (tuple === null) return;
+    if (table.oid === oids.classes) return this.#followClass(change, tuple.data);
+    if (action !== 'insert') return;
+    if (table.oid === oids.schemas)
+      this.#schemas[tuple.data.readUInt32LE()] = printPgName(tuple.data.subarray(4));
+    if (table.oid !== oids.attributes) return;
+    const { attrelid, attnum, attname, atttypid, attlen, attalign } = decodeTuple(
+      tuple,
+      table.columns,
+      this.types,
+    ).values;
+    const owner = this.#byOid.get(Number(attrelid));
+    if (owner === undefined || Number(attnum) < 1) return;
+    const name = attname!.startsWith('........pg.dropped.') ? null : attname!;
+    owner.columns[Number(attnum) - 1] = {
+      name,
+      type: Number(atttypid),
+      bytes: Number(attlen),
+      align: attalign!,
+    };
+  }
+
+  #followClass({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
+    const old =
+      skipped === undefined
+        ? this.#byOid.get(data.readUInt32LE())
+        : [...this.#byOid.values()].find((one) => one.place === formerPlace);
+    if (old === undefined && skipped !== undefined) return;
+    const row = Buffer.alloc(classRow.bytes);
+    if (old !== undefined) {
+      row.write(old.name, classRow.name);
+      row.writeUInt32LE(old.schema, classRow.schema);
+      row.writeUInt32LE(old.file, classRow.file);
+    }
+    data.copy(row, skipped);
+    const file = row.readUInt32LE(classRow.file);
+    const oid = old?.oid ?? row.readUInt32LE();
+    // A rewrite fills a table with the new columns, and then takes its file.
+    const rewritten = this.#byFile.get(file);
+    const columns = (rewritten?.name === `pg_temp_${oid}` ? rewritten : old)?.columns ?? [];
+    const name = printPgName(row.subarray(classRow.name));
+    const table = { oid, name, schema: row.readUInt32LE(classRow.schema), file, place, columns };
+    this.#byOid.set(oid, table);
+    this.#byFile.set(file, table);
+  }
+}
+
+/** `internal`: long values, statistics, and the copy that a rewrite of a table makes. */
+export function classifyTable({ oid, schema, name }: StoredTable): 'user' | 'system' | 'internal' {
+  if (schema === oids.toastSchema || /^pg_(?:temp_\d+|statistic|statistic_ext_data)$/.test(name))
+    return 'internal';
+  return oid < oids.firstOfUsers ? 'system' : 'user';
+}

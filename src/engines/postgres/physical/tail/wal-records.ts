@@ -1,0 +1,158 @@
+/** The format is that of xlogrecord.h and xlog_internal.h, on a little-endian machine with pages of 8 kB. */
+
+export interface WalRecord {
+  /** The LSN of its first byte. */
+  readonly start: number;
+  readonly xid: number;
+  /** The resource manager and its operation: see `walKinds`. */
+  readonly kind: number;
+  /** The highest bit of the operation's byte. Its meaning depends on the resource manager. */
+  readonly isFlagged: boolean;
+  readonly blocks: readonly WalBlock[];
+  readonly main: Buffer;
+}
+
+export interface WalBlock {
+  readonly database: number;
+  readonly file: number;
+  readonly number: number;
+  readonly data: Buffer;
+  /** The page after the change, without its free space. Empty if the record has none, or a compressed one. */
+  readonly image: Buffer;
+}
+
+export const walKinds = {
+  commit: 0x100,
+  commitPrepared: 0x130,
+  runningTransactions: 0x810,
+  multiInsert: 0x950,
+  insert: 0xa00,
+  delete: 0xa10,
+  update: 0xa20,
+  truncate: 0xa30,
+  hotUpdate: 0xa40,
+  confirm: 0xa50,
+} as const;
+
+export const pgPageBytes = 8192;
+const headerBytes = 24;
+const pageFlags = { continues: 1, long: 2 };
+const blockFlags = { image: 0x10, sameFile: 0x80 };
+const blockIds = { topXid: 252, origin: 253, longMain: 254, shortMain: 255 };
+
+export function alignUp(offset: number, to: number): number {
+  return Math.ceil(offset / to) * to;
+}
+
+/** Takes consecutive segments, and leaves out the records that a crash has torn. */
+export class WalDecoder {
+  readonly #major: number;
+  #open: { readonly start: number; readonly parts: Buffer[]; missing: number } | null = null;
+
+  constructor(major: number) {
+    this.#major = major;
+  }
+
+  *take(segment: Buffer, lsn: number): Generator<WalRecord> {
+    for (let at = 0; at + pgPageBytes <= segment.length; at += pgPageBytes) {
+      // A page that was never written has zeros, or the address that it had in a recycled file.
+      if (Number(segment.readBigUInt64LE(at + 8)) !== lsn + at) return;
+      yield* this.#takePage(segment.subarray(at, at + pgPageBytes), lsn + at);
+    }
+  }
+
+  *#takePage(page: Buffer, lsn: number): Generator<WalRecord> {
+    const flags = page.readUInt16LE(2);
+    const rest = flags & pageFlags.continues ? page.readUInt32LE(16) : 0;
+    let at = flags & pageFlags.long ? 40 : 24;
+    if (this.#open?.missing !== rest) [this.#open, at] = [null, alignUp(at + rest, 8)];
+    while (at < pgPageBytes) {
+      if (this.#open === null && page.readUInt32LE(at) < headerBytes) return;
+      const open = (this.#open ??= { start: lsn + at, parts: [], missing: page.readUInt32LE(at) });
+      const part = page.subarray(at, at + open.missing);
+      open.parts.push(part);
+      open.missing -= part.length;
+      if (open.missing > 0) return;
+      [this.#open, at] = [null, alignUp(at + part.length, 8)];
+      const bytes = open.parts.length === 1 ? part : Buffer.concat(open.parts);
+      if (!hasRightChecksum(bytes)) return;
+      yield decodeRecord(bytes, open.start, this.#major);
+    }
+  }
+}
+
+function decodeRecord(bytes: Buffer, start: number, major: number): WalRecord {
+  let [at, payload, database, file] = [headerBytes, 0, 0, 0];
+  const read = (size: number): number => bytes.readUIntLE((at += size) - size, size);
+  const heads = [];
+  while (at + payload < bytes.length) {
+    const id = read(1);
+    if (id >= blockIds.longMain) payload += read(id === blockIds.shortMain ? 1 : 4);
+    else if (id >= blockIds.topXid) read(id === blockIds.origin ? 2 : 4);
+    else {
+      const [flags, dataBytes] = [read(1), read(2)];
+      const [imageBytes, , imageFlags] = flags & blockFlags.image ? [read(2), read(2), read(1)] : [0, 0, 0];
+      const isCompressed = (imageFlags & (major >= 15 ? 0x1c : 0x02)) !== 0;
+      // The length of the free space follows.
+      if (isCompressed && imageFlags & 1) read(2);
+      if (!(flags & blockFlags.sameFile)) [, database, file] = [read(4), read(4), read(4)];
+      heads.push({ database, file, number: read(4), dataBytes, imageBytes, isCompressed });
+      payload += imageBytes + dataBytes;
+    }
+  }
+  const cut = (size: number): Buffer => bytes.subarray(at, (at += size));
+  const blocks = heads.map((head): WalBlock => {
+    const [image, data] = [cut(head.imageBytes), cut(head.dataBytes)];
+    return {
+      database: head.database,
+      file: head.file,
+      number: head.number,
+      data,
+      image: head.isCompressed ? cut(0) : image,
+    };
+  });
+  const kind = bytes.readUInt16LE(16) & 0xff70;
+  return {
+    start,
+    xid: bytes.readUInt32LE(4),
+    kind,
+    isFlagged: bytes[16]! >= 0x80,
+    blocks,
+    main: bytes.subarray(at),
+  };
+}
+
+/** The transaction that a record commits, and its subtransactions that were not rolled back. */
+export function listCommittedXids(
+  { kind, xid, main, isFlagged }: WalRecord,
+  major: number,
+): readonly number[] {
+  if (kind !== walKinds.commit && kind !== walKinds.commitPrepared) return [];
+  const has = { database: 1, children: 2, files: 4, invalidations: 8, statistics: 0x100 };
+  const parts = isFlagged ? main.readUInt32LE(8) : 0;
+  let at = parts & has.database ? 20 : 12;
+  const cutList = (part: number, itemBytes: number): Buffer =>
+    parts & part ? main.subarray(at + 4, (at += 4 + itemBytes * main.readUInt32LE(at))) : Buffer.alloc(0);
+  const list = cutList(has.children, 4);
+  const children = Array.from({ length: list.length / 4 }, (_, i) => list.readUInt32LE(4 * i));
+  if (kind === walKinds.commit) return [xid, ...children];
+  cutList(has.files, 12);
+  cutList(has.statistics, major >= 18 ? 16 : 12);
+  cutList(has.invalidations, 16);
+  return [main.readUInt32LE(at), ...children];
+}
+
+/** CRC-32C, which node:zlib lacks. */
+const crcTable = Int32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
+  return crc;
+});
+
+function hasRightChecksum(record: Buffer): boolean {
+  const extend = (crc: number, from: number, to: number): number => {
+    for (let i = from; i < to; i += 1) crc = crcTable[(crc ^ record[i]!) & 0xff]! ^ (crc >>> 8);
+    return crc;
+  };
+  return ~extend(extend(-1, headerBytes, record.length), 0, 20) === record.readInt32LE(20);
+}

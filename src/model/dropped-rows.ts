@@ -1,0 +1,62 @@
+import type { NodeId } from '../replication/node-id.ts';
+
+/** A committed change that the log of a new leader lacks. */
+export interface DroppedRow {
+  /** `insert`, `update`, `delete`, `truncate`, `schema` or `statement`; for a key, the command, such as `set`. */
+  readonly action: string;
+  /** Null for a key, and for a statement. */
+  readonly table: string | null;
+  /** The columns as text: of the new row, or as many of a deleted row as the log has. Long values are shortened. */
+  readonly values: Readonly<Record<string, string | null>>;
+  /** The columns whose values replab cannot decode. */
+  readonly unread?: readonly string[];
+}
+
+/** The changes in an old leader's log after the fork. */
+export interface LogTail {
+  readonly count: number;
+  /** The first `mostDroppedRows`, in the order of the log. */
+  readonly rows: readonly DroppedRow[];
+  /** Why there may be more, as a clause; null if `count` is exact. */
+  readonly unknown: string | null;
+}
+
+/** The changes that one failover has dropped. */
+export interface FailoverDrop extends LogTail {
+  /** The newest event at the time when replab saw the loss. */
+  readonly event: number;
+  /** The old and the new leader. Null where the changes are those of all failovers since `up` or `reset`. */
+  readonly from: NodeId | null;
+  readonly to: NodeId | null;
+  /** `yes`: nothing held the answers back. `no`: the commits still waited for a synchronous follower. */
+  readonly acknowledged: 'yes' | 'no' | 'perhaps';
+}
+
+export const mostDroppedRows = 10_000;
+const mostCharacters = 200;
+
+export function createUnknownTail(unknown: string): LogTail {
+  return { count: 0, rows: [], unknown };
+}
+
+/** Counts all rows, and keeps the first ones. */
+export class TailBuilder {
+  readonly #rows: DroppedRow[] = [];
+  #count = 0;
+
+  add(decode: () => DroppedRow): void {
+    this.#count += 1;
+    if (this.#count > mostDroppedRows) return;
+    const row = decode();
+    const values = Object.entries(row.values).map(([name, text]) => [name, text && shorten(text)] as const);
+    this.#rows.push({ ...row, values: Object.fromEntries(values) });
+  }
+
+  finish(unknown: string | null = null): LogTail {
+    return { count: this.#count, rows: this.#rows, unknown };
+  }
+}
+
+function shorten(text: string): string {
+  return text.length > mostCharacters ? `${text.slice(0, mostCharacters).toWellFormed()}…` : text;
+}

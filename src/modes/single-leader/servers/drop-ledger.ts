@@ -1,0 +1,185 @@
+import { saveDrops } from '../../../cluster/control/drop-files.ts';
+import type { TailReader } from '../../../cluster/servers/leader-control.ts';
+import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { messageOf } from '../../../lib/text.ts';
+import { createUnknownTail, type FailoverDrop, type LogTail } from '../../../model/dropped-rows.ts';
+import type { DiskId, NodeId } from '../../../replication/node-id.ts';
+import { findCommonOffset } from '../../../replication/single-leader/servers/lineage.ts';
+import { countSyncFollowers } from '../../../replication/single-leader/servers/options.ts';
+import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
+import { readLeaderRecord } from './chosen-leader.ts';
+import { findServer, type LiveServer, type ServersLook } from './look.ts';
+
+interface SeenLeader extends LiveServer {
+  readonly disk: DiskId;
+  /** The newest event when it began to lead. */
+  readonly since: number;
+}
+
+interface Fork {
+  readonly old: SeenLeader;
+  /** The last offset that both logs have; null if they have none in common. */
+  readonly offset: number | null;
+  drop: FailoverDrop;
+  /** Null once the old leader's log has nothing more to tell. */
+  reader: TailReader | null;
+  /** The old leader has not run since its log was read. */
+  isCurrent: boolean;
+}
+
+/** Reads what each failover has dropped from the disk of the old leader, before a rejoin or a reset removes it. */
+export class DropLedger {
+  readonly #world: OperatorDependencies;
+  readonly #reads = new SerialQueue();
+  #forks: Fork[] = [];
+  #leader: SeenLeader | null = null;
+  /** The node that gets the whole log in a switchover. */
+  #heir: NodeId | null = null;
+  #isRewritten = false;
+  readonly #unsaved = new Map<number, FailoverDrop>();
+
+  constructor(world: OperatorDependencies) {
+    this.#world = world;
+    world.events.subscribe(({ name, node, fields }) => {
+      if (name === 'promote') this.#heir = fields['handover'] === true ? node : null;
+      if (name === 'started')
+        for (const fork of this.#forks) if (fork.old.id === node) fork.isCurrent = false;
+      if (name === 'reset') [this.#forks, this.#leader, this.#isRewritten] = [[], null, false];
+    });
+  }
+
+  note(look: ServersLook): void {
+    const { events, record } = this.#world;
+    const [old, { leader }] = [this.#leader, look];
+    if (record.now.attached !== undefined || leader?.id !== readLeaderRecord(this.#world).node) return;
+    this.#leader = {
+      ...leader,
+      disk: leader.node.disk,
+      since: old?.id === leader.id ? old.since : events.last,
+    };
+    this.#noteRewrite(look, leader);
+    if (old !== null && old.id !== leader.id && old.control.openTail !== undefined) {
+      this.#takeBack(look, leader);
+      if (this.#heir !== leader.id || leader.control.steps === undefined) this.#open(look, old, leader);
+    }
+    for (const fork of this.#forks)
+      if (findServer(look, fork.old.id)?.status.leads === false) void this.#read(fork, true);
+  }
+
+  /** Brings the files up to date, and returns what the disk has refused. `rejoining`: the node that gives up its log. */
+  async settle(rejoining?: NodeId): Promise<readonly FailoverDrop[]> {
+    const isReplaced = this.#leader !== null && this.#leader.id !== readLeaderRecord(this.#world).node;
+    if (isReplaced) await this.#world.sampler.fresh();
+    const forks = this.#forks.filter(({ old }) => old.id === (rejoining ?? old.id));
+    await Promise.all(forks.map((fork) => this.#read(fork, rejoining !== undefined)));
+    return [...this.#unsaved.values()];
+  }
+
+  #open(look: ServersLook, old: SeenLeader, next: LiveServer): void {
+    const offset = findFork(look, old, next);
+    const reader = offset === null ? null : old.control.openTail!(old.status, offset, next.control);
+    const why = reader === null ? `shares no known point with that of ${next.id}` : 'was not read';
+    const drop = {
+      event: this.#world.events.last,
+      from: old.id,
+      to: next.id,
+      acknowledged: this.#judgeAnswers(look, old, offset ?? 0, reader),
+      ...createUnknownTail(`the log of ${old.id} ${why}`),
+    };
+    const fork = { old, offset, reader, drop, isCurrent: false };
+    this.#forks.push(fork);
+    this.#save(drop);
+    void this.#read(fork, false);
+  }
+
+  /** A commit was not acknowledged if too few followers can have had it. */
+  #judgeAnswers(
+    look: ServersLook,
+    old: SeenLeader,
+    offset: number,
+    reader: TailReader | null,
+  ): FailoverDrop['acknowledged'] {
+    const ids = this.#world.nodes.map(({ id }) => id);
+    const needed = countSyncFollowers(look.options, ids);
+    if (needed === 0) return 'yes';
+    const holders = ids.filter((id) => {
+      const status = findServer(look, id)?.status;
+      if (id === old.id || id === look.leader!.id) return false;
+      if (status === undefined || (status.source === old.id && status.hearsSource)) return true;
+      return judgeServer(look.lineage, look.leader!.status, status) !== 'yes';
+    });
+    const hasOlderCommits = old.status.ancestors.some((end) => end.offset > offset);
+    const hasLostCopy = this.#world.events
+      .after(old.since)
+      .some(({ name, node }) => node !== old.id && ['wiped', 'disk-restored', 'node-removed'].includes(name));
+    const isSure = reader?.waitsForFollowers === true && !hasOlderCommits && !hasLostCopy;
+    return isSure && holders.length < needed ? 'no' : 'perhaps';
+  }
+
+  #read(fork: Fork, isLast: boolean): Promise<void> {
+    return this.#reads.run(async () => {
+      const { old, reader, isCurrent } = fork;
+      if (isLast) fork.reader = null;
+      if (reader === null || isCurrent) return;
+      fork.isCurrent = old.node.process === null;
+      const tail = await readTail(old, reader);
+      const hasNewRule = this.#world.events
+        .after(old.since)
+        .some(({ name, fields }) => name === 'set' && ('sync' in fields || 'on-sync-lost' in fields));
+      fork.drop = {
+        ...fork.drop,
+        ...(tail.unknown !== null && tail.count < fork.drop.count ? { unknown: tail.unknown } : tail),
+        ...(hasNewRule && { acknowledged: 'perhaps' }),
+      };
+      this.#save(fork.drop);
+    });
+  }
+
+  /** A later leader can have the log that an earlier failover left behind. */
+  #takeBack(look: ServersLook, next: LiveServer): void {
+    for (const fork of this.#forks) {
+      const { old, offset } = fork;
+      if (offset === null || (findFork(look, old, next) ?? 0) <= offset) continue;
+      this.#forks = this.#forks.filter((one) => one !== fork);
+      const unknown =
+        old.id === next.id ? null : `${next.id} took over later, with more of the log of ${old.id}`;
+      void this.#reads.run(async () => this.#save({ ...fork.drop, count: 0, rows: [], unknown }));
+    }
+  }
+
+  #noteRewrite({ lineage }: ServersLook, leader: LiveServer): void {
+    if (this.#isRewritten || !lineage.some(({ isRewritten }) => isRewritten)) return;
+    this.#isRewritten = true;
+    const tail = createUnknownTail(`${leader.id} leads with a new disk, and the old disks are gone`);
+    this.#save({ event: this.#world.events.last, from: null, to: null, acknowledged: 'perhaps', ...tail });
+  }
+
+  #save(drop: FailoverDrop): void {
+    const { record } = this.#world;
+    if (record.now.phase === 'stopping' || record.lost() !== null) return;
+    try {
+      saveDrops(record.dir, drop.event, [drop]);
+      this.#unsaved.delete(drop.event);
+    } catch (error) {
+      this.#unsaved.set(drop.event, {
+        ...drop,
+        ...createUnknownTail(`the list was not saved: ${messageOf(error)}`),
+      });
+    }
+  }
+}
+
+/** The old leader has probably written more since its last answer, so its log counts as endless. */
+function findFork({ lineage }: ServersLook, old: LiveServer, next: LiveServer): number | null {
+  const [a, b] = [old.status.branch, next.status.branch];
+  if (a === null || b === null) return null;
+  return findCommonOffset(lineage, { branch: a, offset: Infinity }, { branch: b, offset: Infinity });
+}
+
+async function readTail({ id, node, disk }: SeenLeader, reader: TailReader): Promise<LogTail> {
+  const tail = await reader
+    .read()
+    .catch((error: unknown) => createUnknownTail(`the log of ${id} cannot be read: ${messageOf(error)}`));
+  return node.disk === disk ? tail : createUnknownTail(`the disk with which ${id} led is gone`);
+}
