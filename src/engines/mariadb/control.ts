@@ -111,7 +111,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     if (channel?.isRefused === true && channel.source === source) return 'restart';
     if (this.#leads) {
       // Commits that wait for a follower would be acknowledged when semi-synchronous replication ends.
-      await this.#admin.closeClients();
+      if (await this.#mayHaveWaitingCommits()) await this.#admin.closeClients();
       await this.#admin.ask('SET GLOBAL read_only = ON');
       this.#leads = false;
       await this.#setSemiSync(false);
@@ -127,6 +127,14 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
       await this.#admin.ask(
         `SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`,
       );
+  }
+
+  /** False after a handover. The clients then keep their connections, as at a demoted server in production. */
+  async #mayHaveWaitingCommits(): Promise<boolean> {
+    const [row] = await this.#admin.acting()
+      .readRows(`SELECT CONCAT(@@global.read_only) IN ('0', 'OFF') OR variable_value > 0
+      FROM information_schema.global_status WHERE variable_name = 'Rpl_semi_sync_master_wait_sessions'`);
+    return Number(row?.[0]) !== 0;
   }
 
   /** A leader that starts again continues its branch. */

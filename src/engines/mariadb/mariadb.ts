@@ -73,6 +73,7 @@ export const mariadbEngine = defineServerEngine({
     fallback: 'replab',
   },
   login: { user: 'replab', database: 'replab' },
+  urlForms: { jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },
   variables: {
     url: 'DATABASE_URL',
     list: ({ host, port, user, password, database }, saveFile) => ({
