@@ -7,11 +7,11 @@ import {
   type ProcessIdentity,
 } from '../control/process-identity.ts';
 import type { RunOptions } from './server.ts';
-import { buildProgramEnv } from './find-program.ts';
+import { buildServerEnv } from './find-program.ts';
 import { loadExeca } from '../control/load-execa.ts';
 
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
-  return { ...buildProgramEnv(), [markVariable]: mark };
+  return { ...buildServerEnv(), [markVariable]: mark };
 }
 
 /**

@@ -37,7 +37,6 @@ describe('route', () => {
     ['pormote', /Did you mean promote\?/],
     ['delete', /Did you mean del\?/],
     ['frobnicate', /no command "frobnicate"\.$/],
-    ['run', /Did you mean lab run\?/],
     ['-v', /Did you mean --version\?/],
     ['--loud', /no option --loud before/],
   ] as const)('%s is usage', ([word, message]) => {

@@ -23,6 +23,22 @@ async function up(options?: UpOptions): Promise<Cluster> {
 const names = (): readonly string[] => summarizeClusters(stateRoot()).map(({ name }) => name);
 
 describe('Cluster', () => {
+  test('gives a program its variables, and returns its exit code', async () => {
+    const cluster = await up({ nodes: 1 });
+    const url = await cluster.url();
+    expect(await cluster.env('CACHE')).toMatchObject({
+      REDIS_URL: url,
+      CACHE: url,
+      REDISCLI_AUTH: undefined,
+    });
+    const ran = await Cluster.runProgram(['sh', '-c', '[ "$A$B" = "$REDIS_URL$REPLICA_URL" ] && exit 42'], {
+      nodes: 1,
+      env: ['A', 'B=replicas'],
+    });
+    expect(ran).toMatchObject({ exit: 42, document: { outcome: 'failed' } });
+    expect(names()).not.toContain(ran.document['cluster']);
+  });
+
   test('a client goes on after its only node was replaced', async () => {
     const cluster = await up({ nodes: 1 });
     const client = cluster.client();
