@@ -42,7 +42,7 @@ export function readEnginePath(env: NodeJS.ProcessEnv): string | null {
 }
 
 /** The environment of an engine's programs. Variables such as `PGPORT` would point them at the user's own database. */
-export function buildServerEnv(): Readonly<Record<string, string>> {
+export function buildEngineEnv(): Readonly<Record<string, string>> {
   const passed = ['PATH', 'LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH'].flatMap((name) =>
     process.env[name] === undefined ? [] : [[name, process.env[name]] as const],
   );
@@ -56,7 +56,7 @@ export async function readProgramVersion(
 ): Promise<string | null> {
   const execa = await loadExeca();
   const { failed, stdout } = await execa(path, [...options, '--version'], {
-    env: buildServerEnv(),
+    env: buildEngineEnv(),
     extendEnv: false,
     timeout: 20_000,
     reject: false,

@@ -7,11 +7,11 @@ import {
   type ProcessIdentity,
 } from '../control/process-identity.ts';
 import type { RunOptions } from './server.ts';
-import { buildServerEnv } from './find-program.ts';
+import { buildEngineEnv } from './find-program.ts';
 import { loadExeca } from '../control/load-execa.ts';
 
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
-  return { ...buildServerEnv(), [markVariable]: mark };
+  return { ...buildEngineEnv(), [markVariable]: mark };
 }
 
 /**
