@@ -8,6 +8,8 @@ export interface UpOptions extends Settings, ClusterFields {}
 export interface ClusterOptions extends ListSettings, ClusterFields {
   /** More variables with a URL, for a program or for `setup`: `['READ_URL=replicas']`. */
   readonly env?: string | readonly string[];
+  /** Settings of the database server, for all nodes or one: `['work_mem=64MB', 'n2:hot_standby_feedback=on']`. */
+  readonly config?: string | readonly string[];
   /** Files with a schema or a dump, which are loaded in this order. `reset` returns to their data. */
   readonly init?: string | readonly string[];
 }

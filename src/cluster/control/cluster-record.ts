@@ -250,6 +250,7 @@ const storedSpec = v.object({
   nodes: texts,
   shards: v.optional(jsonCount),
   options: jsonObject,
+  config: v.optional(jsonRecord(v.string())),
   regions: v.optional(v.object({ of: jsonRecord(v.string()), latencyMs: jsonRecord(jsonRecord(latency)) })),
 });
 

@@ -5,6 +5,7 @@ import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
 import type { Lagging } from './lagging.ts';
 import type { UrlForms } from './url-forms.ts';
+import type { SettingTable } from './setting-table.ts';
 
 /**
  * One mode on one engine. A process resolves it once, and hands it down. A client and a supervisor each add the code
@@ -74,6 +75,8 @@ export interface Database extends Pick<Engine, 'title'> {
    * package begins at `from`, or else in the working directory.
    */
   find(env: Readonly<Record<string, string | undefined>>, from?: string): Promise<Installation | null>;
+  /** Absent if the engine takes no `--config`. */
+  loadSettingTable?(): Promise<SettingTable>;
 }
 
 /** The ways in which the SQL of an engine differs from that of SQLite. */

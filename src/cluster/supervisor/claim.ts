@@ -47,6 +47,8 @@ export interface Claim {
   readonly kind: SupervisorKind;
   /** The cluster had data before this start. */
   readonly kept: boolean;
+  /** The values of `--config` before this start. */
+  readonly keptConfig: ClusterSpec['config'];
   /** This start has brought the data to a newer schema. */
   readonly migrated: boolean;
   /** The number of processes that a dead supervisor had left, and that the claim has ended. */
@@ -97,7 +99,15 @@ export async function claimCluster(
       await removeOtherDisks(dir, node.id, node.disk);
     }
     for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
-    return { lock, record, kind, kept: existing !== null, migrated, reaped };
+    return {
+      lock,
+      record,
+      kind,
+      kept: existing !== null,
+      keptConfig: existing?.spec.config,
+      migrated,
+      reaped,
+    };
   } catch (error) {
     // The directory has no data of a cluster, so this claim has created it.
     if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) await removeClusterDir(dir, null);
@@ -163,7 +173,13 @@ function takenOver(
   return {
     ...record,
     spec:
-      spec === null ? kept : { ...kept, options: renewKeptOptions(kind.face, kept.options, spec.options) },
+      spec === null
+        ? kept
+        : {
+            ...kept,
+            options: renewKeptOptions(kind.face, kept.options, spec.options),
+            ...(spec.config && { config: spec.config }),
+          },
     formats: lineFormats,
     mark: newMark(),
     phase: 'starting',

@@ -53,6 +53,7 @@ async function loadRunner(
         members,
         peers,
         hubs: roster.hubs,
+        config: spec.config,
         ...cluster().faults.pacer.paceOf(node),
         options: configuration?.options ?? spec.options,
       };

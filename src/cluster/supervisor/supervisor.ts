@@ -138,7 +138,11 @@ export class Supervisor implements Life {
         this.#goingDown !== null && error instanceof ReplabError && error.code === 'node-failed';
       const cause = isEnded ? new ReplabError('stopping', { cluster: this.#cluster.spec.name }) : error;
       const why = this.claim.kept ? cause : whyNotMade(cause, this.#cluster);
-      await this.down(this.claim.kept, () => {});
+      // A value with which a server does not start must not stay with kept data.
+      const { record, kept, keptConfig: config } = this.claim;
+      if (kept && config !== record.now.spec.config)
+        record.tryChange({ spec: { ...record.now.spec, config: config ?? {} } });
+      await this.down(kept, () => {});
       throw lost ?? why;
     }
   }

@@ -68,5 +68,6 @@ export const etcdEngine = defineServerEngine({
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },
   find: (env) => findLoneServer(['etcd'], env),
+  loadSettingTable: async () => (await import('./setting-table.ts')).etcdSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openEtcdDriver,
 });

@@ -106,6 +106,7 @@ export const mariadbEngine = defineServerEngine({
     what: 'SQL, or a dump of mariadb-dump',
     loadReader: async () => (await import('./dump/reader.ts')).mariaDumpReader,
   },
+  loadSettingTable: async () => (await import('./setting-table.ts')).mariaSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
 });
 

@@ -4,7 +4,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import type { PgLine } from './connection.ts';
-import { locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';
+import { listPgOwnSession, locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';
 
 export type PgSettings = Readonly<Record<string, string | number>>;
 
@@ -75,11 +75,13 @@ export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string, db
 }
 
 /** The login of the supervisor. It stays out of the database of `--database`, so that a program can drop that. */
-export function buildPgControlEndpoint(
-  { endpoint, isAttached }: ServerView,
-  database = 'postgres',
-): Endpoint {
-  return isAttached ? endpoint : { ...endpoint, user: pgNodeRole, database };
+export function buildPgControlEndpoint(view: ServerView, database = 'postgres'): Endpoint {
+  const { endpoint, isAttached } = view;
+  if (isAttached) return endpoint;
+  const options = listPgOwnSession(view)
+    .map((pair) => `-c ${pair.replaceAll(' ', String.raw`\ `)}`)
+    .join(' ');
+  return { ...endpoint, postgres: { options }, user: pgNodeRole, database };
 }
 
 function quoteSetting(value: string): string {

@@ -1,12 +1,36 @@
-import { chownSync, existsSync, mkdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ServerNode } from '../../cluster/servers/server.ts';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { quotePgText } from './connection.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
+import { mergeAlteredSettings } from './altered-settings.ts';
 
 /** The role of the supervisor and of the other nodes. With it, a server can lock out its clients alone. */
 export const pgNodeRole = 'replab_node';
+
+/** The user's values of these would end replab's own statements, or fill the log and the statistics with them. */
+const ownSession = {
+  statement_timeout: 0,
+  lock_timeout: 0,
+  transaction_timeout: 0,
+  idle_session_timeout: 0,
+  idle_in_transaction_session_timeout: 0,
+  default_transaction_isolation: 'read committed',
+  search_path: 'public',
+  standard_conforming_strings: 'on',
+  log_statement: 'none',
+  log_duration: 'off',
+  log_min_duration_statement: -1,
+};
+
+/** `NAME=VALUE` for the sessions of the supervisor. It undoes only what the user gave, since old versions lack some names. */
+export function listPgOwnSession(node: ServerView): readonly string[] {
+  const given = new Set(Object.keys(node.readSetting().config ?? {}).map((key) => key.split(':').at(-1)));
+  const undone = Object.entries(ownSession).filter(([name]) => given.has(name));
+  const modules = ['pg_stat_statements.track=none', 'auto_explain.log_min_duration=-1'];
+  return ['jit=off', ...undone.map((pair) => pair.join('=')), ...modules];
+}
 
 export const pgKeyTable =
   'create table if not exists replab_kv (key text collate "C" primary key, value text not null)';
@@ -44,13 +68,17 @@ export function hasPgData(dir: string): boolean {
   return existsSync(join(data, 'PG_VERSION')) && !existsSync(unfinished);
 }
 
-/** Runs a change that leaves useless data unless it ends. */
+/** Runs a change that leaves useless data unless it ends. The node keeps its own settings of ALTER SYSTEM. */
 export async function changePgData<T>(node: ServerNode, change: () => Promise<T>): Promise<T> {
-  const { unfinished } = locatePgFiles(node.dir);
+  const { data, config, unfinished } = locatePgFiles(node.dir);
+  const [altered, saved] = [join(data, 'postgresql.auto.conf'), join(node.dir, 'own.auto.conf')];
+  const read = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
   node.signal.throwIfAborted();
+  if (hasPgData(node.dir)) writePgFile(node.dir, saved, read(altered));
   writePgFile(node.dir, unfinished, '');
   const result = await change();
   node.signal.throwIfAborted();
+  writePgFile(node.dir, altered, mergeAlteredSettings(read(config), read(saved), read(altered)));
   await rm(unfinished);
   return result;
 }
@@ -87,6 +115,7 @@ async function runAloneIn(
   settings: readonly string[],
 ): Promise<void> {
   const flags = [
+    ...listPgOwnSession(node),
     'exit_on_error=on',
     'synchronous_commit=local',
     'log_min_error_statement=panic',

@@ -53,5 +53,6 @@ export const postgresEngine = defineServerEngine({
     what: 'SQL, or a dump of pg_dump or pg_dumpall',
     loadReader: async () => (await import('./dump/reader.ts')).pgDumpReader,
   },
+  loadSettingTable: async () => (await import('./setting-table.ts')).pgSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
 });

@@ -26,5 +26,6 @@ export const redisEngine = defineServerEngine({
     what: 'commands as redis-cli reads them',
     loadReader: async () => (await import('./command-file.ts')).redisCommandReader,
   },
+  loadSettingTable: async () => (await import('./setting-table.ts')).redisSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
 });

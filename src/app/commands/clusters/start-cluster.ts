@@ -54,7 +54,11 @@ export async function startCluster(
   const given = { ...preset, ...pickModeOptions(options) };
   const { nodes, durability, shards, regions, latency, database } = options;
   const asked = { database, nodes, durability, shards, regions, latency };
-  const spec = await specOf(context, { name, ...kind }, kept, asked, given);
+  const plain = await specOf(context, { name, ...kind }, kept, asked, given);
+  const configs = options.config.length === 0 ? null : await import('./check-config.ts');
+  const spec =
+    (await configs?.addServerConfig(context, kind.engine, plain ?? kept!.spec, kept, options.config)) ??
+    plain;
   const makeBaseline = asksForBaseline(options)
     ? await (await import('./make-baseline.ts')).planBaseline(context, options, kind, kept)
     : null;
@@ -68,6 +72,8 @@ export async function startCluster(
     isRecorded: options.recording === 'on',
     signal: context.signal,
     onProgress: context.progress,
+  }).catch((error: unknown) => {
+    throw configs?.blameServerConfig(error) ?? error;
   });
   try {
     const set = await withSettings(context, launched, given);

@@ -11,6 +11,7 @@ import { engineNames } from '../../../engines/engines.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
 import { addressOptions } from './address-options.ts';
 import { lagOption } from './start-lag.ts';
+import { configOption } from './config-option.ts';
 
 /** `--engine`, an option of `up`. */
 const engineOption = withCompletion(
@@ -62,6 +63,7 @@ export const startOptions = {
     'run a shell command after --init, such as your migrations; `reset` returns to its result',
   ),
   lag: lagOption,
+  config: configOption,
   env: envOption,
   file: withCompletion(
     files,

@@ -23,6 +23,7 @@ import type { ServerPace } from '../../../cluster/servers/lagging.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
 import { readDatabaseFacts } from './tail/fork-catalog.ts';
 import { readWalTail } from './tail/wal-tail.ts';
+import { fitStandbySlots } from './slots.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -95,6 +96,7 @@ export class PhysicalControl implements LeaderControl {
       };
       await reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
       await this.#paceReplay(applyDelay);
+      await fitStandbySlots(this.#lines.steps, this.#view);
     });
   }
 
@@ -136,7 +138,7 @@ export class PhysicalControl implements LeaderControl {
       const log = await readFile(this.#started.logFile, 'utf8').catch(() => '');
       const ofThisStart = log.slice(Math.max(0, log.lastIndexOf('starting PostgreSQL')));
       const [, own, needed] = /(\w+ = \d+) is a lower setting .* value was (\d+)/.exec(ofThisStart) ?? [];
-      const reason = `has paused its replay: it has ${own}, and the leader ${needed}. A new copy brings the leader's settings`;
+      const reason = `has paused its replay: it has ${own}, and the leader ${needed}. A new copy takes over a limit of ALTER SYSTEM, but none of --config`;
       this.#pause = { applied, reason: own === undefined ? null : reason };
     }
     return { stopped: this.#pause?.reason ?? null };
@@ -189,6 +191,7 @@ export class PhysicalControl implements LeaderControl {
     reserveTimelines(this.#node.dir, taken);
     await this.#lines.steps.query('select pg_promote(false) where pg_is_in_recovery()');
     await awaitPgCondition(this.#lines.steps, 'not pg_is_in_recovery()', 'end its recovery');
+    await this.#reloads.run(() => fitStandbySlots(this.#lines.steps, this.#view));
   }
 
   async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
