@@ -15,7 +15,7 @@ import { repeat, timed, type Figure } from './measure.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
 import { pageCost } from './page.ts';
 import { idleRecordingCost, recordingCost } from './recording.ts';
-import { reset } from './reset.ts';
+import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { runCost } from './run.ts';
 import { stores } from './stores.ts';
@@ -31,6 +31,7 @@ export const parts = {
   commands,
   down,
   reset,
+  baseline: baselineResets,
   engines: engineStarts,
   run: runCost,
   stores,

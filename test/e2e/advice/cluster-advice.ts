@@ -115,6 +115,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'reset-incomplete': { notMade: 'a disk that fails at that moment' },
   'no-such-program': { forPeople: 'where the program is' },
   'init-failed': { forPeople: 'which statement is meant' },
+  'baseline-incomplete': { forPeople: 'the set-up has to change' },
   'setup-failed': { forPeople: 'the output of the command says what is wrong' },
   'supervisor-failed': { forPeople: 'the log says what is wrong' },
   'node-failed': { notMade: 'a node that ends by itself while it starts' },

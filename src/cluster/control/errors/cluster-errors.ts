@@ -247,7 +247,7 @@ export const clusterErrors = {
   'reset-incomplete': row(
     unknown,
     (f) => `Cluster ${f.cluster} was reset, but not all of its nodes are up.`,
-    (f) => detail(f, 'A node did not start again with its empty disk.'),
+    (f) => detail(f, 'A node did not start again with its new disk.'),
     (f) => `The old data are gone. Reset the cluster again: \`replab reset${c(f)}\`. ${seeStatus(f)}`,
   ),
   'supervisor-failed': row(
