@@ -54,6 +54,11 @@ export const lag: FlowFaultKind<'lag'> = {
   },
 };
 
+/** The text of a lag without its nodes, for a place beside one of them: `lag 2s`, `lag --pause`. */
+export function labelLag(text: string): string {
+  return text.replace(/ \S+/, '');
+}
+
 export function isLag(fault: ActiveFault): fault is ActiveLag {
   return fault.params.kind === 'lag';
 }

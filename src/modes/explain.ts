@@ -14,6 +14,7 @@ import {
 import {
   diskTrouble,
   findingTrouble,
+  lagTrouble,
   troubleOf,
   type Trouble,
   troubleIn,
@@ -97,7 +98,8 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   // In a mode where any node takes writes, the answer names the nodes that have this write.
   if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;
   if (code === 'not-replicated' || ofReplicas.includes(code))
-    return (snapshot, from) => checkCause({ ...suspectTrouble(facts, snapshot, from) });
+    return (snapshot, from) =>
+      checkCause({ ...(suspectTrouble(facts, snapshot, from) ?? lagTrouble(null, snapshot)) });
   if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
   // `wait` and `node` name the node that they waited for.
   if (
@@ -108,11 +110,13 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   )
     return (snapshot, from) =>
       checkCause({
-        ...troubleOf(
+        ...(troubleOf(
           awaited,
           snapshot,
           typeof asker === 'string' ? asker : (otherThan(awaited, snapshot) ?? from),
-        ),
+        ) ??
+          lagTrouble(awaited, snapshot) ??
+          lagTrouble(null, snapshot)),
       });
   // The command waited for the whole cluster: for a leader, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {
@@ -135,7 +139,8 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
     const hears = typeof ahead === 'string' ? ahead : (leader ?? from);
     // A leader with a full disk sends nothing, and cannot hand over.
     const trouble =
-      troubleOf(node, snapshot, hears) ?? (leader === null ? null : diskTrouble(leader, snapshot));
+      troubleOf(node, snapshot, hears) ??
+      (leader === null ? null : (diskTrouble(leader, snapshot) ?? lagTrouble(node, snapshot)));
     return checkCause({ ...trouble });
   };
 }
@@ -241,5 +246,5 @@ function silentReplicaFacts(snapshot: Snapshot): FoundCause {
     const trouble = id === leader || leader === null ? null : troubleOf(id, snapshot, leader);
     return trouble === null ? [] : [trouble];
   });
-  return checkCause({ ...troubles[0] });
+  return checkCause({ ...(troubles[0] ?? lagTrouble(null, snapshot)) });
 }

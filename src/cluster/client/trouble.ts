@@ -90,6 +90,12 @@ export function diskTrouble(id: NodeId, snapshot: Snapshot): Trouble | null {
   return faultTrouble(faultsOn(id, snapshot, ['disk']), snapshot);
 }
 
+/** The lag that keeps writes from this node; with null, from any node. Other troubles explain more, so ask for them first. */
+export function lagTrouble(id: NodeId | null, snapshot: Snapshot): Trouble | null {
+  const lags = snapshot.faults.filter(({ lag }) => lag?.nodes.some((node) => node === (id ?? node)));
+  return faultTrouble(lags, snapshot);
+}
+
 function faultsOn(id: NodeId, { faults }: Snapshot, kinds: readonly string[]): Snapshot['faults'] {
   return faults.filter(({ text }) => {
     const fault = decodeFault(text, [id]);

@@ -19,6 +19,7 @@ import type {
 } from '../../replication/observer.ts';
 import { formatFault } from '../../faults/faults.ts';
 import { encodeAdvice } from '../../lib/advice.ts';
+import { labelLag } from '../../faults/lag.ts';
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
@@ -95,7 +96,10 @@ function judgeShard(
     const halt = trouble === null ? own.find(({ isHalt }) => isHalt) : undefined;
     const { next = null, manualFix } = halt ?? {};
     const text = trouble ?? node.replicas[shard]!.stopped;
-    const found = text === null ? own : [{ level: 'caution', text, next, manualFix } as const];
+    const found =
+      text === null
+        ? own.map((one) => markIntended(one, around.faults))
+        : [{ level: 'caution', text, next, manualFix } as const];
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
   const findings = [
@@ -110,6 +114,14 @@ function judgeShard(
   // All shards share the one object of a cut.
   const filled = findings.map((one) => (one === cut ? cut : viewFinding(one)));
   return { ...told, shard, level, summary, findings: filled };
+}
+
+/** A backlog that the user has asked for must not read like a stall. */
+function markIntended(finding: ReportedFinding, faults: readonly FaultView[]): ReportedFinding {
+  const fault = faults.find(({ lag }) => lag?.nodes.includes(finding.node!));
+  return fault !== undefined && finding.text.endsWith(' behind')
+    ? { ...finding, text: `${finding.text} (${labelLag(fault.text)})` }
+    : finding;
 }
 
 /** A snapshot always has `kind`, so that an expression can ask for it. */

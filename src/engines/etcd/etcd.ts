@@ -48,7 +48,13 @@ const etcdLeaderMode: ServerMode = {
         settings: { failover: 'quorum', sync: 'majority', 'read-level': 'barrier' },
       })),
   },
-  lagging: () => ({ ...laggingByLink, growsSlowly: true, needsMajority: true, delaysChanges: ['members'] }),
+  lagging: () => ({
+    ...laggingByLink,
+    caveat: 'A late member of etcd makes a read wait. Only a serializable read returns old data.',
+    growsSlowly: true,
+    needsMajority: true,
+    delaysChanges: ['members'],
+  }),
   findMisfit: ({ version }) =>
     /^(2|3\.[0-3])\./.test(version) ? `replab needs etcd 3.4 or newer, and this is ${version}.` : null,
   loadRecipe: async () => (await import('./recipe.ts')).etcdRecipe,

@@ -9,6 +9,7 @@ import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
 import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
 import { showText, showSiblings } from './words.ts';
+import { labelLag } from '../../../faults/lag.ts';
 
 /** The first of these forms that fits, or else the last one. */
 export function firstFitting(width: number, ...forms: readonly Line[]): Line {
@@ -197,7 +198,11 @@ export function listNodeNotes(
 }
 
 /** Forms of a note about a fault inside this node, the longest first. The offset of a clock has a note of its own. */
-function describeNodeFault({ kind, text }: FaultView, id: string): readonly string[] {
+function describeNodeFault({ kind, text, lag }: FaultView, id: string): readonly string[] {
+  if (lag?.nodes.includes(id) === true) {
+    const [verb, time] = [lag.by === 'apply' ? 'applies' : 'receives', text.split(' ').at(-1)];
+    return [time === '--pause' ? `${verb} nothing` : `${verb} ${time} late`, labelLag(text)];
+  }
   if (!outlineFault(text).groups.flat().includes(id)) return [];
   if (kind === 'skew') return text.includes('drift') ? ['clock drifts'] : [];
   return kind === 'limit' || kind === 'disk'
