@@ -44,6 +44,13 @@ export function gatherEvidence(
     countedLosses: snapshots
       .map(({ tMs }, i) => ({ atMs: tMs, more: lost[i]! - (lost[i - 1] ?? 0) }))
       .filter(({ more }) => more > 0),
+    drops: (recording.drops ?? [])
+      .filter(({ acknowledged }) => acknowledged === 'yes')
+      .map(({ event, count, unknown }) => ({
+        atMs: recording.events.find(({ seq }) => seq === event)?.tMs ?? 0,
+        count,
+        isExact: unknown === null,
+      })),
   };
 }
 

@@ -11,6 +11,8 @@ import type { ModeFace } from '../../replication/mode.ts';
 import { compareNodes, type NodeId } from '../../replication/node-id.ts';
 import type { NodeState, ShownReplica } from '../../replication/observer.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
+import type { ClusterKind } from '../../cluster/servers/kind.ts';
+import { findLag } from '../../faults/lag.ts';
 
 /** The state of one shard at a moment of the past. Events give the exact times, and snapshots the roles that have no event. */
 export class ReplayedCluster {
@@ -25,11 +27,15 @@ export class ReplayedCluster {
   #leader: NodeId | null = null;
   #leads = true;
   #isHandingOver = false;
+  /** From a `reset` to the next fault, answers show only the steps of that reset. */
+  #isRenewed = false;
+  readonly #lagging: ClusterKind['lagging'];
   /** An answer from before this time says nothing about the leader. */
   #changedMs = 0;
   #replica: ShownReplica = {};
 
-  constructor(spec: ClusterSpec, face: ModeFace, shard: number) {
+  constructor(spec: ClusterSpec, { face, lagging }: ClusterKind, shard: number) {
+    this.#lagging = lagging;
     [this.#spec, this.#face, this.#shard, this.#options] = [spec, face, shard, spec.options];
   }
 
@@ -53,8 +59,9 @@ export class ReplayedCluster {
     if (name === 'reset') this.#options = this.#spec.options;
     if (isRestartingReset(event)) {
       for (const id of this.states.keys()) this.states.set(id, 'starting');
-      [this.#leader, this.#leads] = [null, true];
+      [this.#leader, this.#leads, this.#replica, this.#isRenewed] = [null, true, {}, true];
     }
+    if (!this.isStarting && isDisturbance(event)) [this.#isRenewed, this.#changedMs] = [false, event.tMs];
     if (node === null) return;
     if (name === 'started' || name === 'resumed') this.states.set(node, 'running');
     else if (name === 'paused') this.states.set(node, 'paused');
@@ -92,7 +99,7 @@ export class ReplayedCluster {
   takeSnapshot({ nodes, tMs }: Snapshot): void {
     const view = nodes.find(({ id }) => id === this.#leaderId);
     const replica = view?.replicas[this.#shard];
-    if (replica?.role == null || this.isStarting || tMs - view!.seenMs! <= this.#changedMs + 1) return;
+    if (replica?.role == null || this.#isRenewed || tMs - view!.seenMs! <= this.#changedMs + 1) return;
     this.#replica = { ...replica };
     this.#leads = this.#face.fields.page.isLeading?.(this.#replica) ?? true;
   }
@@ -105,10 +112,10 @@ export class ReplayedCluster {
       : running;
   }
 
-  /** Null: a client beside the nodes can get a write acknowledged at some node. */
+  /** Null: a client beside the nodes can get a write acknowledged through the cluster address. */
   findObstacle(): WriteObstacle | null {
-    const obstacles = this.listLeaders().map((id) => this.#findObstacleAt(id));
-    if (obstacles.length > 0) return obstacles.includes(null) ? null : obstacles[0]!;
+    const [leader] = this.listLeaders();
+    if (leader !== undefined) return this.#findObstacleAt(leader);
     if (this.#face.fields.page.hasOneLead !== true) return { why: 'no node running' };
     if (this.states.get(this.#leaderId) === 'paused') return { why: 'leader paused' };
     return { why: this.#isHandingOver ? 'switchover' : 'no leader' };
@@ -124,16 +131,24 @@ export class ReplayedCluster {
         ({ params }) => params.kind === 'disk' && params.trouble === 'full' && params.node === id,
       );
     if (isFull(node)) return { why: 'disk full' };
+    const lagHoldsAnswers = this.#lagging(this.#options).by === 'link' || this.#options['ack'] === 'applied';
+    const isHeld = (id: NodeId): boolean =>
+      lagHoldsAnswers && findLag(this.#faults, id, true)?.params.delayMs === null;
     const alive = members.filter((id) => id !== node && this.states.get(id) !== 'killed');
     const reached = alive.filter(
       (id) =>
         this.states.get(id) === 'running' &&
         !isFull(id) &&
+        !isHeld(id) &&
         cutBy(node, id).length + cutBy(id, node).length === 0,
     );
     const situation = { node, members, alive, reached, options: this.#options, replica: this.#replica };
     return this.#face.fields.page.findWriteObstacle?.(situation) ?? null;
   }
+}
+
+function isDisturbance({ name }: ClusterEvent): boolean {
+  return name === 'paused' || Object.hasOwn(processEndings, name) || Object.hasOwn(faultKinds, name);
 }
 
 /** Such a `reset` ends and starts the nodes, and these events are no faults. */

@@ -38,6 +38,8 @@ export interface RunEvidence {
   }[];
   /** The moments at which the supervisor counted more lost writes. It also knows those of other clients. */
   readonly countedLosses: readonly { readonly atMs: number; readonly more: number }[];
+  /** The committed changes of all clients that failovers have dropped. */
+  readonly drops?: readonly { readonly atMs: number; readonly count: number; readonly isExact: boolean }[];
 }
 
 /** A sentence without its capital letter and full stop; null if there is nothing to say. */
@@ -104,6 +106,7 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     splitBrains: whole.splitBrains.filter(overlaps),
     outages: whole.outages.filter(overlaps),
     violations: whole.violations.filter(({ atMs }) => has(atMs)),
+    drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
     countedLosses: whole.countedLosses.filter(({ atMs }) => has(atMs)),
   };
 }
@@ -132,7 +135,9 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   const areLost = (amount: number): string => `${amount === 1 ? 'is' : 'are'} lost`;
   if (lost.length === 0) {
     const counted = part.countedLosses.reduce((sum, { more }) => sum + more, 0);
-    if (counted === 0 || whole.operations.some(({ loss }) => loss !== null)) return null;
+    if (whole.operations.some(({ loss }) => loss !== null)) return null;
+    const dropped = tellDrops(part);
+    if (dropped !== null || counted === 0) return dropped;
     return ['bad', `the cluster reported that ${printCount(counted, 'confirmed write')} ${areLost(counted)}`];
   }
   const first = lost.find(isTyped);
@@ -149,6 +154,13 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   const least = confirmed.every(({ history }) => part.settled.has(history)) ? '' : 'at least ';
   const share = `${printAmount(lost.length)} of ${printCount(confirmed.length, 'confirmed write')}`;
   return ['bad', `${least}${share} ${areLost(lost.length)}`];
+}
+
+function tellDrops({ drops = [] }: RunEvidence): News {
+  const total = drops.reduce((sum, { count }) => sum + count, 0);
+  const least = drops.every(({ isExact }) => isExact) ? '' : 'at least ';
+  const who = drops.filter(({ count }) => count > 0).length > 1 ? 'failovers' : 'a failover';
+  return total === 0 ? null : ['bad', `${who} dropped ${least}${printCount(total, 'committed change')}`];
 }
 
 function sayLoss({ operation, conflict, loss }: TimedOperation): string {

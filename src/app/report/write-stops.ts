@@ -2,7 +2,7 @@ import type { Recording } from '../../cluster/recording/recording.ts';
 import { AddressRoutes } from '../../cluster/supervisor/address-routes.ts';
 import { parseAddressBehaviour } from '../../model/address.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ClusterKind } from '../../cluster/servers/kind.ts';
 import type { WriteObstacle } from '../../replication/mode-page.ts';
 import { shardsOf } from '../../replication/shard.ts';
 import type { TimeRange } from '../page/page-data.ts';
@@ -23,8 +23,8 @@ type Past = Pick<Recording, 'spec' | 'events' | 'snapshots'> & {
 };
 
 /** Replays the events, because a test write would change the user's data. A `reset` counts as no stop. */
-export function findWriteStops(past: Past, face: ModeFace, range: TimeRange): WriteStops {
-  const shards = shardsOf(past.spec.shards).map((shard) => replayShard(past, face, shard, range));
+export function findWriteStops(past: Past, kind: ClusterKind, range: TimeRange): WriteStops {
+  const shards = shardsOf(past.spec.shards).map((shard) => replayShard(past, kind, shard, range));
   const stops = [...shards.flatMap((one) => one.stops), ...past.events.flatMap(findHold)];
   const stale = removeOverlaps(
     shards.flatMap((one) => one.stale),
@@ -39,11 +39,11 @@ export function sumRanges(ranges: readonly TimeRange[]): number {
 
 function replayShard(
   past: Past,
-  face: ModeFace,
+  kind: ClusterKind,
   shard: number,
   range: TimeRange,
 ): { readonly stops: readonly WriteStop[]; readonly stale: readonly TimeRange[] } {
-  const cluster = new ReplayedCluster(past.spec, face, shard);
+  const cluster = new ReplayedCluster(past.spec, kind, shard);
   const moments = [...past.events, ...past.snapshots].toSorted((a, b) => a.tMs - b.tMs);
   const routes = new AddressRoutes(() => 0);
   const obstacles: (WriteObstacle & { readonly fromMs: number; toMs: number })[] = [];

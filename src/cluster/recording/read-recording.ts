@@ -14,6 +14,7 @@ import { readRecordedHistories } from './read-histories.ts';
 import { openMessages } from './read-messages.ts';
 import { readRecordedSnapshots } from './read-snapshots.ts';
 import type { RecordedHistory, Recording } from './recording.ts';
+import { readSavedDrops } from '../control/drop-files.ts';
 
 const aboutSchema = 'replab.recording/1';
 
@@ -42,7 +43,16 @@ export function readRecording(dir: string): Recording {
   const endMs = Math.max(events.at(-1)?.tMs ?? 0, snapshots.at(-1)?.tMs ?? 0, ...histories.map(findEndMs));
   if ((snapshots.at(-1)?.events ?? 0) > (events.at(-1)?.seq ?? Infinity))
     gaps.push('The last events are missing, so lost writes and the states of nodes may be missing too.');
-  const known = { spec, version, originMs, endMs, events, snapshots, histories };
+  const known = {
+    spec,
+    version,
+    originMs,
+    endMs,
+    events,
+    snapshots,
+    histories,
+    drops: readSavedDrops(dir, 0),
+  };
   if (spec.engine !== builtInEngine) {
     const gap = `Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`;
     return { ...known, gaps: [...gaps, gap], messageGaps: [gap], readMessages: () => [] };

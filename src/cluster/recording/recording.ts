@@ -5,6 +5,7 @@ import type { MessageClass } from '../../replication/message-class.ts';
 import type { MessageGist } from '../../replication/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { History } from '../../verify/history/operation.ts';
+import type { FailoverDrop } from '../../model/dropped-rows.ts';
 
 /**
  * The recorded life of a cluster. All times in it, also those of events, snapshots and faults, are milliseconds on one
@@ -23,6 +24,8 @@ export interface Recording {
   readonly snapshots: readonly Snapshot[];
   /** In the order in which they began. */
   readonly histories: readonly RecordedHistory[];
+  /** What the logs of old leaders had after their forks. */
+  readonly drops?: readonly FailoverDrop[];
   /** The parts that are missing and the reasons, one sentence each. */
   readonly gaps: readonly string[];
   /** The sentences among `gaps` that are only about messages. */

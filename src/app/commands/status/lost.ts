@@ -12,6 +12,7 @@ import { advise } from '../../../lib/advice.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { describeBody } from '../shared/entry-line.ts';
+import { findPresentDrops } from './lost/drops.ts';
 
 async function refuseWithoutLog(cluster: ClusterConnection): Promise<ReplabError> {
   const { name, kind } = cluster;
@@ -31,8 +32,9 @@ export const lostCommand = defineCommand({
     'STATE `stranded`: an old leader or its follower still has the write, but the cluster has gone on without it. `discarded`: this node has rejoined. `kept`: it has rejoined under `--rejoin keep`. `gone`: only a history has the write.',
     'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had, or that the write timed out and was replicated later: its client then got `ok` only if it repeated the write.',
     '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
-    'On a real engine, replab knows only the writes of `put`, `del`, `incr`, `cas` and `load`, and compares them with the log and the values of the leader. STATE `missing`: the leader has lost the write. `undecided`: the write was near the fork of the logs, and its key has changed since.',
+    'On a real engine, replab knows the acknowledgements only of `put`, `del`, `incr`, `cas` and `load`, and compares them with the log and the values of the leader. STATE `missing`: the leader has lost the write. `undecided`: the write was near the fork of the logs, and its key has changed since.',
     'So after a failover of a real engine, the list is complete only if no other client can have written: `url` has never printed the password, `sql` and the library have not written, and the cluster is not attached. A switchover by replab and an election of etcd lose no write of any client.',
+    'If other clients may have written, `lost` also lists the committed rows that each failover has dropped, from the log of the old leader (`dropped` in --json). A log does not show whether an answer reached its client, so these rows change neither the count nor the exit code.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
     '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it refuses with exit 8 and writes nothing; with `--force` it writes each such key that has the same value as before the lost write. It exits with 1 if it skips anything.',
     'Stop other writers during `--restore`: it does not notice a write that leaves the same value while it runs.',
@@ -62,11 +64,12 @@ export const lostCommand = defineCommand({
       const find = () => losses.find(cluster, { progress: (line) => context.progress(line), describeBody });
       const report = await find();
       if (options.restore) return await restoreKept(context, report, find, options.force);
+      const dropped = engine.logsEntries ? undefined : await findPresentDrops(cluster);
       return {
         kind: 'document',
-        json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },
+        json: { schema: 'replab.lost/1', cluster: cluster.name, ...report, ...(dropped && { dropped }) },
         exit: exitOf(report),
-        text: (style) => formatLost(report, options.limit, style),
+        text: (style) => formatLost(report, options.limit, style, dropped),
         next: report.writes.some(isRestorable) ? [advise('lost', cluster.name, [], { restore: true })] : [],
       };
     }),

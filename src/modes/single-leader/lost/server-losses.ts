@@ -34,7 +34,7 @@ interface Leader {
 }
 
 /**
- * replab cannot read the disks of a real engine, so it judges the writes in the histories of its clients. The recorded
+ * The logs of a real engine show no acknowledgements, so this judges the histories of replab's clients. The recorded
  * position of a write may be later than the write. So a log without this position does not yet prove a loss.
  */
 export async function findServerLosses(cluster: ClusterConnection): Promise<LostReport> {

@@ -10,6 +10,7 @@ import { countSyncFollowers } from '../../../replication/single-leader/servers/o
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { findServer, type LiveServer, type ServersLook } from './look.ts';
+import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 
 interface SeenLeader extends LiveServer {
   readonly disk: DiskId;
@@ -37,6 +38,7 @@ export class DropLedger {
   /** The node that gets the whole log in a switchover. */
   #heir: NodeId | null = null;
   #isRewritten = false;
+  #isClosed = false;
   readonly #unsaved = new Map<number, FailoverDrop>();
 
   constructor(world: OperatorDependencies) {
@@ -45,6 +47,7 @@ export class DropLedger {
       if (name === 'promote') this.#heir = fields['handover'] === true ? node : null;
       if (name === 'started')
         for (const fork of this.#forks) if (fork.old.id === node) fork.isCurrent = false;
+      if (name === 'down') this.#close();
       if (name === 'reset') [this.#forks, this.#leader, this.#isRewritten] = [[], null, false];
     });
   }
@@ -148,6 +151,16 @@ export class DropLedger {
     }
   }
 
+  /** The next supervisor of kept data does not go on reading. */
+  #close(): void {
+    for (const { old, drop, reader, isCurrent } of this.#forks) {
+      if (reader === null || (isCurrent && readConfiguration(this.#world).options['fencing'] !== 'off'))
+        continue;
+      this.#save({ ...drop, unknown: `the cluster went down before ${old.id} had rejoined` });
+    }
+    this.#isClosed = true;
+  }
+
   #noteRewrite({ lineage }: ServersLook, leader: LiveServer): void {
     if (this.#isRewritten || !lineage.some(({ isRewritten }) => isRewritten)) return;
     this.#isRewritten = true;
@@ -157,7 +170,7 @@ export class DropLedger {
 
   #save(drop: FailoverDrop): void {
     const { record } = this.#world;
-    if (record.now.phase === 'stopping' || record.lost() !== null) return;
+    if (this.#isClosed || record.lost() !== null) return;
     try {
       saveDrops(record.dir, drop.event, [drop]);
       this.#unsaved.delete(drop.event);

@@ -30,11 +30,15 @@ export function countFaults(
   /** The shards that have got a leader since then. Only built-in nodes have an event for the first one, with `at`. */
   let led: Set<unknown> | null = null;
   let order: ClusterEvent | null = null;
+  let isAfterReset = false;
   let hasNewLeader = false;
   for (const event of events) {
     const { name, node, fields } = event;
     if (isRestartingReset(event)) [started, led] = [new Set(), new Set()];
     if (name === 'started' || name === 'node-added') started?.add(node);
+    // A reset puts `--lag` into force again.
+    if (isAfterReset && inForce.some(({ text }) => text === fields['text'])) continue;
+    isAfterReset ||= name === 'reset';
     if (Object.hasOwn(faultKinds, name)) texts.push(String(fields['text']));
     else if (Object.hasOwn(verbs, name) && started?.has(node) !== false && fields['rejoins'] !== true)
       texts.push(`${verbs[name]} ${node}`);

@@ -50,7 +50,7 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
   const journal = faults.length === 0 ? [] : (findJournals(dir).get(snapshotJournal) ?? []);
   const address = before.addressBehaviour ?? defaultAddressBehaviour;
   const past = { spec, events, snapshots: readRecordedSnapshots(journal, []), address };
-  const { stops, staleAddressMs } = findWriteStops(past, kind.face, {
+  const { stops, staleAddressMs } = findWriteStops(past, kind, {
     fromMs: toMs - (after.tMs - before.tMs),
     toMs,
   });

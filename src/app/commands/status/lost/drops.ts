@@ -18,7 +18,7 @@ export async function findDrops(
   cluster: ClusterConnection,
   afterEvent: number,
 ): Promise<readonly FailoverDrop[]> {
-  const unsaved = (await readUnsaved(cluster)).filter(({ event }) => event > afterEvent);
+  const unsaved = (await keepDrops(cluster)).filter(({ event }) => event > afterEvent);
   const saved = readSavedDrops(cluster.dir, afterEvent).filter(({ event }) =>
     unsaved.every((one) => one.event !== event),
   );
@@ -31,10 +31,12 @@ export async function findPresentDrops(cluster: ClusterConnection): Promise<read
   return await findDrops(cluster, reset?.seq ?? 0);
 }
 
-/** A `reset` calls this before it removes the disks. It must work on a full disk too. */
-export async function keepDrops(cluster: ClusterConnection): Promise<void> {
-  for (const [event, drops] of Map.groupBy(await readUnsaved(cluster), (one) => one.event))
+/** A `reset` calls this before it removes the disks. It returns what it tried to save, because the disk may be full. */
+export async function keepDrops(cluster: ClusterConnection): Promise<readonly FailoverDrop[]> {
+  const unsaved = await readUnsaved(cluster);
+  for (const [event, drops] of Map.groupBy(unsaved, (one) => one.event))
     tryOr(() => saveDrops(cluster.dir, event, drops), undefined);
+  return unsaved;
 }
 
 /** The supervisor reads the logs of servers, and saves the result itself. A client reads those of the built-in nodes. */

@@ -3,10 +3,20 @@ import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Style } from '../../style.ts';
 import { table, type TableCell } from '../../shared/table.ts';
+import { describeDrops } from './drops-text.ts';
+import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
 
 /** The verdict comes last, because the list can be longer than a screen. */
-export function formatLost(report: LostReport, limit: number | null, style: Style): string {
+export function formatLost(
+  report: LostReport,
+  limit: number | null,
+  style: Style,
+  dropped: readonly FailoverDrop[] = [],
+): string {
   const { writes, unlisted, unknown } = report;
+  // Without other clients, the table has the same writes.
+  const drops = unknown.length === 0 ? [] : describeDrops(dropped, limit ?? 100, 120, style);
+  const hasRows = drops.length > 0 && dropped.some((one) => one.count > 0);
   const shown = limit === null ? writes : writes.slice(-limit);
   return [
     ...(shown.length === 0 ? [] : [tabulateLost(shown, style), '']),
@@ -15,8 +25,11 @@ export function formatLost(report: LostReport, limit: number | null, style: Styl
       (run) =>
         `${count(run.count, 'write')} from ${prefixShard(run.shard, run.first)} on: no disk has the keys and values any more`,
     ),
-    formatVerdict(report, style),
-    ...unknown.map((why) => style.caution(`the list may be incomplete: ${why}`)),
+    ...drops.map((line, i) => (i === 0 ? `dropped: ${line}` : line)),
+    `${hasRows ? "of replab's own clients, " : ''}${formatVerdict(report, style)}`,
+    ...unknown.map((why) =>
+      style.caution(`${hasRows ? 'that count' : 'the list'} may be incomplete: ${why}`),
+    ),
   ].join('\n');
 }
 
