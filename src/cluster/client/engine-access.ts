@@ -58,7 +58,7 @@ export interface EngineAccess {
   /** For nodes whose data look merely behind after a halt: how this one can go on. Null: it has not halted. */
   adviseOnHalt?(node: NodeId | null, snapshot: Snapshot): string | null;
   /** The URL for the user's own programs. A password in it no longer counts as secret. */
-  revealUrl(cluster: ClusterConnection, target: ClientTarget): ClientUrl;
+  revealUrl(cluster: ClusterConnection, target: ClientTarget, how?: { readonly isAdmin: boolean }): ClientUrl;
 }
 
 export interface ClientUrl {

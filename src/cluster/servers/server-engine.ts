@@ -29,6 +29,8 @@ export interface ServerEngine
   isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
+  /** The user with all rights, if that of `login` lacks some. Both have the same password. */
+  readonly adminUser?: string;
   readonly modes: Readonly<Partial<Record<ModeName, ServerMode>>>;
   readonly sql?: Engine['sql'];
   loadDriver(): Promise<OpenDriver>;

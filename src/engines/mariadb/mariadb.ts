@@ -74,6 +74,7 @@ export const mariadbEngine = defineServerEngine({
   },
   login: { user: 'replab', database: 'replab' },
   urlForms: { jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },
+  adminUser: 'root',
   variables: {
     url: 'DATABASE_URL',
     list: ({ host, port, user, password, database }, saveFile) => ({

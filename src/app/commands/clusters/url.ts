@@ -34,6 +34,7 @@ export const urlCommand = defineCommand({
       urlFormats,
       'url',
     ),
+    admin: flag('log in with all rights; only on MariaDB is that another user, who can write at a follower'),
     direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
     sentinel: flag(
       "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",
@@ -45,7 +46,7 @@ export const urlCommand = defineCommand({
     { run: 'replab url --format hosts', does: 'the form that names all nodes' },
     { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
   ],
-  async run(context, { args, options: { from, replicas, format, direct, sentinel } }) {
+  async run(context, { args, options: { from, replicas, format, admin, direct, sentinel } }) {
     if (sentinel && (direct || from !== null))
       throw usageError('url', '--sentinel takes neither --direct nor --from.');
     if (sentinel && (replicas || format !== 'url'))
@@ -79,7 +80,7 @@ export const urlCommand = defineCommand({
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
       const target = { node: node ?? snapshot.nodes[0]!.id, address };
-      const { url: plain, httpHost } = cluster.kind.access.revealUrl(cluster, target);
+      const { url: plain, httpHost } = cluster.kind.access.revealUrl(cluster, target, { isAdmin: admin });
       const choice = node === null && format.endsWith('hosts') ? listHosts(snapshot, place, replicas) : null;
       const url = reformatUrl(plain, format, urlForms, choice);
       const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };

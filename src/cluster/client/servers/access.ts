@@ -33,7 +33,7 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
     },
     askDriver: (cluster, view, use, patience) => askDirectly(engine, cluster, view, use, patience),
     adviseOnHalt,
-    revealUrl: (cluster, target) => revealUrl(engine, cluster, target),
+    revealUrl: (cluster, target, how) => revealUrl(engine, cluster, target, how?.isAdmin === true),
   };
 }
 
@@ -53,13 +53,19 @@ async function askLedEpoch(
   return (await points.resolve(cluster, await cluster.recentSnapshot(), done.answer.point)).epoch;
 }
 
-function revealUrl(engine: ServerEngine, cluster: ClusterConnection, target: ClientTarget): ClientUrl {
+function revealUrl(
+  engine: ServerEngine,
+  cluster: ClusterConnection,
+  target: ClientTarget,
+  isAdmin: boolean,
+): ClientUrl {
   if (cluster.attached !== undefined) {
     const detail = `the cluster ${cluster.name} is attached, and replab never prints the logins of such a cluster`;
     const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }
-  const { host, port, user, password, database } = findClientEndpoint(engine, cluster, target);
+  const { host, port, user: usual, password, database } = findClientEndpoint(engine, cluster, target);
+  const user = isAdmin ? (engine.adminUser ?? usual) : usual;
   if (engine.nameHost !== undefined)
     return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };
   endClientFact(cluster.dir, 'password-is-secret');
