@@ -74,8 +74,14 @@ export async function describeOwnAccounts(connection: MariaConnection): Promise<
   });
   const lines: string[] = [];
   for (const row of accounts) {
-    const parts = row.map(String).filter((part, i) => i === 0 || part !== '');
-    const grants = await connection.readRows(`SHOW GRANTS FOR ${parts.map(quoteMariaName).join('@')}`);
+    const parts = row.map(String).filter((part) => part !== '' || row[0] === '');
+    const grants = await connection
+      .readRows(`SHOW GRANTS FOR ${parts.map(quoteMariaName).join('@')}`)
+      .catch((error: unknown) => {
+        // The account has gone meanwhile, or exists only as a row.
+        if (error instanceof MariaError) return [];
+        throw error;
+      });
     // The server lists the columns of a grant in no fixed order.
     const words = grants
       .map((grant) =>

@@ -69,6 +69,9 @@ export function adaptMariaStatement(text: string, outline: string, rights: strin
       text: text.replace(grantsAll, `GRANT ${rights}`),
       warning: 'GRANT ALL ON *.* gives the rights of the user replab, so followers still refuse writes.',
     };
+  // A follower would give the role to a new account without a name.
+  if (outline.startsWith('grant '))
+    return { text: text.replace(/\bto\s+current_user\b(?:\(\))?/i, "TO replab@'127.0.0.1'") };
   return { text };
 }
 

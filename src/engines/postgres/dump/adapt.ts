@@ -12,7 +12,8 @@ const leftOut: PgAdaptation = { text: '' };
 
 /** A dump of a cluster of replab has these, and so has every cluster that needs them. */
 const ownObject =
-  /^(?:create|alter|drop|comment on) (?:(?:schema|publication) replab(?: |$)|function replab\.|event trigger replab_after_ddl\b|subscription from_n\d+\b|extension pg_walinspect\b|table (?:only )?public\.replab_kv (?:add|drop) constraint replab_kv_pkey\b)/;
+  /^(?:create|alter|drop|comment on) (?:(?:schema|publication) replab(?: |$)|function replab\.|event trigger replab_after_ddl\b|subscription from_n\d+\b|extension pg_walinspect\b)/;
+const keyTable = /"?(?:public|replab)"?\."?replab_kv\b"?/;
 const ownRole = new RegExp(
   `^(?:create|alter|drop) (?:role|user) (postgres|${pgNodeRole})(?:$| (?!set |reset |in database ))`,
 );
@@ -27,8 +28,9 @@ export function outlinePgStatement(text: string): string {
     .replaceAll(/ if (?:not )?exists/g, '');
 }
 
-/** Null: the statement runs as it is. */
-export function adaptPgStatement(outline: string): PgAdaptation | null {
+/** `keys`: the table of keys in this database, which may be in another schema than that of the dump. Null: no change. */
+export function adaptPgStatement(text: string, keys: string): PgAdaptation | null {
+  const outline = outlinePgStatement(text);
   if (ownObject.test(outline)) return leftOut;
   const role = ownRole.exec(outline)?.[1];
   if (role !== undefined)
@@ -36,9 +38,11 @@ export function adaptPgStatement(outline: string): PgAdaptation | null {
       text: '',
       warning: `The role ${role} keeps its password and its rights, because replab logs in with it.`,
     };
-  if (outline.startsWith('create table public.replab_kv ('))
-    return { text: pgKeyTable.replace('replab_kv', 'public.replab_kv') };
-  if (outline === 'drop table public.replab_kv') return { text: 'delete from public.replab_kv' };
+  const [, verb] = /^(\w+) (?:table |into )?(?:only )?(?:public|replab)\.replab_kv\b/.exec(outline) ?? [];
+  if (verb === 'create') return { text: pgKeyTable.replace('replab_kv', keys) };
+  if (verb === 'drop') return { text: `delete from ${keys}` };
+  if (verb !== undefined)
+    return outline.includes(' constraint replab_kv_pkey') ? leftOut : { text: text.replace(keyTable, keys) };
   if (
     /^(?:(?:create|alter|drop|comment on|(?:grant|revoke) \w+ on) tablespace |set default_tablespace = (?!''))/.test(
       outline,

@@ -41,7 +41,9 @@ class PgDumpLoad {
     const [target, leader] = [this.#target, this.#leader];
     await this.#connect(leader.home);
     let hasCreated = false;
-    for (const batch of batchStatements(statements, ({ text }) => /^insert\b/i.test(text))) {
+    for (const batch of batchStatements(statements, ({ text }) =>
+      /^insert\b(?! into \S*replab_kv)/i.test(text),
+    )) {
       const { at, text, database } = batch[0]!;
       target.advance(at);
       if (database !== undefined) {

@@ -20,6 +20,7 @@ export class PgDumpSession {
   readonly createdRoles = new Set<string>();
   connection: PgConnection | null = null;
   isInTransaction = false;
+  #keyTable = '';
 
   constructor(target: DumpTarget, node: NodeId) {
     this.#target = target;
@@ -35,6 +36,8 @@ export class PgDumpSession {
     );
     // With this, a statement ends when the user interrupts. Older servers refuse it.
     await this.connection.send('set client_connection_check_interval = 200');
+    const [found] = await this.connection.query(`select to_regclass('replab.${pgKeyTableName}') as own`);
+    this.#keyTable = `${found!['own'] === null ? 'public' : 'replab'}.${pgKeyTableName}`;
   }
 
   /** Runs one statement, or several that insert rows. Returns the number of changed rows. */
@@ -45,7 +48,9 @@ export class PgDumpSession {
     // An error that can be mended must not end the transaction of the file.
     const isGuarded =
       this.isInTransaction && /^(?:create|alter|drop|grant|revoke|set \w+ =|set session auth)/.test(outline);
-    let next = adaptPgStatement(outline) ?? { text: batch.map(({ text }) => text).join(separator) };
+    let next = adaptPgStatement(first.text, this.#keyTable) ?? {
+      text: batch.map(({ text }) => text).join(separator),
+    };
     for (;;) {
       if (next.warning !== undefined) this.#target.warn(next.warning);
       if (next.text === '') return 0;
@@ -92,12 +97,16 @@ export class PgDumpSession {
     const name = quoted?.replaceAll('""', '"') ?? plain?.toLowerCase();
     if (name !== this.home && name !== 'postgres') return false;
     if (outline.startsWith('create')) return true;
-    const tables = await this.connection!.visit(name, listPgTables);
-    if (tables.every((table) => table.name === pgKeyTableName)) return true;
-    throw new DumpError(
-      at,
-      `the database ${name} has tables, and cannot be dropped because the cluster uses it`,
-    );
+    await this.connection!.visit(name, async (database) => {
+      const tables = await listPgTables(database);
+      if (tables.some((table) => table.name !== pgKeyTableName))
+        throw new DumpError(
+          at,
+          `the database ${name} has tables, and cannot be dropped because the cluster uses it`,
+        );
+      for (const { path } of tables) await database.query(`delete from ${path}`);
+    });
+    return true;
   }
 
   /** pg_dump names owners and grantees, but does not create them. Policies and views need them to behave as at home. */
