@@ -133,7 +133,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   async #mayHaveWaitingCommits(): Promise<boolean> {
     const [row] = await this.#admin.acting()
       .readRows(`SELECT CONCAT(@@global.read_only) IN ('0', 'OFF') OR variable_value > 0
-      FROM information_schema.global_status WHERE variable_name = 'Rpl_semi_sync_master_wait_sessions'`);
+      FROM information_schema.global_status WHERE variable_name = 'RPL_SEMI_SYNC_MASTER_WAIT_SESSIONS'`);
     return Number(row?.[0]) !== 0;
   }
 
