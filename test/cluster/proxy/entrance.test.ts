@@ -66,3 +66,10 @@ test('waiting connections count for the limit on clients, and end with the proxy
   await proxy.close();
   await until('the end of the second', () => second.closed);
 });
+
+test('an address of the followers spreads its connections', async () => {
+  const { proxy, send, awaitText } = await startEntrance();
+  await proxy.route([{ nodes: ['n1', 'n2'], spreads: true }]);
+  for (const text of 'aaaa') await send(text);
+  for (const node of ['n1', 'n2']) await awaitText(node, 'aa');
+});
