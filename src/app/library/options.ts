@@ -72,6 +72,8 @@ interface ClusterFields {
 export type UrlOptions = {
   readonly from?: string;
   readonly direct?: boolean;
+  /** The user with all rights. Only on MariaDB is that another one. */
+  readonly admin?: boolean;
   /** The address that leads to the followers. */
   readonly replicas?: boolean;
   readonly format?: 'url' | 'hosts' | 'jdbc' | 'jdbc-hosts';
