@@ -19,7 +19,7 @@ export const lag: FlowFaultKind<'lag'> = {
   kind: 'lag',
   on: 'flow',
   summary: 'Make followers apply each write late, or not at all.',
-  usage: 'lag n2 2s',
+  usage: 'lag n2 50ms',
   counts: () => [],
   replaces: ({ target }, { target: other }) =>
     typeof target === 'string'

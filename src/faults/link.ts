@@ -16,7 +16,7 @@ import { measuredNames } from '../model/measured-latency.ts';
 type Params = ParamsOf<'link'>;
 type Measures = Pick<Params, 'delayMs' | 'jitterMs' | 'bytesPerSecond' | 'loss' | 'duplicate' | 'reorder'>;
 
-const maxDelayMs = 60_000;
+export const maxDelayMs = 60_000;
 const flags = [
   '--delay',
   '--jitter',

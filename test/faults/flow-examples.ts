@@ -19,6 +19,7 @@ export const examples: Record<FlowFaultName, readonly string[]> = {
     'cut client:n1 --reset',
   ],
   isolate: ['isolate n3', 'isolate n3 --reset'],
+  lag: ['lag n2,n3 20ms'],
   link: [
     'link n1:n2 --both --delay 20ms --jitter 20ms',
     'link client,n1:n3 --bandwidth 10KB/s',

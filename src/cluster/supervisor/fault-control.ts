@@ -69,6 +69,7 @@ export class FaultControl {
     const { fault, isStanding } = request;
     const answer = await this.#turns.run(() => this.#inject(request));
     if (isStanding === true) this.#standing = fault;
+    await this.pacer.awaitDelay(answer.id);
     if (fault.kind !== 'lag') return answer;
     await this.pacer.awaitLags(fault.delayMs ?? 0);
     return { ...answer, nodes: this.pacer.viewLag(answer.id).nodes };

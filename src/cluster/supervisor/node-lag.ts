@@ -1,6 +1,7 @@
 import type { ActiveLag } from '../../faults/lag.ts';
 import { delaysHeartbeats, endlessMs, type Lagging } from '../servers/lagging.ts';
 import type { LagRole } from './lag-roles.ts';
+import { growDelay, hasGrownEnough } from './growing-delay.ts';
 
 export interface LagSituation extends LagRole {
   readonly fault: ActiveLag | null;
@@ -18,10 +19,6 @@ export interface LagSituation extends LagRole {
 const catchUpMs = 2000;
 /** A node that could hear its source, and has not for this long, has lost its connection. */
 const lostMs = 1000;
-/** A delay that grows by this share of the time makes the gaps between heartbeats 2.5 times as long. */
-const growth = 0.6;
-/** After a stall of the supervisor, a larger step would be a silence. */
-const longestStepMs = 120;
 
 /**
  * Decides how late one node is. A node that has to connect again catches up first: a handshake on a delayed link takes
@@ -46,9 +43,9 @@ export class NodeLag {
     return this.delayMs > 0 && this.delayMs < this.#goalMs;
   }
 
-  /** True if the next write gets the whole lag. A delay that grows also applies to the bytes in flight. */
+  /** True if the next write gets the whole lag. */
   get isInForce(): boolean {
-    return this.delayMs >= this.#goalMs * (1 - growth);
+    return hasGrownEnough(this.delayMs, this.#goalMs);
   }
 
   update(now: LagSituation, nowMs: number): void {
@@ -56,11 +53,11 @@ export class NodeLag {
     const hasNewEnds = now.ends !== seen.ends;
     if (hasNewEnds || now.isConnected !== seen.isConnected || now.reachesSource !== seen.reachesSource)
       this.#steadySinceMs = nowMs;
-    const stepMs = Math.min(longestStepMs, Math.ceil(growth * (nowMs - this.#seenAtMs)));
+    const passedMs = nowMs - this.#seenAtMs;
     [this.seen, this.#seenAtMs] = [now, nowMs];
     if (hasNewEnds || !this.#lags(nowMs - this.#steadySinceMs)) this.delayMs = 0;
     else if (this.#lagging.growsSlowly !== true || this.#goalMs === endlessMs) this.delayMs = this.#goalMs;
-    else this.delayMs = Math.min(this.#goalMs, this.delayMs + Math.max(1, stepMs));
+    else this.delayMs = growDelay(this.delayMs, this.#goalMs, passedMs);
   }
 
   get #goalMs(): number {

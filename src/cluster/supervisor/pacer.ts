@@ -13,6 +13,7 @@ import type { NodeHits } from './node-hits.ts';
 import { NodeLag } from './node-lag.ts';
 import type { ManagedNode } from './node.ts';
 import { judgeRound } from './status.ts';
+import { GrowingLinks } from './growing-delay.ts';
 
 interface PacerWorld extends Pick<
   RunningCluster,
@@ -39,6 +40,7 @@ export class Pacer {
   readonly #turns = new SerialQueue();
   readonly #lags = new Map<NodeId, NodeLag>();
   readonly #told = new Map<NodeId, { pace: ServerPace; process: unknown; done: Promise<unknown> }>();
+  readonly #links = new GrowingLinks();
   readonly #pids = new Map<NodeId, number>();
   #faults: readonly ActiveFault[] = [];
   /** The faults that the proxy has, as JSON. */
@@ -111,6 +113,11 @@ export class Pacer {
     }
   }
 
+  /** Waits until the next message gets the whole delay of a fault on links. */
+  async awaitDelay(fault: string): Promise<void> {
+    while (this.#isActive && !this.#links.isInForce(fault)) await wait(growEveryMs);
+  }
+
   get #isActive(): boolean {
     const { record, kind } = this.#world;
     const matters = (fault: ActiveFault): boolean =>
@@ -135,13 +142,14 @@ export class Pacer {
     if (this.#isActive) this.#updateLags(wires, added ?? []);
     const paces = nodes.map((node) => [node, this.#choosePace(node.id, wires)] as const);
     await Promise.all(paces.map(([node, pace]) => pace.isPatient && this.#tell(node, pace)));
-    const placed = this.#faults.flatMap((fault) => this.#place(fault));
+    const grown = this.lagging.growsSlowly ? this.#links.step(this.#faults, performance.now()) : this.#faults;
+    const placed = grown.flatMap((fault) => this.#place(fault));
     const text = JSON.stringify(placed);
     const set = added === null && text === this.#placed ? null : await proxy.setFaults(placed);
     this.#placed = text;
     for (const [node, pace] of paces) void this.#tell(node, pace);
     clearTimeout(this.#growing);
-    if ([...this.#lags.values()].some(({ isGrowing }) => isGrowing))
+    if ([this.#links, ...this.#lags.values()].some(({ isGrowing }) => isGrowing))
       this.#growing = setTimeout(() => void this.#refresh(), growEveryMs).unref();
     return set;
   }

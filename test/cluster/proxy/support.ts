@@ -126,7 +126,12 @@ export function faultsOf(nodes: readonly NodeId[], ...texts: readonly string[]):
     const [kind, ...args] = text.split(' ');
     const params = parseFault(kind as FaultKindName, args, nodes);
     if (typeof params === 'string') throw new Error(params);
-    return { id: `f${at + 1}`, since: 0, params };
+    const fault = { id: `f${at + 1}`, since: 0, params };
+    if (params.kind !== 'lag') return fault;
+    // As the supervisor does it while the first node leads.
+    const late = nodes.filter((id) => params.target.includes(id));
+    const links = late.map((to) => ({ from: [nodes[0]!], to, delayMs: params.delayMs!, only: null }));
+    return { ...fault, params: { ...params, links } };
   });
 }
 

@@ -106,6 +106,35 @@ async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promis
   expect((await json<Snapshot>('status')).faults).toEqual([]);
 }
 
+async function expectLagToFollowRole(own: Shell, { modes }: Engine): Promise<void> {
+  const { ok, json, say } = own;
+  const { leader, follower, other } = await readRoles(own);
+  const { by, growsSlowly } = modes['single-leader']!.lagging({});
+  await ok('lag', follower.id, '--pause');
+  await ok('put', 'lag', 'paused');
+  expect((await say(['wait', 'caught-up', follower.id, '--timeout', '200ms'])).stderr).toMatch(
+    /--pause\)\s+is\s+in\s+force/,
+  );
+  await ok('heal');
+  await ok('lag', '@followers', growsSlowly ? '100ms' : '1m');
+  // The write is acknowledged once a follower has received it, and must survive the end of the delay.
+  if (by === 'apply') {
+    await ok('put', 'lag', 'late');
+    expect(await json('get', 'lag', '--read', other.id)).toMatchObject({ value: 'paused' });
+    await ok('kill', leader.id);
+    await ok('failover');
+    await ok('start', leader.id);
+  } else await ok('switchover', follower.id);
+  const next = await readRoles(own);
+  const readLate = async () => (await json<Snapshot>('status')).faults[0]!.lag!.nodes.join();
+  await until(
+    'the lag of the new followers',
+    async () => (await readLate()) === `${next.follower.id},${next.other.id}`,
+  );
+  await ok('heal');
+  await expectEverywhere(own, 'lag', by === 'apply' ? 'late' : 'paused');
+}
+
 async function expectSignalsToReachAll(own: Shell): Promise<void> {
   const { ok } = own;
   const { id, pid } = (await readRoles(own)).follower;
@@ -177,6 +206,9 @@ for (const engine of engines) {
     );
     test('down --keep keeps the data, and reset removes them', long, () => expectKeepAndReset(own));
     test('a switchover keeps every write', long, () => expectSwitchover(own));
+    test('a lag acts on the next write, and stays with the role', long, () =>
+      expectLagToFollowRole(own, engine),
+    );
     test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
   });
 }

@@ -12,14 +12,14 @@ export const lagOption = text(
   'DURATION',
   'make the followers this late, after the set-up and after each `reset`; see `replab lag`',
   (given) => {
-    if ((readMs(given) ?? Infinity) <= longestLagMs) return given;
+    if ((readLagMs(given) ?? Infinity) <= longestLagMs) return given;
     throw new UsageError(`a duration of at most ${exactDuration(longestLagMs)}, such as 1s`);
   },
 );
 
 /** `--lag 0` turns off the lag of replab.yaml. */
-function readMs(given: string): number | null {
-  return given === '0' || given === 'none' ? 0 : parseDuration(given);
+export function readLagMs(given: string | null): number | null {
+  return given === null || given === '0' || given === 'none' ? 0 : parseDuration(given);
 }
 
 /** Returns a snapshot with the lag; null if none is asked for. Without a single leader, every node is late. */
@@ -29,7 +29,7 @@ export async function startLag(
   { face }: ClusterKind,
   given: string | null,
 ): Promise<Snapshot | null> {
-  const delayMs = Math.ceil(readMs(given ?? '0')!);
+  const delayMs = Math.ceil(readLagMs(given)!);
   if (delayMs === 0) return null;
   progress('beginning the lag');
   const fault = { kind: 'lag', target: 'leader' in face.roles ? '@followers' : '@all', delayMs } as const;

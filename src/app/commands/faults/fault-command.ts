@@ -7,7 +7,7 @@ import { regionNames } from '../../../model/regions.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { faultKinds, parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
-import { formatDuration } from '../../../lib/duration.ts';
+import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
@@ -24,6 +24,7 @@ import { replacedText } from '../shared/fault-text.ts';
 import { flag, lasting } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { maxDelayMs } from '../../../faults/link.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;
@@ -55,6 +56,9 @@ export function faultCommand(spec: FaultCommand): Command {
     args: { target: { completes: placeWords, ...spec.target } },
     options: { ...words, ...add, ...forOption },
     look: () => ['faults'],
+    // On etcd a long delay has to grow first.
+    waitMs: ({ options }) =>
+      Math.min(parseDuration('delay' in options ? String(options.delay) : '') ?? 0, maxDelayMs),
     examples: spec.examples,
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
