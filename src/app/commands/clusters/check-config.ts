@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { loadExeca } from '../../../cluster/control/load-execa.ts';
-import { buildProgramEnv } from '../../../cluster/servers/find-program.ts';
+import { buildEngineEnv } from '../../../cluster/servers/find-program.ts';
 import type { Engine, Installation } from '../../../cluster/servers/kind.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import {
@@ -119,7 +119,7 @@ async function findRefused(
       const [program, ...args] = trial.command;
       const output = await execa(program!, args, {
         cwd: dir,
-        env: buildProgramEnv(),
+        env: buildEngineEnv(),
         extendEnv: false,
         input: trial.input ?? '',
         reject: false,
