@@ -13,6 +13,8 @@ import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
+import { listEngineFeatures, type EngineFeature } from './engine-features.ts';
+import { describeChangedSettings, listChangedSettings, type ChangedSetting } from './server-settings.ts';
 
 export const enginesCommand = defineCommand({
   name: 'engines',
@@ -29,7 +31,10 @@ export const enginesCommand = defineCommand({
   options: {},
   examples: [
     { run: 'replab engines', does: 'list the engines for `replab up --engine`' },
-    { run: 'replab engines etcd', does: 'show what one engine can do' },
+    {
+      run: 'replab engines etcd',
+      does: 'show what one engine can do, and which settings of its server replab changes',
+    },
   ],
   async run(_context, { args: { engine } }) {
     if (engine !== null && !engineNames.includes(engine)) throw noSuchEngine(engine);
@@ -46,6 +51,8 @@ interface FoundEngine {
   readonly engine: Engine;
   readonly installation: Installation | null;
   readonly faces: readonly ModeFace[];
+  readonly features: readonly EngineFeature[];
+  readonly serverSettings: readonly ChangedSetting[];
 }
 
 function noSuchEngine(name: string): ReplabError {
@@ -57,7 +64,13 @@ function noSuchEngine(name: string): ReplabError {
 async function examineEngine(name: string): Promise<FoundEngine> {
   const engine = findEngine(name)!;
   const faces = Object.values(engine.modes).map(({ face }) => face);
-  return { engine, installation: (await engine.database?.find(process.env)) ?? null, faces };
+  return {
+    engine,
+    installation: (await engine.database?.find(process.env)) ?? null,
+    faces,
+    features: listEngineFeatures(engine),
+    serverSettings: await listChangedSettings(engine),
+  };
 }
 
 function jsonOf(found: FoundEngine) {
@@ -79,6 +92,8 @@ function jsonOf(found: FoundEngine) {
       lacks: findLacks(face),
       misfit: findMisfit(found, face),
     })),
+    features: found.features,
+    serverSettings: found.serverSettings,
     lacks: {
       modes: listMissingModes(faces),
       faults: Object.entries(faultMisfits).map(([fault, { why }]) => ({ fault, why })),
@@ -146,20 +161,31 @@ export function adviseInstall(engine: Database, env: NodeJS.ProcessEnv): string 
 }
 
 function describeEngine(found: FoundEngine, style: Style): string {
-  const { engine, installation, faces } = found;
+  const { engine, faces, features, serverSettings } = found;
   const modes = faces.map((face) => describeMode(face, findMisfit(found, face), style));
-  if (engine.database === null)
-    return ['The built-in engine needs no installation, and has every fault.', ...modes].join('\n\n');
-  const head =
-    installation === null
-      ? `${engine.title} is ${describeAbsence(process.env)}. ${adviseInstall(engine.database, process.env)}`
-      : `${engine.title} ${installation.version} is installed: ${installation.server}`;
+  const listFeatures = (wanted: boolean): readonly string[] =>
+    features.filter(({ has }) => has === wanted).map(({ name, detail }) => `  ${name}: ${detail}`);
+  const offers = [style.bold('For your own program'), ...listFeatures(true)];
   const limits = [
     style.bold('Not possible'),
     ...listMissingModes(faces).map((name) => `  --mode ${name}`),
+    ...listFeatures(false),
     ...Object.entries(engine.faultMisfits).map(([fault, { why }]) => `  ${fault}: ${why}`),
   ];
-  return [head, ...modes, limits.join('\n')].join('\n\n');
+  return [
+    describeInstallation(found),
+    ...modes,
+    ...describeChangedSettings(serverSettings, style),
+    offers.join('\n'),
+    limits.join('\n'),
+  ].join('\n\n');
+}
+
+function describeInstallation({ engine: { title, database }, installation }: FoundEngine): string {
+  if (database === null) return 'The built-in engine needs no installation, and has every fault.';
+  return installation === null
+    ? `${title} is ${describeAbsence(process.env)}. ${adviseInstall(database, process.env)}`
+    : `${title} ${installation.version} is installed: ${installation.server}`;
 }
 
 /** Only replab's own commands send these operations, so their names say nothing to a user. */
