@@ -6,8 +6,8 @@ const tailBytes = 4096;
 /** Lines of the native stack trace that Node.js prints after the reason for an abort. */
 const nativeStack = /^\s*(\d+: 0x|-+ \w+ stack trace -+$)/;
 
-/** The lines with which PostgreSQL and MariaDB give up. Lines about their shutdown follow. */
-const fatal = /\b(?:FATAL|PANIC): |\[ERROR\] /;
+/** The lines with which PostgreSQL, MariaDB and etcd give up. Lines about their shutdown, or a stack, follow. */
+const fatal = /\b(?:FATAL|PANIC): |\[ERROR\] |^panic: /;
 /** These end only one connection, or name no reason. */
 const notTheReason =
   /the database system is|terminating|\bconnection\b|authentication|pg_hba|primary server:|WAL stream|Slave |\] Aborting/;

@@ -114,12 +114,19 @@ export function nameColumns({ fields, rows }: MariaAnswer): readonly MariaRecord
   return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
 }
 
+/** The user's values of these would break replab's own statements, or fill the logs with them. */
+export const mariaOwnSession =
+  "SET autocommit = 1, sql_mode = '', max_statement_time = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1";
+
 /** Returns a function that gives an open connection of the admin, and connects again when the last one has ended. */
 export function keepAdminConnection(endpoint: Endpoint): { (): MariaConnection; close(): void } {
   let connection: MariaConnection | null = null;
   const get = (): MariaConnection => {
-    if (connection?.isOpen !== true)
+    if (connection?.isOpen !== true) {
       connection = new MariaConnection({ ...endpoint, user: mariaAdmin, database: null });
+      // If the connection fails, the request of the caller says so.
+      connection.ask(mariaOwnSession).catch(() => {});
+    }
     return connection;
   };
   return Object.assign(get, { close: () => connection?.close() });

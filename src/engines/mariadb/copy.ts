@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { MariaConnection, mariaAdmin } from './connection.ts';
+import { MariaConnection, mariaAdmin, mariaOwnSession } from './connection.ts';
 import { cutGtidState, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { grantTables, listOwnDatabases } from './accounts.ts';
 import { quoteMariaName } from './sql-text.ts';
@@ -130,7 +130,7 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
       // The bodies of triggers and routines must keep their comments, and no text in them may run as a command.
       '--comments',
       '--binary-mode',
-      '--init-command=SET sql_log_bin = 0',
+      `--init-command=${mariaOwnSession}, sql_log_bin = 0`,
     ]);
   await admin.ask(`FLUSH LOCAL PRIVILEGES; RESET MASTER;
     SET GLOBAL gtid_binlog_state = '${formatGtids(cutGtidState(state, position))}';

@@ -42,7 +42,7 @@ const showSemiSync = ['no_tx', 'status'].map(
 export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   signal.throwIfAborted();
   const connection = new MariaConnection(endpoint);
-  const setUp = `${liftMariaRowLimit}; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
+  const setUp = `${liftMariaRowLimit}, autocommit = 1; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
   const found = await finishOpening(connection, signal, () => connection.readRows(setUp));
   return new MariaDriver(connection, found.length > 0);
 };

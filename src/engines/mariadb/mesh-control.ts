@@ -12,6 +12,7 @@ import { copyMariaData } from './copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
 import { prepareMariaServer } from './start.ts';
 import { mariaMeshRows } from './setting-table.ts';
+import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
 /** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
@@ -113,10 +114,8 @@ class MariaMeshControl implements MeshControl {
   async #spreadIds(members: readonly NodeId[]): Promise<void> {
     const step = Math.max(...members.map((member) => diskOf(member)));
     const [row] = await this.#admin.acting().readRows('SELECT @@global.auto_increment_increment');
-    if (Number(row![0]) >= step) return;
-    await this.#admin.ask(
-      `SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`,
-    );
+    if (Number(row![0]) >= step || 'auto_increment_increment' in readNodeConfig(this.#node)) return;
+    await this.#admin.ask(`SET GLOBAL auto_increment_increment = ${step}`);
     // A connection keeps the values that the server had when it began.
     await this.#admin.closeClients();
   }

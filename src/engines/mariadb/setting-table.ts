@@ -91,6 +91,7 @@ export const mariaCommonRows: readonly SettingRow[] = [
     value: readSilenceSeconds,
     why: 'follows --election-timeout; off on a slow link',
   },
+  { name: 'connect_timeout', value: 10, ofNode: setElsewhere, why: 'off on a slow link' },
   { name: 'skip_slave_start', value: 'ON', why: sharedRows.source.why, owned: true },
   { name: 'read_only', value: 'ON', why: 'replab turns it off only at a leader', owned: '`replab promote`' },
 ];
@@ -113,7 +114,11 @@ export const mariaLeaderRows: readonly SettingRow[] = [
   },
 ];
 
+const ownIds = 'each leader gives out ids of its own';
+
 export const mariaMeshRows: readonly SettingRow[] = [
+  { name: 'auto_increment_increment', value: '(the number of nodes)', ofNode: setElsewhere, why: ownIds },
+  { name: 'auto_increment_offset', value: nodeNumber.value, ofNode: ({ id }) => diskOf(id), why: ownIds },
   { name: 'gtid_domain_id', ...nodeNumber, why: 'replab reads the position of a leader in its domain' },
   {
     name: 'gtid_ignore_duplicates',

@@ -1,7 +1,9 @@
 import type { ColumnValue } from '../../replication/entry.ts';
 
+/** The meaning of a backslash depends on `sql_mode`, so a text that would need one is written in hex. */
 export function quoteMariaText(text: string): string {
-  return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "''").replaceAll('\0', '\\0')}'`;
+  if (text.includes('\\') || text.includes('\0')) return `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
+  return `'${text.replaceAll("'", "''")}'`;
 }
 
 export function quoteMariaName(name: string): string {

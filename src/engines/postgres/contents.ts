@@ -9,6 +9,11 @@ import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-po
 
 const firstUserOid = 16_384;
 
+/** A standby has ended a read that stood in the way of its replay. A read in one snapshot has no other cause for these. */
+export function isRecoveryConflict(error: unknown): boolean {
+  return ['40001', '40P01'].includes(String((error as { readonly code?: unknown }).code));
+}
+
 /** The databases besides that of the connection. `template1` counts only if it has a file of a user's relation. */
 async function listOtherDatabases(connection: PgConnection): Promise<readonly string[]> {
   const rows = await connection.query(`${withoutRoleLimits} select datname from pg_database
@@ -24,7 +29,13 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
   const others = new Map<string, PgData | Error>();
   for (const database of databases) {
     const reading = connection.visit(database, (other) => inPgSnapshot(other, () => readDatabase(other)));
-    others.set(database, await reading.catch((error: unknown) => error as Error));
+    others.set(
+      database,
+      await reading.catch((error: unknown) => {
+        if (isRecoveryConflict(error)) throw error;
+        return error as Error;
+      }),
+    );
   }
   const facts = await readPgFacts(connection);
   return await inPgSnapshot(connection, async () => {
@@ -69,6 +80,7 @@ async function readDatabase(connection: PgConnection): Promise<PgData> {
     );
     tables.push({ ...shape, rows: error === null ? readPgValues(results[0]!) : [] });
     if (error === null) continue;
+    if (isRecoveryConflict(error)) throw error;
     unread.push({ name: shape.name, table: shape.name, reason: error.message });
     await connection.query('rollback to reading');
   }

@@ -22,7 +22,7 @@ import type {
 } from '../../cluster/servers/driver.ts';
 import { namePgRows, PgConnection, type PgAnswer, type PgResult } from './connection.ts';
 import { listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
-import { readPgContents } from './contents.ts';
+import { isRecoveryConflict, readPgContents } from './contents.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { pgKeyTable } from './data-dir.ts';
 import { planPgKeys } from './keys.ts';
@@ -31,6 +31,7 @@ import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 
@@ -50,6 +51,7 @@ const keyRefusals: Readonly<Record<string, RefusedCode>> = {
 const readOnlyState = '25006';
 const needsOwnTransaction = '25001';
 const missingTable = '42P01';
+const maxReadAttempts = 5;
 
 /** The rule for which the commit of this transaction will wait. A commit that wrote nothing does not wait. */
 const selectRule = `select current_setting('synchronous_commit') as level,
@@ -57,14 +59,17 @@ const selectRule = `select current_setting('synchronous_commit') as level,
 
 export const openPostgresDriver: OpenDriver = async (endpoint, signal) => {
   const connection = await PgConnection.open(endpoint, signal);
-  return new PostgresDriver(connection, await finishOpening(connection, signal, readPgFacts));
+  return new PostgresDriver(connection, await finishOpening(connection, signal, readPgFacts), endpoint);
 };
 
 class PostgresDriver implements Driver {
-  readonly #connection: PgConnection;
+  #connection: PgConnection;
+  readonly #endpoint: Endpoint;
+  readonly #closed = new AbortController();
   readonly #facts: PgFacts;
 
-  constructor(connection: PgConnection, facts: PgFacts) {
+  constructor(connection: PgConnection, facts: PgFacts, endpoint: Endpoint) {
+    this.#endpoint = endpoint;
     this.#connection = connection;
     this.#facts = facts;
   }
@@ -87,8 +92,17 @@ class PostgresDriver implements Driver {
     return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
   }
 
-  readContents(isAttached = false): Promise<EngineContents> {
-    return readPgContents(this.#connection, isAttached);
+  /** A conflict with recovery may end the connection too. */
+  async readContents(isAttached = false): Promise<EngineContents> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await readPgContents(this.#connection, isAttached);
+      } catch (error) {
+        if (!isRecoveryConflict(error) || attempt === maxReadAttempts) throw error;
+      }
+      if (!this.#connection.isOpen)
+        this.#connection = await PgConnection.open(this.#endpoint, this.#closed.signal);
+    }
   }
 
   readLog(range: LogRange): ReturnType<Driver['readLog']> {
@@ -106,6 +120,7 @@ class PostgresDriver implements Driver {
   }
 
   close(): void {
+    this.#closed.abort();
     this.#connection.close();
   }
 

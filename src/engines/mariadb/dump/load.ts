@@ -24,7 +24,7 @@ export function loadMariaDump(statements: readonly DumpStatement[], target: Dump
     new MariaConnection(endpoint, { sendsBytes: true }),
     target.signal,
     async (connection) => {
-      const grants = await connection.readRows('SET NAMES utf8mb4; SHOW GRANTS');
+      const grants = await connection.readRows('SET NAMES utf8mb4, autocommit = 1; SHOW GRANTS');
       const rights = /^GRANT (.*) ON \*\.\*/m.exec(grants.join('\n'))![1]!;
       let [isInSystem, hasDroppedKeys] = [false, false];
       for (const { at, text } of statements) {
