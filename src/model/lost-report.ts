@@ -1,5 +1,6 @@
 import type { EntryBody } from '../replication/entry.ts';
 import type { NodeId } from '../replication/node-id.ts';
+import type { FailoverDrop } from './dropped-rows.ts';
 
 /** The acknowledged writes that a cluster has lost since `up` or `reset`. `replab lost --json` prints it. */
 export interface LostReport {
@@ -22,6 +23,8 @@ export interface LostReport {
   readonly unknown: readonly string[];
   /** On a real engine: all figures are only about the writes of keys in the histories of replab's commands and loads. */
   readonly onlyRecorded?: true;
+  /** On a real engine: the committed changes of all clients that each failover has dropped, by the old leader's log. */
+  readonly dropped?: readonly FailoverDrop[];
 }
 
 export interface LostChange {

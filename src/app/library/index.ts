@@ -45,4 +45,5 @@ export type { IssuedToken, SessionToken } from '../../cluster/client/session/tok
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';
 export type { DefaultSnapshot as Snapshot, LeaderlessSnapshot, MultiLeaderSnapshot } from './snapshots.ts';
 export type { ClusterEvent } from '../../model/event.ts';
+export type { DroppedRow, FailoverDrop } from '../../model/dropped-rows.ts';
 export type { LostReport, LostChange } from '../../model/lost-report.ts';

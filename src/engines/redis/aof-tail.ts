@@ -17,6 +17,8 @@ import { isRedisMaster } from './log-point.ts';
 interface Mark {
   readonly offset: number;
   readonly bytes: number;
+  /** A server that has begun with an empty disk does not count its base file. */
+  readonly countsBase: boolean;
 }
 
 interface Server {
@@ -55,6 +57,7 @@ export class AofMarks {
     if (this.#marks.length === mostMarks) this.#marks.splice(0, mostMarks / 2);
     this.#marks.push({
       offset,
+      countsBase: info.get('aof_base_size') !== '0',
       bytes: Number(info.get('aof_current_size')) + Number(info.get('aof_buffer_length')),
     });
   }
@@ -95,7 +98,7 @@ export class AofMarks {
   }
 
   /** A second name keeps the file when a full copy replaces it. */
-  #keepFile({ bytes }: Mark): { readonly path: string; readonly start: number } | null {
+  #keepFile({ bytes, countsBase }: Mark): { readonly path: string; readonly start: number } | null {
     if (this.#readManifest() !== this.#manifest) return null;
     const { dir } = this.#node;
     const files = [...this.#manifest.matchAll(/^file (\S+) .*type [bi]/gm)].map(([, name]) =>
@@ -104,7 +107,10 @@ export class AofMarks {
     const path = join(dir, 'forked.aof');
     rmSync(path, { force: true });
     linkSync(files.pop()!, path);
-    return { path, start: files.reduce((rest, file) => rest - statSync(file).size, bytes) };
+    return {
+      path,
+      start: files.slice(countsBase ? 0 : 1).reduce((rest, file) => rest - statSync(file).size, bytes),
+    };
   }
 }
 

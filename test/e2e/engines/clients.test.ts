@@ -54,6 +54,9 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
       count: 2,
       complete: false,
       unknown: [expect.stringContaining('other clients')],
+      dropped: [
+        { from: 'n1', to: 'n2', unknown: null, rows: [{ values: { key: 'x' } }, { values: { key: 'y' } }] },
+      ],
     });
     expect(await read('diff')).toMatchObject({ exit: 1, nodes: [{ node: 'n1', reason: 'forked' }, {}, {}] });
     expect(await read(...own)).toMatchObject({ value: null, lost: [{ perhaps: true }] });

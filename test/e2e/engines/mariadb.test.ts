@@ -117,6 +117,10 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       await ok('start', 'n1');
       await ok('wait', 'caught-up');
       expect(await ok('events')).toMatch(/n1 +rewound +entries=2/);
+      const rows = ['blocked', 'lost'].map((key) => ({ action: 'insert', values: { key, value: '1' } }));
+      expect(JSON.parse((await say(['lost', '--json'])).stdout)).toMatchObject({
+        dropped: [{ acknowledged: 'perhaps', unknown: null, rows }],
+      });
       expect(await select(shell, 'select group_concat(`key`) from replab_kv', 'n1')).toBe('kept');
 
       // The second leadership of n1 is a branch of its own, also for a client that was connected before it.
