@@ -122,7 +122,10 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   if (code === 'timeout' && node === undefined) {
     return (snapshot, from) =>
       onlyLeader(snapshot) === null
-        ? leaderFacts(snapshot, null, from)
+        ? checkCause({
+            ...(snapshot.health.shards[0]!.writers.length > 1 && lagTrouble(null, snapshot)),
+            ...leaderFacts(snapshot, null, from),
+          })
         : silentReplicaFacts(withoutDown(snapshot));
   }
   if (typeof node !== 'string') return null;

@@ -136,8 +136,7 @@ export function setJudgement(
   hitOf: (id: string) => Hit,
   timers: TimerQueue,
 ): boolean {
-  const shapedBy = shape.map((part) => part.by);
-  const isShapedAlike = sameIds(flow.shaping?.shape.map((part) => part.by) ?? [], shapedBy);
+  const isShapedAlike = sameIds(flow.shaping?.shape.map(namePart) ?? [], shape.map(namePart));
   const before = flow.hits.map(({ id }) => id);
   if (sameIds(before, by) && isShapedAlike) return false;
   flow.state = state;
@@ -150,7 +149,11 @@ export function setJudgement(
   return true;
 }
 
-/** Comparing ids is enough, because the parameters of a fault never change under the same id. */
+/** Only the delay of a fault can change under the same id. */
+function namePart({ by, delayMs }: Judgement['shape'][number]): string {
+  return `${by} ${delayMs}`;
+}
+
 function sameIds(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((id, at) => id === b[at]);
 }

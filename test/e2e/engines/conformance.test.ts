@@ -116,7 +116,7 @@ async function expectLagToFollowRole(own: Shell, { modes }: Engine): Promise<voi
     /--pause\)\s+is\s+in\s+force/,
   );
   await ok('heal');
-  await ok('lag', '@followers', growsSlowly ? '100ms' : '1m');
+  await ok('lag', '@followers', growsSlowly ? '300ms' : '1m');
   // The write is acknowledged once a follower has received it, and must survive the end of the delay.
   if (by === 'apply') {
     await ok('put', 'lag', 'late');
@@ -124,7 +124,13 @@ async function expectLagToFollowRole(own: Shell, { modes }: Engine): Promise<voi
     await ok('kill', leader.id);
     await ok('failover');
     await ok('start', leader.id);
-  } else await ok('switchover', follower.id);
+  } else {
+    const readDelay = async () =>
+      (await json<Snapshot>('status')).links.find(({ from, to }) => from === leader.id && to === other.id)!
+        .delayMs;
+    if (growsSlowly) await until('the whole delay in the proxy', async () => (await readDelay()) === 300);
+    await ok('switchover', follower.id);
+  }
   const next = await readRoles(own);
   const readLate = async () => (await json<Snapshot>('status')).faults[0]!.lag!.nodes.join();
   await until(

@@ -2,7 +2,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
-import { findingTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
+import { findingTrouble, lagTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
@@ -19,6 +19,7 @@ import { advise, decodeAdvice } from '../../../lib/advice.ts';
 import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 const names = Object.keys(conditions) as readonly ConditionName[];
+const awaitsData: readonly ConditionName[] = ['caught-up', 'converged', 'handed-off', 'moved'];
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -70,11 +71,12 @@ export const waitCommand = defineCommand({
         const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
         // If only the event is missing, the remedy of the condition would not help.
         const isMet = snapshot.events < options.after && condition(seen(snapshot)) === null;
+        const lag = awaitsData.includes(args.condition) && !isMet ? lagTrouble(missing.node, snapshot) : null;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           what: `Waiting for ${args.condition}`,
           ...describeLimit(context.timeoutMs),
-          detail: missing.text,
+          detail: lag === null ? missing.text : `${missing.text}; ${lag.because}`,
           ...(isMet ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
         });
       }
@@ -128,7 +130,7 @@ function suspectsText({ nodes }: Snapshot): string {
 
 /** The command does not wait for nodes that are down, unless the user named them. */
 function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes }: Snapshot): string {
-  if (named.length > 0 || !['caught-up', 'converged', 'handed-off', 'moved'].includes(condition)) return '';
+  if (named.length > 0 || !awaitsData.includes(condition)) return '';
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped');
   return down.length === 0
     ? ''
