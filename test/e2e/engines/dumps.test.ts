@@ -30,7 +30,7 @@ test('a dump of sqlite3 brings its rows, triggers and counters to a follower', s
   expect(await json('sql', `select (${ids}) as ids, count(*) as notes from notes`)).toMatchObject({
     rows: [{ ids: '1,2,6,10', notes: 4 }],
   });
-  expect((await say(['sql', '--file', fixture('sqlite')])).err).toMatch(
+  expect((await say(['sql', '--file', fixture('sqlite')])).stderr).toMatch(
     /sqlite\.sql, line 4: table items already exists/,
   );
 });
@@ -62,13 +62,13 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     }
     expect(await say(['sql', '--file', save('create table t (a int);\n\nselec 1;')])).toMatchObject({
       exit: 8,
-      err: expect.stringContaining('dump, line 3: syntax error'),
+      stderr: expect.stringContaining('dump, line 3: syntax error'),
     });
     expect(
       await say(['sql', '--file', save('create table t (a int);\ncopy t from stdin;\n1\nx\n\\.\n')]),
     ).toMatchObject({
       exit: 9,
-      err: expect.stringContaining('dump, line 4: invalid input syntax'),
+      stderr: expect.stringContaining('dump, line 4: invalid input syntax'),
     });
   },
 );
@@ -109,8 +109,8 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
       '-e',
       'set sql_log_bin = 0; delete from shop.notes; drop user app',
     );
-    const { out } = await say(['diff']);
-    for (const name of ['shop.notes', 'user app@%']) expect(out).toContain(name);
+    const { stdout } = await say(['diff']);
+    for (const name of ['shop.notes', 'user app@%']) expect(stdout).toContain(name);
   },
 );
 
