@@ -292,7 +292,7 @@ function fitLag(
   const going = nodes.filter(({ id }) => findLag(faults, id, true)?.params.delayMs !== null);
   if (!needsMajority || going.length >= majorityOf(nodes.length)) return params;
   throw new ReplabError('unsupported', {
-    detail: `${engine.title} keeps its leader only while a majority of the nodes is not paused`,
+    detail: `The leader of ${engine.title} steps down unless a majority of the nodes goes on`,
     advice: `Pause fewer nodes, or give a time: \`replab lag -c ${cluster} ${String(params.target)} 1s\`.`,
   });
 }

@@ -85,7 +85,6 @@ export class Pacer {
 
   /** Runs a change that needs followers without a lag. */
   async withoutLag<T>(change: () => Promise<T>): Promise<T> {
-    if (!this.#faults.some(isLag)) return await change();
     this.#exemptions += 1;
     try {
       await this.#refresh();

@@ -71,7 +71,10 @@ export const waitCommand = defineCommand({
         const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
         // If only the event is missing, the remedy of the condition would not help.
         const isMet = snapshot.events < options.after && condition(seen(snapshot)) === null;
-        const lag = awaitsData.includes(args.condition) && !isMet ? lagTrouble(missing.node, snapshot) : null;
+        const lag =
+          awaitsData.includes(args.condition) && missing.node !== null
+            ? lagTrouble(missing.node, snapshot)
+            : null;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           what: `Waiting for ${args.condition}`,
