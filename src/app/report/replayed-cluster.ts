@@ -2,8 +2,8 @@ import { connectivityUnder, type Connectivity } from '../../faults/connectivity.
 import type { ActiveFault } from '../../faults/fault.ts';
 import { decodeFault, faultKinds, judgeFlow } from '../../faults/faults.ts';
 import { processEndings, type ClusterEvent } from '../../model/event.ts';
-import { clientPlace, regionOfClient } from '../../model/place.ts';
-import { clientPlaces } from '../../model/regions.ts';
+import { clientPlace } from '../../model/place.ts';
+import { regionNames } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { WriteObstacle } from '../../replication/mode-page.ts';
@@ -27,6 +27,7 @@ export class ReplayedCluster {
   #leader: NodeId | null = null;
   #leads = true;
   #isHandingOver = false;
+  #isJustPromoted = false;
   /** From a `reset` to the next fault, answers show only the steps of that reset. */
   #isRenewed = false;
   readonly #lagging: ClusterKind['lagging'];
@@ -81,7 +82,7 @@ export class ReplayedCluster {
         name === 'promote' && fields['handover'] !== false && this.listLeaders().length > 0;
     if (name === 'promoted') this.#leader = node;
     if (node !== this.#leaderId || !['promoted', 'stepped-down', 'started'].includes(name)) return;
-    [this.#changedMs, this.#replica] = [tMs, {}];
+    [this.#changedMs, this.#replica, this.#isJustPromoted] = [tMs, {}, name === 'promoted'];
     if (name !== 'started') this.#leads = name === 'promoted';
   }
 
@@ -90,7 +91,7 @@ export class ReplayedCluster {
     this.#faults = this.#faults.filter(({ id }) => name !== 'up' && !ended.includes(id));
     this.#links = null;
     if (!Object.hasOwn(faultKinds, name)) return;
-    const regions = clientPlaces(this.#spec.regions).flatMap((place) => regionOfClient(place) ?? []);
+    const regions = regionNames(this.#spec.regions);
     const params = decodeFault(String(fields['text']), this.#members, regions);
     if (typeof params !== 'string')
       this.#faults = [...this.#faults, { id: String(fields['id']), since: 0, params }];
@@ -100,8 +101,10 @@ export class ReplayedCluster {
     const view = nodes.find(({ id }) => id === this.#leaderId);
     const replica = view?.replicas[this.#shard];
     if (replica?.role == null || this.#isRenewed || tMs - view!.seenMs! <= this.#changedMs + 1) return;
-    this.#replica = { ...replica };
-    this.#leads = this.#face.fields.page.isLeading?.(this.#replica) ?? true;
+    const leads = this.#face.fields.page.isLeading?.({ ...replica }) ?? true;
+    // The answer to a probe from before a promotion can arrive after it.
+    if (this.#isJustPromoted && !leads) return;
+    [this.#replica, this.#leads, this.#isJustPromoted] = [{ ...replica }, leads, false];
   }
 
   /** The running nodes that take writes. The cluster address leads to the first. */

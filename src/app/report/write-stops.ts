@@ -25,7 +25,7 @@ type Past = Pick<Recording, 'spec' | 'events' | 'snapshots'> & {
 /** Replays the events, because a test write would change the user's data. A `reset` counts as no stop. */
 export function findWriteStops(past: Past, kind: ClusterKind, range: TimeRange): WriteStops {
   const shards = shardsOf(past.spec.shards).map((shard) => replayShard(past, kind, shard, range));
-  const stops = [...shards.flatMap((one) => one.stops), ...past.events.flatMap(findHold)];
+  const stops = [...shards.flatMap((one) => one.stops), ...listHolds(past.events)];
   const stale = removeOverlaps(
     shards.flatMap((one) => one.stale),
     range,
@@ -85,10 +85,15 @@ function replayShard(
   return { stops, stale };
 }
 
-/** A server holds writes back before its switchover has an event. */
-function findHold({ name, tMs, fields: { heldMs } }: ClusterEvent): readonly WriteStop[] {
-  const isHold = (name === 'promoted' || name === 'promote-failed') && typeof heldMs === 'number';
-  return isHold ? [{ why: 'switchover', fromMs: tMs - heldMs, toMs: tMs }] : [];
+/** The supervisor measures its own switchovers. One that the servers carry out lasts from the order to its result. */
+function listHolds(events: readonly ClusterEvent[]): readonly WriteStop[] {
+  return events
+    .filter(({ name }) => name.startsWith('promote'))
+    .flatMap(({ name, tMs, fields: { heldMs } }, i, { [i - 1]: order }) => {
+      if (typeof heldMs === 'number') return [{ why: 'switchover', fromMs: tMs - heldMs, toMs: tMs }];
+      const isOrdered = name === 'promoted' && order?.name === 'promote' && order.fields['handover'] === true;
+      return isOrdered ? [{ why: 'switchover', fromMs: order.tMs, toMs: tMs }] : [];
+    });
 }
 
 function removeOverlaps<T extends TimeRange>(ranges: readonly T[], within: TimeRange): readonly T[] {

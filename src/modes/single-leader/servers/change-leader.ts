@@ -54,7 +54,11 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
     return { ...describeChange(world, look, leader), changed: false };
   if (servers.length === 0) throw new ReplabError('no-follower', { cluster });
   const { elect, steps } = (leader ?? servers[0]!).control;
-  if (elect !== undefined) return await awaitElection(world, look, change);
+  if (elect !== undefined)
+    return await awaitElection(world, look, change).catch((error: unknown) => {
+      world.events.append(node, 'promote-failed', { why: nameFailure(error) });
+      throw error;
+    });
   if (steps === undefined)
     throw new ReplabError('unsupported', {
       cluster,
@@ -125,7 +129,7 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
     if (readLeaderRecord(world).node === old.id)
       await finishStep(old.control.steps!.holdWrites(false)).catch(() => {});
     world.events.append(id, 'promote-failed', {
-      why: error instanceof ReplabError ? error.code : messageOf(error),
+      why: nameFailure(error),
       heldMs: Math.round(performance.now() - heldAtMs),
     });
     throw error;
@@ -263,6 +267,10 @@ async function awaitElection(
     leader: look.leader?.id ?? null,
     detail: failure ?? 'The servers choose their leader themselves, and have not chosen another one',
   });
+}
+
+function nameFailure(error: unknown): string {
+  return error instanceof ReplabError ? error.code : messageOf(error);
 }
 
 function formatEnd({ lineage }: ServersLook, { status }: LiveServer): string {

@@ -3,6 +3,7 @@ import { escapeControls } from '../../../../lib/controls.ts';
 import { count } from '../../../../lib/text.ts';
 import type { DroppedRow, FailoverDrop } from '../../../../model/dropped-rows.ts';
 import type { Style } from '../../style.ts';
+import { fold } from '../../../../lib/fold.ts';
 
 const remarks = {
   yes: '',
@@ -26,13 +27,13 @@ export function describeDrops(
     const rows = own.flatMap((one) => one.rows);
     const shown = pickRows(rows, most);
     return [
-      style[acknowledged === 'yes' ? 'bad' : 'caution'](head),
+      ...fold(head, width).map((line) => style[acknowledged === 'yes' ? 'bad' : 'caution'](line)),
       ...shown.map((row) => `  ${shortenToCells(describeRow(row), width - 2)}`),
       ...(total > shown.length ? [style.dim(`  and ${total - shown.length} more`)] : []),
     ];
   });
   const doubts = new Set(drops.flatMap(({ unknown }) => unknown ?? []));
-  const lead = lists.length === 0 ? 'not known' : 'more are not known';
+  const lead = lists.length === 0 ? 'not known' : 'not known if more';
   return [...lists, ...[...doubts].map((why) => style.caution(`${lead}: ${escapeControls(why)}`))];
 }
 
