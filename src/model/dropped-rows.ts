@@ -32,7 +32,7 @@ export interface FailoverDrop extends LogTail {
   readonly acknowledged: 'yes' | 'no' | 'perhaps';
 }
 
-export const mostDroppedRows = 10_000;
+const mostDroppedRows = 10_000;
 const mostCharacters = 200;
 
 export function createUnknownTail(unknown: string): LogTail {

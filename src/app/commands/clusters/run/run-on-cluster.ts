@@ -133,7 +133,7 @@ async function runUntilEnd(
 /** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
 async function reviewRun(context: Context, before: Snapshot, file: string | null): Promise<Review> {
   const problems: string[] = [];
-  const note = (what: string, thrown: unknown): ReplabError => {
+  const addProblem = (what: string, thrown: unknown): ReplabError => {
     context.signal.throwIfAborted();
     const error = toReplabError(thrown);
     problems.push(
@@ -143,7 +143,7 @@ async function reviewRun(context: Context, before: Snapshot, file: string | null
   };
   const summary = await withCluster(context, (cluster) => summarizeRun(cluster, before)).catch(
     (error: unknown) => {
-      note('replab cannot say what the program went through.', error);
+      addProblem('replab cannot say what the program went through.', error);
       return null;
     },
   );
@@ -152,7 +152,7 @@ async function reviewRun(context: Context, before: Snapshot, file: string | null
     await callCommand((await import('../../status/report.ts')).reportCommand, context, [], { output: file });
     return { summary, problems, report: resolve(file), unwritten: null };
   } catch (error) {
-    return { summary, problems, report: null, unwritten: note(`replab did not write ${file}.`, error) };
+    return { summary, problems, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
   }
 }
 
