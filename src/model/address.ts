@@ -1,6 +1,6 @@
 import { longestTimerMs, parseDuration } from '../lib/duration.ts';
 
-/** What the cluster address does when the leader changes: the value of `--address`. */
+/** The behaviour of the cluster address when the leader changes: the value of `--address`. */
 export type AddressBehaviour =
   | { readonly kind: 'close' | 'silent' }
   | { readonly kind: 'stale'; readonly forMs: number };

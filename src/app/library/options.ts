@@ -44,7 +44,7 @@ interface ClusterFields {
   readonly preset?: string;
   /** The way in which a silent leader is replaced. */
   readonly failover?: 'manual' | 'naive' | 'quorum';
-  /** What happens to connections at an old leader: they are reset, they stay, or they hear nothing more. */
+  /** Connections at an old leader are reset, stay there, or hear nothing more. */
   readonly address?: 'close' | 'stale' | `stale:${string}` | 'silent';
   /** The port of the cluster address. */
   readonly port?: number;

@@ -43,7 +43,7 @@ export interface EntranceRoute {
   readonly pinned?: { readonly node: NodeId; readonly isDown: boolean };
   /** Further nodes whose connections are left alone. */
   readonly spared?: readonly NodeId[];
-  /** What happens to the connections at all other nodes. The default is `close`. */
+  /** The treatment of the connections at all other nodes. The default is `close`. */
   readonly old?: AddressBehaviour['kind'];
 }
 

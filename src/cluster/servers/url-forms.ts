@@ -1,4 +1,4 @@
-/** What the clients of an engine accept beside a URL with one host. */
+/** The forms that the clients of an engine accept beside a URL with one host. */
 export interface UrlForms {
   /** The query that makes a client choose among several hosts. Without it, clients take a list of URLs. */
   readonly hostQuery?: QueryByRole;

@@ -3,7 +3,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeState, ShardReport } from '../../replication/observer.ts';
 import type { EntranceRoute } from '../proxy/message.ts';
 
-/** What a round of probes says about one shard. */
+/** The state of one shard after a round of probes. */
 export interface RouteFacts extends Pick<ShardReport, 'writers' | 'roles'> {
   readonly replicas: Readonly<Record<NodeId, { readonly troubles: readonly string[] }>>;
   readonly states: ReadonlyMap<NodeId, NodeState>;

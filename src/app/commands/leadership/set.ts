@@ -105,7 +105,7 @@ async function changeSettings(
 
 async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
   const { options, addressBehaviour: address } = await cluster.freshSnapshot();
-  const settings = { ...options, ...(address !== undefined && { address }) };
+  const settings: typeof options = { ...options, ...(address !== undefined && { address }) };
   const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
   const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };
   return { kind: 'document', json, text: (style) => table(['SETTING', 'VALUE'], rows, style) };
