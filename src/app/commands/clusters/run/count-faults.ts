@@ -1,6 +1,6 @@
 import { faultKinds } from '../../../../faults/faults.ts';
 import type { ClusterEvent } from '../../../../model/event.ts';
-import { isRestartingReset } from '../../../report/replayed-cluster.ts';
+import { isRestartingReset } from './replayed-cluster.ts';
 
 export interface FaultCount {
   /** As a user types it, such as `kill n1`. */

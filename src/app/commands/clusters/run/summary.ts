@@ -11,7 +11,7 @@ import {
 } from '../../../../model/address.ts';
 import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
 import type { Snapshot } from '../../../../model/snapshot.ts';
-import { findWriteStops, sumRanges, type WriteStop } from '../../../report/write-stops.ts';
+import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
 
 /** What a program went through. */
