@@ -24,7 +24,7 @@ export interface Recording {
   readonly snapshots: readonly Snapshot[];
   /** In the order in which they began. */
   readonly histories: readonly RecordedHistory[];
-  /** What the logs of old leaders had after their forks. */
+  /** The commits that the logs of old leaders had after their forks. */
   readonly drops?: readonly FailoverDrop[];
   /** The parts that are missing and the reasons, one sentence each. */
   readonly gaps: readonly string[];

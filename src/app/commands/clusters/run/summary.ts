@@ -14,7 +14,7 @@ import type { Snapshot } from '../../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
 
-/** What a program went through. */
+/** The faults that a program went through, and their effects. */
 export interface ProgramSummary {
   /** In the order in which each first happened. */
   readonly faults: readonly FaultCount[];

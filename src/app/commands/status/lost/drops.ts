@@ -13,7 +13,7 @@ import {
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { describeBody } from '../../shared/entry-line.ts';
 
-/** What the failovers after an event have dropped, also before a `reset`. */
+/** The changes that the failovers after an event have dropped, also before a `reset`. */
 export async function findDrops(
   cluster: ClusterConnection,
   afterEvent: number,

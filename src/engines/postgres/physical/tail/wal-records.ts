@@ -150,7 +150,8 @@ const crcTable = Int32Array.from({ length: 256 }, (_, byte) => {
 });
 
 function hasRightChecksum(record: Buffer): boolean {
-  const extend = (crc: number, from: number, to: number): number => {
+  const extend = (start: number, from: number, to: number): number => {
+    let crc = start;
     for (let i = from; i < to; i += 1) crc = crcTable[(crc ^ record[i]!) & 0xff]! ^ (crc >>> 8);
     return crc;
   };
