@@ -28,6 +28,8 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   readonly #admin: MariaAdmin;
   /** It stays true while writes are held. */
   #leads = false;
+  /** A connection keeps the id that the server had when it began. That does no harm until it can write. */
+  #hasClientsOfOldId = false;
   #wasDegraded = false;
   #started: ServerNode | null = null;
 
@@ -100,6 +102,8 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     await this.#applyReceived();
     await this.#admin.ask('STOP SLAVE; RESET SLAVE ALL');
     await this.#takeUnusedId(taken);
+    if (this.#hasClientsOfOldId) await this.#admin.closeClients();
+    this.#hasClientsOfOldId = false;
     // This statement changes nothing, but with its GTID the log is on the new branch before any client writes.
     await this.#admin.ask(`/* ${this.#node.id} becomes the leader */ CREATE DATABASE IF NOT EXISTS replab`);
     await this.#takeWrites();
@@ -193,8 +197,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     while (used.has(diskOf(this.#node.id, life))) life += 1;
     const id = diskOf(this.#node.id, life);
     await this.#admin.ask(`SET GLOBAL server_id = ${id}, SESSION server_id = ${id}`);
-    // A connection keeps the id that the server had when it began.
-    await this.#admin.closeClients();
+    this.#hasClientsOfOldId = true;
   }
 
   /** A server needs a copy if it is empty, if it has transactions that the source lacks, or if the source's log begins later. */
