@@ -96,6 +96,9 @@ export const mariadbEngine = defineServerEngine({
     // `\N` is NULL.
     token: /(--(?=\s)|#|\/\*|['"`])|\\N|[\w$\u0080-\uFFFF]+|\S/g,
     escaping: ["'", '"'],
+    listTables: `select if(table_schema = database(), table_name, concat(table_schema, '.', table_name)) as name
+      from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
+      and left(table_name, 7) <> 'replab_' order by 1`,
     backslashClients: 'psql or the mariadb client',
   },
   modes: {
