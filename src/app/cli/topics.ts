@@ -16,6 +16,7 @@ const summaries: Readonly<Record<string, string>> = {
   watching: 'the live screen and its keys',
   terms: 'the words and signs that replab prints',
   'fault-kinds': 'break the network, processes, disks and clocks',
+  testing: 'test your application: from a failing test to its fix',
   running: 'the variables and signals of run, and replab.yaml',
   failovers: 'test your application while the leader is replaced',
   workloads: 'many clients at once, and checks of what they saw',

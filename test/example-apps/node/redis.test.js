@@ -7,9 +7,11 @@ test('a waiting worker follows the leader', async () => {
   await worker.add('a');
   expect(await worker.take()).toBe('a');
   const waiting = worker.take().catch((error) => error.message);
-  await replab('set', 'address=stale:0s'); // Only open connections stay.
+  await replab('set', 'address=stale:1h'); // DNS will keep the old leader.
   await replab('switchover');
   expect(await waiting).toMatch('UNBLOCKED');
+  await expect(worker.take()).rejects.toThrow('READONLY');
+  await replab('set', 'address=stale:0s'); // DNS has caught up.
   await openQueue().add('b');
   // The worker may have connected again before the address moved, so one more request may fail.
   expect(await worker.take().catch(() => worker.take())).toBe('b');
