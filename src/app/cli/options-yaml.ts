@@ -66,6 +66,16 @@ function readSource(path: string): string {
   } catch (error) {
     throw usageError('up', `${path} cannot be read. ${explainUnreadable(error, path)}`);
   }
+  // YAML would blame another line for these traces of a web page or a chat.
+  const pasted = source.split('\n').findIndex((line) => /^```|^ *(?:[\w-]+:|-)?\u00A0/.test(line));
+  if (pasted >= 0)
+    throw mistakeInFile(
+      path,
+      pasted + 1,
+      source.split('\n')[pasted]!.startsWith('`')
+        ? 'Remove this fence of Markdown.'
+        : 'Replace the no-break space with a plain one.',
+    );
   const tooDeep = findTooDeepYaml(source, limit.depth);
   if (tooDeep !== null) throw mistakeInFile(path, tooDeep + 1, `${describeDepth(limit)}.`);
   return source;

@@ -48,6 +48,8 @@ test.for([
   ['nodes: 1\nlag:', 'line 2: lag has no value'],
   ['env:\n  A: replicas\n  B: 1', 'line 3: --env is "B=1"'],
   ['leave-up: perhaps', 'line 1: leave-up is "perhaps"'],
+  ['nodes:\u00A01\nlag: 1s', 'line 1: Replace the no-break space'],
+  ['```yaml\nnodes: 1\n```', 'line 1: Remove this fence'],
   ['- nodes', 'line 1: Expected one option per line'],
   ['nodes: &a 1\nshards: *a', 'line 2: replab reads no aliases'],
   [`nodes: 1\ninit: ${'['.repeat(9)}`, 'line 2: A file of options has at most 8 levels'],
