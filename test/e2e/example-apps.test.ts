@@ -44,7 +44,7 @@ const programs = [
     folder: 'node',
     engine: 'redis',
     words: ['--', ...vitest, 'redis'],
-    bugs: [/follows the leader\nReplyError: READONLY [^]*'blpop'/],
+    bugs: [/follows the leader\nAssertionError: promise rejected "ReplyError: READONLY/],
   },
 ];
 

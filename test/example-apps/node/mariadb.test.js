@@ -1,14 +1,12 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { openQueue } from './mariadb.js';
 import { replab } from './replab.js';
 
 test('the pool leaves a demoted leader', async () => {
   const queue = openQueue();
   await queue.add('a');
-  await replab('set', 'address=stale:1h'); // DNS will keep the old leader.
+  await replab('set', 'address=stale:0s'); // Only open connections stay.
   await replab('switchover');
-  const refusal = () => expect(queue.add('b')).rejects.toThrow('read-only');
-  await vi.waitFor(refusal, 60_000);
-  await replab('set', 'address=stale:0s'); // DNS has caught up.
+  await expect(queue.add('b')).rejects.toThrow('read-only');
   await queue.add('c');
 });

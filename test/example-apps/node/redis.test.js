@@ -14,5 +14,5 @@ test('a waiting worker follows the leader', async () => {
   await replab('set', 'address=stale:0s'); // DNS has caught up.
   await openQueue().add('b');
   // The worker may have connected again before the address moved, so one more request may fail.
-  expect(await worker.take().catch(() => worker.take())).toBe('b');
+  await expect(worker.take().catch(() => worker.take())).resolves.toBe('b');
 });
