@@ -3,7 +3,11 @@
  * because a path means the same for one element and for many.
  */
 export type ValueShape =
-  | { readonly kind: 'object'; readonly fields: Readonly<Record<string, ValueShape>> }
+  | {
+      readonly kind: 'object';
+      readonly isOptional?: true;
+      readonly fields: Readonly<Record<string, ValueShape>>;
+    }
   /** An object with any keys. All its values have the shape `of`. */
   | { readonly kind: 'record'; readonly of: ValueShape }
   /** `values`: all possible values, if they are known. */

@@ -80,7 +80,7 @@ const fault: Fields<FaultView> = {
   sinceMs: number,
   untilMs: number,
   hit: objectShape(hit),
-  lag: objectShape({ by: text, nodes: text }),
+  lag: { kind: 'object', fields: { by: text, nodes: text }, isOptional: true },
 };
 
 const shard: Fields<ShardHealth> = {

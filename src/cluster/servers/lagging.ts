@@ -27,7 +27,7 @@ export function delaysHeartbeats({ by, only }: Lagging): boolean {
   return by === 'link' && only === undefined;
 }
 
-/** What the faults in force ask of a server. */
+/** The demands of the faults in force on a server. */
 export interface ServerPace {
   /** In ms. Absent: it applies each write at once. */
   readonly applyDelay?: number | 'paused';

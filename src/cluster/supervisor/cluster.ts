@@ -107,14 +107,8 @@ export async function createCluster(
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
   const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
-  const faults = new FaultControl({
-    ...world,
-    pacer,
-    engine,
-    regions: regionNames(spec.regions),
-    nodes,
-    nowMs,
-  });
+  const regions = regionNames(spec.regions);
+  const faults = new FaultControl({ ...world, pacer, engine, regions, nodes, nowMs });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
   const operator = kind.createOperator(parts);
   const loads = new Loads(world);

@@ -36,7 +36,8 @@ export class GrowingLinks {
   /** Returns the faults with the delays that they have reached. */
   step(faults: readonly ActiveFault[], nowMs: number): readonly ActiveFault[] {
     const [before, passedMs] = [this.#delays, nowMs - this.#atMs];
-    [this.#delays, this.#atMs] = [new Map(), nowMs];
+    this.#delays = new Map();
+    this.#atMs = nowMs;
     return faults.map((fault) => {
       const { id, params } = fault;
       if (params.kind !== 'link' || params.delayMs <= longestJumpMs) return fault;

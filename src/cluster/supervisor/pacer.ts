@@ -140,7 +140,7 @@ export class Pacer {
     for (const id of this.#lags.keys()) if (!this.#isActive || !ids.includes(id)) this.#lags.delete(id);
     if (this.#isActive) this.#updateLags(wires, added ?? []);
     const paces = nodes.map((node) => [node, this.#choosePace(node.id, wires)] as const);
-    await Promise.all(paces.map(([node, pace]) => pace.isPatient && this.#tell(node, pace)));
+    await Promise.all(paces.flatMap(([node, pace]) => (pace.isPatient ? [this.#tell(node, pace)] : [])));
     const grown = this.lagging.growsSlowly ? this.#links.step(this.#faults, performance.now()) : this.#faults;
     const placed = grown.flatMap((fault) => this.#place(fault));
     const text = JSON.stringify(placed);
