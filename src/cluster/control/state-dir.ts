@@ -200,6 +200,7 @@ export function forgetUsers(dir: string): void {
 
 /** All names that replab creates in a cluster's directory. Other files there are not from replab. */
 const ownNames: readonly string[] = [
+  'client',
   'cluster.json',
   'cluster.json.new',
   'control.sock',

@@ -63,6 +63,8 @@ export interface EngineMode {
   lagging(options: ModeOptions): Lagging;
   /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
   findMisfit?(installation: Installation, options: ModeOptions): string | null;
+  /** True if the log lacks changes of the schema, so that nodes which have caught up may still lack a table. */
+  omitsSchema?(options: ModeOptions): boolean;
   /** Why the options cannot give `--durability full`, in a sentence; null if they can. */
   whyNotDurable?(options: ModeOptions): string | null;
 }

@@ -23,5 +23,6 @@ export const pgMeshMode: ServerMode = {
     readMajorVersion(installation) >= 16
       ? null
       : `In PostgreSQL ${installation.version}, changes would circle between the leaders for ever; \`origin = none\` stops that, and needs version 16 or newer.`,
+  omitsSchema: () => true,
   loadRecipe: async () => (await import('./mesh-recipe.ts')).pgMeshRecipe,
 };

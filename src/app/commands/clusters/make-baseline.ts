@@ -60,7 +60,10 @@ async function awaitAllNodes(context: Context, cluster: ClusterConnection): Prom
   const nodes = (await cluster.freshSnapshot()).nodes.map(({ id }) => id);
   const hasLog = kind.rules.back === 'caught-up';
   if (!hasLog) await cluster.request('repair', { nodes });
-  const condition = conditionIn(kind, hasLog ? 'caught-up' : 'converged').create(hasLog ? nodes : [], kind);
+  const condition =
+    hasLog && kind.omitsSchema?.(cluster.spec.options) !== true
+      ? conditionIn(kind, 'caught-up').create(nodes, kind)
+      : conditionIn(kind, 'converged').create([], kind);
   const refuse = (detail: string): Error => new ReplabError('baseline-incomplete', { cluster: name, detail });
   let soundMs = performance.now();
   const findMissing = (snapshot: Snapshot): string | null => {
@@ -75,9 +78,10 @@ async function awaitAllNodes(context: Context, cluster: ClusterConnection): Prom
   if (missing !== null) throw refuse(missing);
 }
 
-function mayBeStuck({ nodes, faults, health }: Snapshot): boolean {
+function mayBeStuck({ nodes, faults, health, divergence }: Snapshot): boolean {
   return (
     faults.length > 0 ||
+    divergence.state === 'diverged' ||
     health.shards.some(({ findings }) => findings.some(({ manualFix }) => manualFix !== undefined)) ||
     nodes.some(({ state, stopped }) => stopped !== null || !['running', 'starting'].includes(state))
   );
