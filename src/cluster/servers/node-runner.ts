@@ -80,6 +80,8 @@ export interface NodeProcess {
   probe(deadlineMs: number): Promise<ProbeReport | null>;
   /** The time when the oldest unanswered probe was sent (`performance.now`); null when the node has answered all. */
   silentSince(): number | null;
+  /** For servers, whose digests read all data: probes leave them out until this is called with false. */
+  holdDigests?(isHeld: boolean): void;
   /** The error with which a server answered the last probe; null after a status, and after silence. */
   probeError?(): string | null;
   /** Null when the node has not answered within the deadline. The outcome is unknown then. */

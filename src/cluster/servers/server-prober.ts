@@ -16,6 +16,8 @@ type Digest = Awaited<ReturnType<ServerControl['digest']>>;
 /** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
 export class ServerProber {
   readonly control: ServerControl;
+  /** While this is true, probes begin no digest. */
+  holdsDigests = false;
   readonly #endpoint: Endpoint;
   readonly #hasDigests: boolean;
   readonly #onFailure: (reason: string) => void;
@@ -105,7 +107,7 @@ export class ServerProber {
     const state = stateOf(status);
     const isQuiet = state === this.#lastState && status.pending === 0;
     this.#lastState = state;
-    if (isQuiet && this.#hashing === null && this.#isDigestDue(state)) {
+    if (isQuiet && !this.holdsDigests && this.#hashing === null && this.#isDigestDue(state)) {
       this.#hashing = this.#hash(state).finally(() => (this.#hashing = null));
       await within(this.#hashing, waitMs);
     }

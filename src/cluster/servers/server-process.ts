@@ -178,6 +178,10 @@ export class ServerProcess implements NodeProcess {
     return status === null ? null : reportServer(this.#running!.disk, status);
   }
 
+  holdDigests(isHeld: boolean): void {
+    if (this.#prober !== null) this.#prober.holdsDigests = isHeld;
+  }
+
   probeError(): string | null {
     return this.#prober?.probeError ?? null;
   }

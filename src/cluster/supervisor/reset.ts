@@ -61,8 +61,11 @@ async function resetInPlace(
 ): Promise<Renewed | null> {
   const { fingerprints } = baseline;
   const servers = cluster.nodes.flatMap((node) => findBaselineControl(node)?.inPlace ?? []);
-  if (fingerprints === null || !isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
+  if (fingerprints === null) return null;
+  // Digests would double the time.
+  for (const { process } of cluster.nodes) process?.holdDigests?.(true);
   try {
+    if (!isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
     const event = beginLife(cluster, baseline, true);
     await Promise.all(servers.map((server) => server.closeClients()));
     await servers[0]!.restore();
@@ -70,6 +73,8 @@ async function resetInPlace(
   } catch (error) {
     console.error(error);
     return null;
+  } finally {
+    for (const { process } of cluster.nodes) process?.holdDigests?.(false);
   }
 }
 
