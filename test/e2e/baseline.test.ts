@@ -1,0 +1,112 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { tempDir } from '../support/until.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { connectAsApp } from './engines/postgres-access.ts';
+import { cluster, shell, type Shell } from './replab.ts';
+
+function writeSql(text: string): string {
+  const file = join(tempDir(), 'init.sql');
+  writeFileSync(file, text);
+  return file;
+}
+
+const valueOf = async ({ json }: Shell, ...words: readonly string[]): Promise<unknown> =>
+  (await json<{ readonly value: unknown }>(...words)).value;
+
+describe('the baseline', { timeout: 120_000 }, () => {
+  test('outlives its file, an empty cluster and kept data, and brings back the leader and the settings', async () => {
+    const files = ['create table t (id integer primary key);', 'insert into t values (7);'].map(writeSql);
+    const flags = ['--nodes', '2', ...files.flatMap((file) => ['--init', file])];
+    const replab = await cluster(...flags);
+    const { ok, json, run } = replab;
+    for (const file of files) rmSync(file);
+    expect(await json('reset', '--empty')).toMatchObject({ baseline: false });
+    await ok('switchover', 'n2');
+    await ok('set', 'sync=1');
+    await ok('down', '--keep');
+    expect((await run(['up', ...flags])).stderr).toContain('skips --init');
+    expect(await json('sql', '.tables')).toMatchObject({ rows: [{ name: 'kv' }] });
+    expect(await json('reset')).toMatchObject({ baseline: true, leaders: [{ node: 'n1' }] });
+    expect(await valueOf(replab, 'sql', 'select id from t', '--read', 'n2')).toBe(7);
+    expect(await json('status')).toMatchObject({ options: { sync: 'none' } });
+  });
+
+  test('a start that fails leaves no cluster', async () => {
+    const { run, json } = shell();
+    for (const [flag, value, cause] of [
+      ['--init', 'missing.sql', 'missing.sql'],
+      ['--database', 'shop', 'no named databases'],
+      ['--setup', 'exit 42', 'exit 42'],
+    ] as const) {
+      expect((await run(['up', '--nodes', '1', flag, value])).stderr).toContain(cause);
+      expect(await json('ls')).toMatchObject({ clusters: [] });
+    }
+  });
+
+  test('without a leader, keys return to their present homes', async () => {
+    const setup = 'replab put a 1 && replab put c 1';
+    const replab = await cluster('--mode', 'leaderless', '--nodes', '1', '--n', '1', '--setup', setup);
+    await replab.ok('node', 'add');
+    await replab.ok('node', 'add');
+    await replab.ok('node', 'rm', 'n1');
+    await replab.ok('del', 'a');
+    await replab.ok('reset');
+    const { nodes } = await replab.json<{ readonly nodes: readonly { readonly keys: number }[] }>('status');
+    expect(nodes[0]!.keys + nodes[1]!.keys).toBe(2);
+    for (const key of ['a', 'c']) expect(await valueOf(replab, 'get', key)).toBe('1');
+  });
+});
+
+for (const engine of ['redis', 'etcd', 'mariadb']) {
+  test.skipIf(!(await isEngineInstalled(engine)))(
+    `${engine} returns to its baseline`,
+    { timeout: 120_000 },
+    async () => {
+      const replab = await cluster('--engine', engine, '--nodes', '1', '--setup', 'replab put a 1');
+      await replab.ok('put', 'a', '2');
+      await replab.ok('reset');
+      expect(await valueOf(replab, 'get', 'a')).toBe('1');
+    },
+  );
+}
+
+test.skipIf(!(await isEngineInstalled('postgres')))(
+  'PostgreSQL uses templates only while they are exact',
+  { timeout: 180_000 },
+  async () => {
+    const file = writeSql(`create table t (id serial); insert into t default values;
+    create unlogged table cache as select 1; create role clerk; grant create on database shop to clerk;
+    alter database shop set work_mem = '7MB';`);
+    const replab = await cluster(
+      '--engine',
+      'postgres',
+      '--nodes',
+      '2',
+      '--database',
+      'shop',
+      '--init',
+      file,
+    );
+    const ask = async (node: string, sql: string) => await (await connectAsApp(replab, node)).query(sql);
+    const state = `select current_database() as name, current_setting('work_mem') as memory, array(table t) as rows,
+    array(select (datname, datdba, datacl) from pg_database order by datname) as databases, to_regrole('guest')`;
+    const before = await ask('n2', state);
+    expect(before).toMatchObject([{ name: 'shop', memory: '7MB', rows: '{1}' }]);
+    const expectReset = async (inPlace: boolean): Promise<void> => {
+      expect(await replab.json('reset')).toMatchObject({ baseline: true, inPlace });
+      expect(await ask('n2', state)).toEqual(before);
+      const next = 'insert into t default values returning id, (select count(*) from cache)';
+      expect(await ask('n1', next)).toEqual([{ id: '2', count: '1' }]);
+    };
+    await ask('n1', 'create database extra');
+    await ask('n1', "delete from t; alter database shop set work_mem = '9MB'");
+    await ask('n1', 'begin; lock table t');
+    await expectReset(true);
+    await ask('n1', 'create role guest');
+    await expectReset(false);
+    await expectReset(true);
+    expect(await replab.ok('diff', '--json')).not.toContain('replab_baseline');
+  },
+);
