@@ -52,6 +52,8 @@ export interface Engine {
   readonly databaseNames?: { readonly pattern: RegExp; readonly expected: string; readonly fallback: string };
   readonly variables: ClientVariables;
   readonly urlForms?: UrlForms;
+  /** What `lost` and `run` can name of the changes that a failover dropped. */
+  readonly drops?: string;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
 }

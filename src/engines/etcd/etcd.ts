@@ -72,6 +72,7 @@ export const etcdEngine = defineServerEngine({
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   variables: { url: 'ETCD_ENDPOINTS', list: ({ url }) => ({ ETCDCTL_ENDPOINTS: url }) },
   login: { user: null, database: null },
+  drops: 'nothing, because an election drops no commit',
   modes: { 'single-leader': etcdLeaderMode },
   find: (env) => findLoneServer(['etcd'], env),
   loadSettingTable: async () => (await import('./setting-table.ts')).etcdSettingTable,

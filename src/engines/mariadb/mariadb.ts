@@ -101,6 +101,7 @@ export const mariadbEngine = defineServerEngine({
       and left(table_name, 7) <> 'replab_' order by 1`,
     backslashClients: 'psql or the mariadb client',
   },
+  drops: 'the rows and statements in the binary log of the old leader, if mariadb-binlog is installed',
   modes: {
     'single-leader': leaderMode,
     'multi-leader': meshMode,

@@ -47,6 +47,7 @@ export const postgresEngine = defineServerEngine({
     escaping: ["e'", "E'"],
     nestsComments: true,
   },
+  drops: 'the rows in the WAL of the old leader',
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
   dumps: {

@@ -13,6 +13,7 @@ export const replabEngine: EngineRow = {
   name: 'replab',
   aliases: [],
   title: 'replab',
+  drops: 'the keys and SQL transactions of the old leader',
   modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face, lagging: () => lagging }])),
   database: null,
   sendsFrames: true,

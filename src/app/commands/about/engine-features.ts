@@ -31,6 +31,11 @@ export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] 
     ...(lags.some(({ lagging }) => lagging.needsMajority)
       ? [offer('lag --pause of a majority', undefined, 'the leader would step down')]
       : []),
+    offer(
+      'dropped rows',
+      engine.drops && `after a failover, \`run\` and \`lost\` name ${engine.drops}`,
+      'replab cannot read its log',
+    ),
   ];
 }
 
