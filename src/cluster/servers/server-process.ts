@@ -123,7 +123,7 @@ export class ServerProcess implements NodeProcess {
     // Servers that elect their leader may answer only after they have talked to each other.
     const { server: _, ...ofPeers } = node.ports;
     this.#start.onServices?.(ofPeers);
-    await awaitAnswer(prober.control, node.signal, () => recipe.missesPeers?.(node) ?? false);
+    await awaitAnswer(prober.control, recipe, node);
     await prober.control.begin?.(node);
     await prober.control.configure();
     this.#serves = true;
@@ -258,16 +258,14 @@ export function reportServer(disk: DiskId, status: ReplicaStatus): ProbeReport {
   return { disk, boot: 1, replicas: [status], longestTurnMs: 0, queued: {}, hits: {}, ...unknown };
 }
 
-async function awaitAnswer(
-  control: ServerControl,
-  signal: AbortSignal,
-  cannot: () => boolean,
-): Promise<void> {
+async function awaitAnswer(control: ServerControl, recipe: ServerRecipe, node: ServerNode): Promise<void> {
   const endMs = performance.now() + answerMs;
-  for (; !cannot(); await wait(15, undefined, { signal })) {
+  for (; recipe.missesPeers?.(node) !== true; await wait(15, undefined, { signal: node.signal })) {
     try {
       if ((await within(control.status(), endMs - performance.now())) !== null) return;
     } catch (error) {
+      const reason = recipe.explainFailedStart?.(node, error);
+      if (reason !== undefined) throw new BootError(reason, null);
       if (performance.now() >= endMs) throw error;
     }
     if (performance.now() >= endMs) throw new BootError('the server did not answer in time', null);

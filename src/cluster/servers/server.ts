@@ -26,6 +26,8 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
   prepare(node: ServerNode): Promise<ServerCommands>;
   /** True while a server cannot answer because it misses other nodes. It counts as started without an answer then. */
   missesPeers?(node: ServerNode): boolean;
+  /** The reason, if this error of a starting server shows that it will never answer. */
+  explainFailedStart?(node: ServerNode, error: unknown): string | undefined;
   /** Opens no connection yet. */
   control(node: ServerView): C;
   /** Removes what a killed server leaves outside its directory, such as shared memory. Another process may call it. */

@@ -6,7 +6,7 @@ import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/ser
 import { MariaAdmin } from './admin.ts';
 import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
-import { prepareMariaServer } from './start.ts';
+import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaLeaderRows } from './setting-table.ts';
 import { within } from '../../cluster/servers/server-prober.ts';
 import { readBinlogTables } from './binlog-rows.ts';
@@ -15,6 +15,7 @@ import { readBinlogTail } from './binlog-tail.ts';
 export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
   stopSignal: 'SIGTERM',
   prepare: (node) => prepareMariaServer(node, mariaLeaderRows),
+  explainFailedStart: explainMariaStart,
   control: (node) => new MariaLeaderControl(node),
 };
 

@@ -10,7 +10,7 @@ import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers
 import { MariaAdmin, type MariaChannel } from './admin.ts';
 import { copyMariaData } from './copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
-import { prepareMariaServer } from './start.ts';
+import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaMeshRows } from './setting-table.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
@@ -18,6 +18,7 @@ import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
   stopSignal: 'SIGTERM',
   prepare: (node) => prepareMariaServer(node, mariaMeshRows),
+  explainFailedStart: explainMariaStart,
   control: (node) => new MariaMeshControl(node),
 };
 

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
@@ -33,6 +33,17 @@ export async function prepareMariaServer(
   });
   const settings = resolveSettings([...mariaCommonRows, ...more], node);
   return { server: [installation.server, '--no-defaults', ...formatMariaFlags(settings)] };
+}
+
+const hostHasNoAccount = 1130;
+
+/** If a statement of `init.sql` fails, the server runs on without the accounts. */
+export function explainMariaStart({ logFile }: ServerNode, error: unknown): string | undefined {
+  if ((error as { readonly errno?: unknown }).errno !== hostHasNoAccount) return undefined;
+  const words = readFileSync(logFile, 'utf8')
+    .match(/^ERROR: .*/gm)
+    ?.at(-1);
+  return words && `replab could not create its table and its accounts. ${words}`;
 }
 
 async function install(node: ServerNode): Promise<void> {

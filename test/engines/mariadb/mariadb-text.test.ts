@@ -10,7 +10,7 @@ function split(sql: string, ...params: readonly ColumnValue[]): readonly string[
 
 test('strings, names and comments of MariaDB hide semicolons and parameters', () => {
   expect(split("select 'a\\';?', `b;?`, ? # c;?\n; select 1--1; /* ; */", "it's \\")).toEqual([
-    "select 'a\\';?', `b;?`, 'it''s \\\\' # c;?",
+    "select 'a\\';?', `b;?`, _utf8mb4 x'69742773205c' # c;?",
     'select 1--1',
   ]);
   expect(split('select ?, ?', 1)).toMatch(/2 of `\?`.* 1 parameters/);

@@ -9,7 +9,8 @@ export interface ApplyError {
   readonly finish: number;
 }
 
-const logLine = /^\S+ \S+ UTC \[(\d+)\] ([A-Z]+): {2}(.*)$/;
+/** The user may choose any `log_line_prefix`. */
+const logLine = /^(?!\t).*?([A-Z]+): {2}(.*)$/;
 const applyContext = /^processing remote data for replication origin "pg_(\d+)" .* finished at (\w+\/\w+)$/;
 /** A worker repeats its error twice a second, so older parts of the log do not matter. */
 const maxReadBytes = 256 * 1024;
@@ -20,7 +21,7 @@ export class ApplyErrors {
   readonly #readLines: () => readonly string[];
   readonly #errors = new Map<string, ApplyError>();
   /** The last message, if it is an error. The server writes all lines of a message at once. */
-  #open: { readonly pid: string; readonly message: string; detail: string } | null = null;
+  #open: { readonly message: string; detail: string } | null = null;
 
   /** The file also has the lines of earlier starts, which may belong to other data. */
   constructor(file: string) {
@@ -30,11 +31,11 @@ export class ApplyErrors {
   /** The last errors by the OID of the subscription. */
   read(): ReadonlyMap<string, ApplyError> {
     for (const line of this.#readLines()) {
-      const [, pid, kind, text = ''] = logLine.exec(line) ?? [];
+      const [, kind, text = ''] = logLine.exec(line) ?? [];
       // The last line of a longer detail has the rows.
       if (line.startsWith('\t') && this.#open !== null) this.#open.detail = line.slice(1);
-      if (pid === undefined || kind === 'HINT') continue;
-      const open = this.#open?.pid === pid ? this.#open : null;
+      if (kind === undefined || kind === 'HINT') continue;
+      const open = this.#open;
       if (kind === 'DETAIL') {
         if (open !== null) open.detail = text;
         continue;
@@ -43,8 +44,7 @@ export class ApplyErrors {
       if (open !== null && oid !== undefined)
         this.#errors.set(oid, { reason: describeError(open, finish!), finish: parseLsn(finish!) });
       // The next attempt gets past a deadlock.
-      this.#open =
-        kind === 'ERROR' && text !== 'deadlock detected' ? { pid, message: text, detail: '' } : null;
+      this.#open = kind === 'ERROR' && text !== 'deadlock detected' ? { message: text, detail: '' } : null;
     }
     return this.#errors;
   }
