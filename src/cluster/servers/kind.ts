@@ -52,7 +52,7 @@ export interface Engine {
   readonly databaseNames?: { readonly pattern: RegExp; readonly expected: string; readonly fallback: string };
   readonly variables: ClientVariables;
   readonly urlForms?: UrlForms;
-  /** What `lost` and `run` can name of the changes that a failover dropped. */
+  /** The dropped changes that `lost` and `run` can name after a failover. */
   readonly drops?: string;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';

@@ -5,7 +5,7 @@ import type { Installation } from './kind.ts';
 import type { ServerNode, ServerView } from './server.ts';
 
 /** Values by the name of their setting. */
-export type SettingTexts = Readonly<Record<string, string>>;
+export type ConfigValues = Readonly<Record<string, string>>;
 
 /** A setting of a server that replab does not leave at its default. */
 export interface SettingRow<N extends ServerView = ServerNode> {
@@ -38,7 +38,7 @@ export interface SettingTable {
   /** No two nodes can have the same value of these. */
   readonly perNode?: readonly string[];
   /** A command that reads the settings and starts no server. `dir` is empty. */
-  planTrial(installation: Installation, settings: SettingTexts, dir: string): SettingTrial;
+  planTrial(installation: Installation, settings: ConfigValues, dir: string): SettingTrial;
 }
 
 export interface SettingTrial {
@@ -79,8 +79,8 @@ export const sharedReserves = {
   log: { why: 'replab reads the log of the server', instead: '`replab logs`' },
 } as const;
 
-/** What `--config` gives to a node. Its own settings win over those for all nodes. */
-export function pickNodeConfig(config: ServerConfig | undefined, node: NodeId): SettingTexts {
+/** The values of `--config` for a node. Its own settings win over those for all nodes. */
+export function pickNodeConfig(config: ServerConfig | undefined, node: NodeId): ConfigValues {
   const all = Object.entries(config ?? {});
   const own = all.filter(([key]) => key.startsWith(`${node}:`));
   return Object.fromEntries([
@@ -89,7 +89,7 @@ export function pickNodeConfig(config: ServerConfig | undefined, node: NodeId): 
   ]);
 }
 
-export function readNodeConfig(node: ServerView): SettingTexts {
+export function readNodeConfig(node: ServerView): ConfigValues {
   return pickNodeConfig(node.readSetting().config, node.id);
 }
 
@@ -98,7 +98,7 @@ export function readRowValue({ value }: Pick<SettingRow, 'value'>, options: Mode
 }
 
 /** The values of only these rows at a node. `--config` wins. */
-export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): SettingTexts {
+export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): ConfigValues {
   const given = readNodeConfig(node);
   const { options, isPatient } = node.readSetting();
   return Object.fromEntries(
@@ -113,6 +113,6 @@ export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[]
 }
 
 /** All settings of a node: those of `--config`, and those of the rows. */
-export function resolveSettings(rows: readonly SettingRow[], node: ServerNode): SettingTexts {
+export function resolveSettings(rows: readonly SettingRow[], node: ServerNode): ConfigValues {
   return { ...readNodeConfig(node), ...resolveRows(rows, node) };
 }

@@ -43,7 +43,7 @@ export function explainMariaStart({ logFile }: ServerNode, error: unknown): stri
   const words = readFileSync(logFile, 'utf8')
     .match(/^ERROR: .*/gm)
     ?.at(-1);
-  return words && `replab could not create its table and its accounts. ${words}`;
+  return words && `The server refused replab's table or accounts. ${words}`;
 }
 
 async function install(node: ServerNode): Promise<void> {

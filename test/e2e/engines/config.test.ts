@@ -37,7 +37,7 @@ async function expectListedSettings(replab: Shell, given: readonly string[]): Pr
   const hidden = rows.filter(
     ({ name, written }) => written === 't' && !listed.some((one) => one.name === name),
   );
-  expect(hidden.map(({ name }) => name).toSorted()).toEqual(given);
+  expect(hidden.map(({ name }) => name!).toSorted()).toEqual(given);
   for (const { name, shown, plain } of rows) {
     const value = listed.find((one) => one.name === name)?.value;
     if (value?.startsWith('(') === false) expect([shown, plain], name!).toContain(value);

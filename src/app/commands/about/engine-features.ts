@@ -3,7 +3,7 @@ import type { Lagging } from '../../../cluster/servers/lagging.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { urlFormats } from '../clusters/url-formats.ts';
 
-/** What an engine offers to a program of the user, or why it does not. */
+/** A feature for programs of the user. If the engine lacks it, `detail` says why. */
 export interface EngineFeature {
   readonly name: string;
   readonly has: boolean;

@@ -10,7 +10,7 @@ import { requireInstallation } from '../../../cluster/servers/require-engine.ts'
 import {
   pickNodeConfig,
   type SettingTable,
-  type SettingTexts,
+  type ConfigValues,
 } from '../../../cluster/servers/setting-table.ts';
 import type { ClusterSpec, ServerConfig } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
@@ -108,7 +108,7 @@ function refuseSharedValues({ perNode = [] }: SettingTable, config: ServerConfig
 async function findRefused(
   table: SettingTable,
   installation: Installation,
-  settings: SettingTexts,
+  settings: ConfigValues,
 ): Promise<{ readonly name: string; readonly words: string } | null> {
   const execa = await loadExeca();
   const dir = await mkdtemp(join(tmpdir(), 'replab-config-'));
