@@ -63,7 +63,8 @@ test('the program reads the terminal, and gets Ctrl-C once', async () => {
   terminal.type('\u0003');
   await terminal.shows('interrupted');
   terminal.type('\r');
-  await terminal.shows('code 21');
+  await terminal.shows(/^code \d+/);
+  expect(terminal.lines()).toContain('code 21');
 });
 
 test('--timeout is a failure, after which --leave-up keeps the cluster and --report writes the page', async () => {

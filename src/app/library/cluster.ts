@@ -20,7 +20,15 @@ import {
   type Settings,
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
-import type { Duration, Fault, FaultOptions, UrlOptions, ClusterOptions, ProgramOptions } from './options.ts';
+import type {
+  Duration,
+  Fault,
+  FaultOptions,
+  UrlOptions,
+  ClusterOptions,
+  ProgramOptions,
+  UpOptions,
+} from './options.ts';
 import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
 
 /**
@@ -42,10 +50,12 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
 
   /** Returns when every node is ready. Aborting `signal` while it comes up takes it down again. */
   static up(
-    options?: ClusterOptions & { readonly mode?: 'single-leader' },
+    options?: UpOptions & { readonly mode?: 'single-leader' },
     signal?: AbortSignal,
   ): Promise<Cluster<Role>>;
   static up(options?: ClusterOptions, signal?: AbortSignal): Promise<Cluster>;
+  // The released form stays last, because `Parameters<typeof Cluster.up>` gives the last one.
+  static up(options?: UpOptions, signal?: AbortSignal): Promise<Cluster>;
   static async up(
     { name = freshName(), ...settings }: ClusterOptions = {},
     signal?: AbortSignal,

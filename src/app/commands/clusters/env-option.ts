@@ -41,12 +41,17 @@ export const envOption = repeated(
 function parseNamedUrl(given: string): NamedUrl {
   const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];
   if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
-  let url: NamedUrl = { name, node: null, options: {}, scheme: null };
+  const url: { -readonly [Field in keyof NamedUrl]: NamedUrl[Field] } = {
+    name,
+    node: null,
+    options: {},
+    scheme: null,
+  };
   for (const word of which.toLowerCase().split(',')) {
     const options = urlOptions.get(otherWords.get(word) ?? word);
-    if (options !== undefined) url = { ...url, options: { ...url.options, ...options } };
-    else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url = { ...url, scheme: word };
-    else if (isNodeId(word)) url = { ...url, node: word };
+    if (options !== undefined) Object.assign(url.options, options);
+    else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url.scheme = word;
+    else if (isNodeId(word)) url.node = word;
     else
       throw new UsageError(
         `${[...urlOptions.keys()].join(', ')}, a node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,

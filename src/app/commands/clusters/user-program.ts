@@ -17,6 +17,7 @@ import {
 } from '../../../cluster/control/process-identity.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { parentDeathCommand } from '../../../cluster/servers/parent-death.ts';
+import { messageOf } from '../../../lib/text.ts';
 import type { Context } from '../command.ts';
 import { ownFile } from '../shared/own-files.ts';
 import type { NamedUrl } from './env-option.ts';
@@ -86,8 +87,8 @@ export function startUserProgram(
   return {
     exit: once(child, 'exit').then(
       () => child.exitCode ?? 128 + constants.signals[child.signalCode!],
-      (error: Error) =>
-        Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: error.message })),
+      (error: unknown) =>
+        Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: messageOf(error) })),
     ),
     signal,
     async end() {

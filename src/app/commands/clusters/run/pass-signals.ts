@@ -15,11 +15,12 @@ interface Witness {
 export function passSignals(context: Context, pass: (signal: NodeJS.Signals) => void): () => void {
   let witness: Witness | null = startWitness();
   let passing = Promise.resolve();
+  const passIfOwn = async (signal: NodeJS.Signals): Promise<void> => {
+    if (await witness?.isAlive()) pass(signal);
+    else witness &&= startWitness();
+  };
   const giveBack = context.takeSignals((signal) => {
-    passing = passing.then(async () => {
-      if (await witness?.isAlive()) pass(signal);
-      else witness &&= startWitness();
-    });
+    passing = passing.then(() => passIfOwn(signal));
   });
   return () => {
     giveBack();
