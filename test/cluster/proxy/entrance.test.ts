@@ -68,8 +68,9 @@ test('waiting connections count for the limit on clients, and end with the proxy
 });
 
 test('an address of the followers spreads its connections', async () => {
-  const { proxy, send, awaitText } = await startEntrance();
+  const { proxy, send, textAt } = await startEntrance();
   await proxy.route([{ nodes: ['n1', 'n2'], spreads: true }]);
   for (const text of 'aaaa') await send(text);
-  for (const node of ['n1', 'n2']) await awaitText(node, 'aa');
+  await until('all four', () => textAt('n1') + textAt('n2') === 'aaaa');
+  expect([textAt('n1'), textAt('n2')]).toEqual(['aa', 'aa']);
 });
