@@ -39,6 +39,11 @@ export async function baselineResets(bench: Bench, runs: number): Promise<readon
     const of = [`${nodes} nodes`, ...more].join(' ');
     figures.push(
       {
+        name: `the first \`reset\` from templates on new disks, ${of}`,
+        unit: 'ms',
+        values: rounds.map(({ first }) => first),
+      },
+      {
         name: `\`reset\` from templates, ${of}`,
         unit: 'ms',
         values: rounds.map(({ templates }) => templates),
@@ -58,13 +63,18 @@ export async function baselineResets(bench: Bench, runs: number): Promise<readon
 async function timeWays(
   bench: Bench,
   name: string,
-): Promise<Record<'templates' | 'empty' | 'disks', number>> {
+): Promise<Record<'first' | 'templates' | 'empty' | 'disks', number>> {
   const time = async (isInPlace: boolean, ...flags: readonly string[]): Promise<number> => {
+    if (isInPlace) await bench.replab('sql', '-c', name, 'delete from orders where id % 10 = 0');
     const answer = await bench.replab('reset', '-c', name, ...flags);
     const { tookMs, inPlace } = JSON.parse(answer) as { readonly tookMs: number; readonly inPlace: boolean };
     if (inPlace !== isInPlace) throw new Error(`the reset took another way: ${answer}`);
     return tookMs;
   };
-  await bench.replab('sql', '-c', name, 'delete from orders where id % 10 = 0');
-  return { templates: await time(true), empty: await time(false, '--empty'), disks: await time(false) };
+  return {
+    first: await time(true),
+    templates: await time(true),
+    empty: await time(false, '--empty'),
+    disks: await time(false),
+  };
 }

@@ -6,8 +6,9 @@ import { listPgHomeStatements, pgNodeRole } from '../data-dir.ts';
 
 const templatePrefix = 'replab_baseline_';
 const isTemplate = `starts_with(datname, '${templatePrefix}')`;
-/** The databases that a reset drops. It needs template1 for its own connection. */
-const isReplaced = `datname not in ('template0', 'template1') and not ${isTemplate}`;
+/** The databases that a reset drops. It needs template1 for its own connection, and `postgres` only counts if clients get it. */
+const isReplaced = `datname not in ('template0', 'template1') and not ${isTemplate}
+  and (datname <> 'postgres' or current_setting('replab.home') = 'postgres')`;
 
 /** The user's settings must not end these statements, or make them wait for a follower. */
 const ownSettings = `set synchronous_commit = local; set default_transaction_read_only = off;
@@ -36,13 +37,12 @@ const selectDatabases = `select oid, datname as name, datallowconn::text as open
 /** A template has no slots and no prepared transactions, and a standby that does not replay would miss the reset. */
 const selectObstacle = `select where exists (select from pg_replication_slots) or exists (select from pg_prepared_xacts)
   or exists (select from pg_subscription) or exists (select from pg_replication_origin)
-  or exists (select from pg_class where oid >= 16384)
   or case when pg_is_in_recovery()
     then pg_is_wal_replay_paused() or not exists (select from pg_stat_wal_receiver where status = 'streaming') end`;
 
 const staysOids = `select oid from pg_database where not (${isReplaced}) union select 0`;
 
-/** The state of a server outside the databases that a reset replaces. It is read in template1. */
+/** The state of a server outside the databases that a reset replaces. */
 const outerState = [
   'select pg_is_in_recovery()',
   'select left(pg_walfile_name(pg_current_wal_lsn()), 8) where not pg_is_in_recovery()',
@@ -50,8 +50,14 @@ const outerState = [
   `select oid, datname, datdba, datistemplate, datallowconn, datconnlimit, datacl from pg_database where not (${isReplaced})`,
   `select * from pg_db_role_setting where setdatabase in (${staysOids})`,
   `select * from pg_shdescription where classoid <> 'pg_database'::regclass or objoid in (${staysOids})`,
+  ...['authid', 'auth_members', 'tablespace', 'shseclabel'].map((catalog) => `table pg_${catalog}`),
+];
+
+/** The objects of users in a database that stays. */
+const innerState = [
   'select * from pg_depend where objid >= 16384',
-  ...['authid', 'auth_members', 'tablespace', 'shseclabel', 'namespace', 'default_acl'].map(
+  'select oid, xmin from pg_proc where oid >= 16384',
+  ...['namespace', 'default_acl', 'publication', 'largeobject_metadata'].map(
     (catalog) => `table pg_${catalog}`,
   ),
 ];
@@ -60,7 +66,9 @@ const outerState = [
 export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
   const administer = async <T>(use: (admin: PgConnection, major: number) => Promise<T>): Promise<T> =>
     await line.visit('template1', async (admin) => {
-      const [row] = await admin.query(`${ownSettings}; show server_version_num`);
+      const [row] = await admin.query(
+        `${ownSettings}; set replab.home = ${quotePgText(home)}; show server_version_num`,
+      );
       return await use(admin, Math.floor(Number(row!['server_version_num']) / 10_000));
     });
   return {
@@ -74,7 +82,13 @@ export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
       await administer(keepTemplates);
     },
     restore: () => administer(restoreDatabases),
-    readFingerprint: () => administer(hashOuterState),
+    async readFingerprint() {
+      const hashes = await Promise.all([
+        administer(hashOuterState),
+        home === 'postgres' ? '' : hashState(line, []),
+      ]);
+      return hashes.includes(null) ? null : hashes.join('');
+    },
     closeClients: async () =>
       void (await line.query(`select pg_terminate_backend(pid) from pg_stat_activity
         where backend_type = 'client backend' and usename <> '${pgNodeRole}'`)),
@@ -83,8 +97,14 @@ export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
 
 async function hashOuterState(admin: PgConnection, major: number): Promise<string | null> {
   if ((await admin.query(selectObstacle)).length > 0) return null;
-  const parts = [...outerState, ...(major >= 15 ? ['table pg_parameter_acl'] : [])];
-  const rows = await admin.query(
+  return await hashState(admin, [...outerState, ...(major >= 15 ? ['table pg_parameter_acl'] : [])]);
+}
+
+/** Null if the database of the connection has a relation of a user, because its rows could differ. */
+async function hashState(connection: Pick<PgLine, 'query'>, more: readonly string[]): Promise<string | null> {
+  if ((await connection.query('select from pg_class where oid >= 16384 limit 1')).length > 0) return null;
+  const parts = [...innerState, ...more];
+  const rows = await connection.query(
     `${parts.map((part) => `select part::text from (${part}) part`).join(' union all ')} order by 1`,
   );
   return createHash('sha256').update(JSON.stringify(rows)).digest('hex').slice(0, 16);
