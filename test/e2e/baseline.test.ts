@@ -12,7 +12,7 @@ function writeSql(text: string): string {
   return file;
 }
 
-const valueOf = async ({ json }: Shell, ...words: readonly string[]): Promise<unknown> =>
+const valueOf = async ({ json }: Shell, ...words: readonly [string, ...string[]]): Promise<unknown> =>
   (await json<{ readonly value: unknown }>(...words)).value;
 
 describe('the baseline', { timeout: 120_000 }, () => {

@@ -62,7 +62,7 @@ const innerState = [
   ),
 ];
 
-/** Keeps a template of each database, and creates the databases again from these. Nobody can connect to a template. */
+/** Keeps a template of each database, and creates the databases again from these. A template refuses connections. */
 export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
   const administer = async <T>(use: (admin: PgConnection, major: number) => Promise<T>): Promise<T> =>
     await line.visit('template1', async (admin) => {
