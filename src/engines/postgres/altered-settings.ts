@@ -3,8 +3,8 @@ const sharedLimit =
   /^(max_(?:connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)) = '(\d+)'$/gm;
 
 /**
- * The text of postgresql.auto.conf after a copy or a rewind. A node keeps what ALTER SYSTEM gave to itself. Of the
- * source's settings it takes only the limits without which it could not follow. `base`: its postgresql.conf.
+ * The text of postgresql.auto.conf after a copy or a rewind. A node keeps what ALTER SYSTEM gave to itself. It takes
+ * from its source only the limits without which it could not follow. `base`: its postgresql.conf.
  */
 export function mergeAlteredSettings(base: string, own: string, ofSource: string): string {
   const limits = new Map(
