@@ -102,6 +102,8 @@ test('--timeout is a failure, after which --leave-up keeps the cluster and --rep
 
 test.for([
   [['--', 'no-such-program'], 7, 'No folder of the PATH has it'],
+  [['--nodes=1', '--env=A=n9', '--', 'true'], 3, '--env A has no URL'],
+  [['--nodes=1', '--timeout=1s', '--setup=sleep 100', '--', 'true'], 5, 'The set-up'],
   [['split-brain'], 3, 'replab lab run split-brain'],
   [['--report', 'notes.md', '--', 'true'], 3, 'ends in .html'],
   [['--env', 'DEBUG=1', '--', 'true'], 3, 'inherits your other variables'],
@@ -137,7 +139,14 @@ describe('replab.yaml', () => {
     const [own, cwd] = [shell(), tempDir()];
     writeFileSync(join(cwd, 'replab.yaml'), 'nodes: 1\nsync: 4\nsetup: replab put x 1\n');
     expect((await own.run(['up'], { cwd })).stderr).toContain('replab.yaml, line 2: --sync is "4"');
-    const ran = await own.run(['run', '--sync=none', '--', 'replab', 'get', 'x'], { cwd });
+    writeFileSync(join(cwd, 'b.yaml'), 'nodes: 1\ninit: no.sql\n');
+    expect((await own.run(['up', '--file=b.yaml'], { cwd })).stderr).toContain(
+      'b.yaml, line 2: no.sql cannot',
+    );
+    const ran = await own.run(['run', '-c', 'a', '--sync=none', '--', 'replab', 'get', '-c', 'a', 'x'], {
+      cwd,
+      env: { REPLAB_CLUSTER: 'a' },
+    });
     expect(ran).toMatchObject({ exit: 0, stdout: '1\n' });
     expect(ran.stderr).toContain('from replab.yaml: nodes, setup.');
   });

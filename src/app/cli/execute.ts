@@ -197,6 +197,7 @@ class Line {
         get cluster() {
           return clusterOf(globals);
         },
+        typedCluster: globals.cluster ?? null,
         root: this.root(),
         timeoutMs: waitMs,
         chance,

@@ -100,11 +100,15 @@ function isOverridden({ name, value }: FileEntry, { given }: ParsedCommand): boo
   return flags.length > 0 || listPresetSettings(given['preset']?.[0]).includes(name);
 }
 
-/** The entry whose flag or value the error names first. */
+/** The entry whose flag the error names first; else one whose value it names, such as a path. */
 function findBlamed(used: readonly FileEntry[], error: ReplabError): FileEntry | undefined {
   const { what } = describeError(error);
   const [, flag] = /--([a-z-]+)/.exec(what) ?? [];
   const isNamed = ({ value }: FileEntry): boolean => what.includes(value.split('=')[0]!);
   const ofFlag = used.filter(({ name }) => name === flag);
-  return ofFlag.find(isNamed) ?? ofFlag[0];
+  return (
+    ofFlag.find(isNamed) ??
+    ofFlag[0] ??
+    used.find(({ value }) => value.length > 2 && what.includes(`${value} `))
+  );
 }

@@ -106,6 +106,8 @@ export interface InputOf<A extends Args, O extends Options> {
 export interface Context {
   /** The value of `-c`, else that of REPLAB_CLUSTER, else null. */
   readonly cluster: string | null;
+  /** The value of `-c` alone. */
+  readonly typedCluster: string | null;
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;
   /** The global `--timeout` in ms. It limits every wait. */

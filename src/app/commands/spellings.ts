@@ -86,10 +86,11 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
     asTyped,
   ),
   ...each('N K K,… BY DURATION TIME SIZE RATE PERCENT SHARE', ownWords),
-  ...each('NODE NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
+  ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
   ['NAME=VALUE', setting],
+  ['[NODE:]NAME=VALUE', lowerPart(/^n\d+:/i)],
   ['FACTOR', (typed) => typed.replace(/,(?=\d{1,2}$)/, '.')],
   ['POSITION', lowerPart(/@N(?=\d)/g)],
   [

@@ -1,3 +1,4 @@
+import { noAddressConnections } from '../../../src/model/address.ts';
 import type { NodeReport } from '../../../src/node/process/ipc.ts';
 import type { NodeObservation, Observations } from '../../../src/cluster/supervisor/snapshot.ts';
 import { seenNode } from '../../../src/cluster/supervisor/status.ts';
@@ -86,7 +87,12 @@ export function observations(
       1000,
     ),
     fields: mode.fields,
-    entrances: { addresses: [] },
+    entrances: {
+      addresses: [],
+      replicaAddresses: [],
+      addressBehaviour: 'close',
+      addressConnections: noAddressConnections,
+    },
     links: [],
     faults: [],
     ...over,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { clusterErrors } from '../../../src/cluster/control/errors/cluster-errors.ts';
 import type { fileErrors } from '../../../src/cluster/control/errors/file-errors.ts';
+import type { programErrors } from '../../../src/cluster/control/errors/program-errors.ts';
 import { killIdentity, waitGone } from '../../../src/cluster/control/process-identity.ts';
 import { paths } from '../../../src/cluster/control/state-dir.ts';
 import { clusterDirIn, recordIn } from '../remains.ts';
@@ -50,7 +51,9 @@ async function ageStore(user: User): Promise<void> {
   writeFileSync(record, readFileSync(record, 'utf8').replace('highestEpoch', 'highestBallot'));
 }
 
-export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof typeof fileErrors, Advice>> = {
+export const clusterAdvice: Readonly<
+  Record<keyof typeof clusterErrors | keyof typeof fileErrors | keyof typeof programErrors, Advice>
+> = {
   'over-limit': { forPeople: 'what to leave out' },
   usage: [{ line: 'kill', then: ['kill n2'] }],
   'attach-failed': { forPeople: 'the address and the login of another server' },

@@ -41,6 +41,8 @@ export const envOption = repeated(
 function parseNamedUrl(given: string): NamedUrl {
   const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];
   if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
+  if (name === 'PATH' || name.startsWith('REPLAB_'))
+    throw new UsageError('another name, because replab needs this variable');
   const url: { -readonly [Field in keyof NamedUrl]: NamedUrl[Field] } = {
     name,
     node: null,
@@ -51,10 +53,10 @@ function parseNamedUrl(given: string): NamedUrl {
     const options = urlOptions.get(otherWords.get(word) ?? word);
     if (options !== undefined) Object.assign(url.options, options);
     else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url.scheme = word;
-    else if (isNodeId(word)) url.node = word;
+    else if (isNodeId(word) && url.node === null) url.node = word;
     else
       throw new UsageError(
-        `${[...urlOptions.keys()].join(', ')}, a node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
+        `${[...urlOptions.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
       );
   }
   return url;

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { hasErrorCode, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { makePrivateDir } from '../../../cluster/control/state-dir.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
@@ -37,7 +38,10 @@ export async function buildProgramEnv(
       { ...context, cluster: cluster.name },
       node === null ? [] : [node],
       options,
-    );
+    ).catch((error: unknown) => {
+      if (!hasErrorCode(error, 'usage', 'unsupported', 'no-such-node')) throw error;
+      throw usageError('env', `--env ${name} has no URL. ${summarizeError(error)}`);
+    });
     const urls = result.text(plain).split('\n');
     variables[name] = urls
       .map((one) => (scheme === null ? one : one.replace(/^[^/]*\/\//, scheme)))

@@ -7,7 +7,9 @@ import { startOptions } from './up-options.ts';
 const runOptions = {
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
   report: withCompletion(files, text('FILE', 'write the page of the run, as `replab report` does')),
-  timeout: lasting('end the command after this time, with exit 5; without it, there is no limit'),
+  timeout: lasting(
+    'the longest time for the set-up, and again for the command; then exit 5 (default: no limit)',
+  ),
 };
 
 export const runProgramCommand = defineCommand({

@@ -171,11 +171,11 @@ function readRows(block: MarkedToken): readonly TableRow[] {
 
 /** An entry that is wider than its column gets several lines. */
 function tableLines(table: readonly TableRow[], width: number, ascii: boolean): readonly Line[] {
-  const withoutBold = (token: Token): string =>
-    token.type === 'strong' && token.raw.startsWith('*')
-      ? (token as Tokens.Strong).text
+  const withoutMarks = (token: Token): string =>
+    (token.type === 'strong' || token.type === 'link') && /^[*[]/.test(token.raw)
+      ? (token as Tokens.Strong | Tokens.Link).text
       : readTokenText(token);
-  const rows = table.map((row) => row.map(({ tokens }) => safe(tokens.map(withoutBold).join(''), ascii)));
+  const rows = table.map((row) => row.map(({ tokens }) => safe(tokens.map(withoutMarks).join(''), ascii)));
   const count = Math.max(...rows.map((row) => row.length));
   const wanted = Array.from({ length: count }, (_, i) =>
     Math.max(...rows.map((row) => widthOf(row[i] ?? ''))),

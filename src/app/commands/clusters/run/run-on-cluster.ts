@@ -6,9 +6,10 @@ import {
   summarizeError,
   toReplabError,
   usageError,
-  type ReplabError,
+  ReplabError,
 } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
+import { describeLimit } from '../../../../cluster/control/errors/facts.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import { count } from '../../../../lib/text.ts';
@@ -18,7 +19,7 @@ import { labNames, ownLabs } from '../../shared/lab-names.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
 import type { Style } from '../../style.ts';
 import { buildProgramEnv } from '../program-env.ts';
-import { endStarted, startCluster, type StartedCluster } from '../start-cluster.ts';
+import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '../start-cluster.ts';
 import type { StartValues } from '../up-options.ts';
 import {
   awaitUserProgram,
@@ -59,10 +60,9 @@ export async function runOnNewCluster(
 ): Promise<DocumentResult> {
   await checkRun(outer, command[0]!, options);
   // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
-  const given = outer.cluster === process.env['REPLAB_CLUSTER'] ? null : outer.cluster;
-  const cluster = given ?? `run-${randomBytes(3).toString('hex')}`;
+  const cluster = outer.typedCluster ?? `run-${randomBytes(3).toString('hex')}`;
   const context = { ...outer, cluster };
-  const started = await startCluster(context, cluster, options);
+  const started = await startInTime(context, cluster, options);
   let leftUp = false;
   try {
     const { before, ...ended } = await runUntilEnd(context, command, options);
@@ -91,6 +91,8 @@ async function checkRun(context: Context, program: string, options: RunValues): 
   refuseProgramInLab(context, 'run', '`run`');
   if (options.report !== null)
     (await import('../../status/report-file.ts')).requireReportFile('run', options.report, null);
+  // The set-up may build the program.
+  if (options.setup !== null && program.includes('/')) return;
   try {
     requireUserProgram(program);
   } catch (error) {
@@ -100,6 +102,26 @@ async function checkRun(context: Context, program: string, options: RunValues): 
         `${program} is a lab, and no program. Did you mean \`replab lab run ${program}\`?`,
       );
     throw error;
+  }
+}
+
+/** The user's files and set-up can hang too. Without them, a start has its own limits. */
+async function startInTime(context: Context, name: string, options: RunValues): Promise<StartedCluster> {
+  const { timeout } = options;
+  if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options);
+  const late = new AbortController();
+  const error = new ReplabError('timeout', { what: 'The set-up', ...describeLimit(timeout) });
+  const timer = setTimeout(() => late.abort(error), timeout);
+  try {
+    return await startCluster(
+      { ...context, signal: AbortSignal.any([context.signal, late.signal]) },
+      name,
+      options,
+    );
+  } catch (thrown) {
+    throw late.signal.aborted ? error : thrown;
+  } finally {
+    clearTimeout(timer);
   }
 }
 
