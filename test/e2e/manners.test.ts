@@ -70,11 +70,12 @@ const asking = {
   url: '',
 } as const satisfies Partial<Record<CommandName, string>>;
 
-/** Those that look at files, or at nothing, or have a test of their own (`up`, `attach`, `down`). */
+/** Those that look at files, or at nothing, or have a test of their own (`up`, `run`, `attach`, `down`). */
 const others: readonly CommandName[] = [
   'lab',
   'pbs',
   'up',
+  'run',
   'down',
   'ls',
   'logs',
@@ -193,6 +194,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
       'version',
     ],
     'check test/verify/checkers/histories/register.ndjson --as linearizable',
+    'run --nodes 1 -- false',
     'sim --seeds 1 --steps 100',
     `report -o ${join(root, '../page.html')}`,
     ...['pbs --w 1 --r 1', 'chaos --plan', 'down', 'up --mode leaderless', 'hints', 'repair'],
@@ -207,7 +209,8 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
     const command = await commands[name].load();
     const result = await command.run(contextIn(root), parseWords(command, words).input);
     const texts = [];
-    if (result.kind === 'document') texts.push((style: Style) => result.text(style));
+    if (result.kind === 'document')
+      texts.push((style: Style) => result.text(style) + (result.closing?.(style) ?? ''));
     if (result.kind === 'stream') for await (const { text } of result.items) texts.push(text);
     for (const text of texts)
       expect({ line, text: stripVTControlCharacters(text(colour) ?? '') }).toEqual({
@@ -224,6 +227,7 @@ function contextIn(root: string): Context {
   return {
     ...{ cluster: 'c1', root, timeoutMs: 10_000, chance: createChance(1), last: null, bound: false },
     signal: new AbortController().signal,
+    ...{ typedCluster: null, startsPrograms: true, takeSignals: () => () => {}, logLine: () => {} },
     progress: () => {},
     announce: () => {},
     stdin: () => Promise.resolve(Buffer.alloc(0)),

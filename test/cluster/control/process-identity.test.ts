@@ -8,6 +8,7 @@ import {
   listMarked,
   markVariable,
   processStateOf,
+  readProcWords,
   waitGone,
 } from '../../../src/cluster/control/process-identity.ts';
 import { until } from '../../support/until.ts';
@@ -48,11 +49,14 @@ describe('identity of a process', () => {
   });
 
   test('a zombie has ended', async () => {
-    const parent = spawn('sh', ['-c', 'sleep 0 & echo $!; exec sleep 600'], {
+    const parent = spawn('sh', ['-c', 'sleep 600 & echo $!; exec sleep 600'], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     onTestFinished(() => void parent.kill('SIGKILL'));
     const [line] = (await once(parent.stdout, 'data')) as [Buffer];
+    // The shell would reap a child that ends before the exec.
+    await until('the exec', () => readProcWords(parent.pid!, 'cmdline')[0] === 'sleep');
+    process.kill(Number(line), 'SIGKILL');
     await until('the child of `sleep` ended', () => identify(Number(line)) === null);
     // Its entry in the process table is still there.
     expect(process.kill(Number(line), 0)).toBe(true);
