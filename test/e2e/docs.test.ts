@@ -24,6 +24,7 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/fault-kinds.md': /^f1 +link n1:n2[^]*^f2 +isolate n3/m,
   'docs/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
   'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
+  'docs/own-database.md': /^ann$/m,
   'docs/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
   'docs/shards.md': /^2$[^]*^1$/m,
   'docs/sessions.md': /^1$[^]*^2$/m,
@@ -38,9 +39,10 @@ describe('commands that a page shows', () => {
     test.runIf(runs)(`in ${page}, do what it says`, async () => {
       const { env, json } = shell();
       // One process for all lines of a topic is faster, where they need no other program.
-      const isPlain = !/[$|]/.test(script);
+      const isPlain = !/[$|]|^echo /m.test(script);
       const [program, args] = isPlain ? ['replab', ['shell']] : ['bash', ['-eo', 'pipefail', '-c', script]];
       const { exitCode, all } = await execa(program, args, {
+        cwd: tempDir(),
         input: isPlain ? script : '',
         env,
         extendEnv: false,

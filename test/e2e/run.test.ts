@@ -151,6 +151,17 @@ describe('replab.yaml', () => {
     expect(ran.stderr).toContain('from replab.yaml: nodes, setup.');
   });
 
+  test('errors about a mode or kept data name the line too', async () => {
+    const [own, file] = [shell(), join(tempDir(), 'r.yaml')];
+    writeFileSync(file, 'engine: etcd\nmode: leaderless\n');
+    expect((await own.say(['up', '--file', file])).stderr).toContain('line 2: The engine etcd has no mode');
+    await own.ok('up', '--nodes=1');
+    await own.ok('down', '--keep');
+    expect((await own.say(['up', '--file', file])).stderr).toMatch(
+      /r\.yaml, line 2\)[^]*up -c c1 --file none/,
+    );
+  });
+
   test.for([
     ['replab up --nodes 1', [], null],
     ['replab up --nodes 1', ['--as-processes'], null],

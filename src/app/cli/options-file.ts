@@ -36,7 +36,7 @@ export async function applyOptionsFile(
   );
   if (twice !== undefined) throw mistakeInFile(path, twice.line, `${twice.name} takes only one value.`);
   const used = all.filter(
-    (entry) => Object.hasOwn(command.options, entry.name) && !isOverridden(entry, typed),
+    (entry) => Object.hasOwn(command.options, entry.name) && !isOverridden(run, entry, typed),
   );
   const names = [...new Set(used.map(({ name }) => name))];
   return {
@@ -45,11 +45,7 @@ export async function applyOptionsFile(
       names.length === 0
         ? `replab has read ${path}, and takes no option from it.`
         : `replab takes these options from ${path}: ${names.join(', ')}.`,
-    locate(error) {
-      const entry = findBlamed(used, error);
-      if (entry === undefined) return error;
-      return error.code === 'usage' ? mistakeInFile(path, entry.line, describeError(error).what) : error;
-    },
+    locate: (error) => locateError(error, path, used),
   };
 }
 
@@ -86,29 +82,40 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
 /** Paths and commands begin in the folder of the file, so that it works from any folder. */
 function anchorValue(run: Command, name: string, value: string, folder: string): string {
   if (resolve(folder) === resolve('.')) return value;
-  const { placeholder } = run.options[name]!;
+  const { placeholder, completes } = run.options[name]!;
   if (placeholder === 'COMMAND') return `cd ${quoteLiterally(resolve(folder))} || exit; ${value}`;
-  const isPath = placeholder === 'FILE' || (placeholder!.includes('FILE') && existsSync(join(folder, value)));
+  const isPath =
+    completes?.kind === 'files' || (placeholder!.includes('FILE') && existsSync(join(folder, value)));
   return isPath && !isAbsolute(value) ? join(folder, value) : resolveOptionPath(value, folder);
 }
 
-/** A flag replaces the file's values of its option. For `config` and `env`, it replaces only that of the same name. */
-function isOverridden({ name, value }: FileEntry, { given }: ParsedCommand): boolean {
+/** A flag replaces the file's values of its option. In a list of `NAME=VALUE`, it replaces only that name. */
+function isOverridden(run: Command, { name, value }: FileEntry, { given }: ParsedCommand): boolean {
   const flags = given[name] ?? [];
-  if (name === 'config' || name === 'env')
+  if (run.options[name]!.repeats && run.options[name]!.placeholder!.includes('='))
     return flags.some((flag) => flag.split('=')[0] === value.split('=')[0]);
   return flags.length > 0 || listPresetSettings(given['preset']?.[0]).includes(name);
 }
 
-/** The entry whose flag the error names first; else one whose value it names, such as a path. */
-function findBlamed(used: readonly FileEntry[], error: ReplabError): FileEntry | undefined {
-  const { what } = describeError(error);
-  const [, flag] = /--([a-z-]+)/.exec(what) ?? [];
-  const isNamed = ({ value }: FileEntry): boolean => what.includes(value.split('=')[0]!);
+function locateError(error: ReplabError, path: string, used: readonly FileEntry[]): ReplabError {
+  if (error.code === 'usage') {
+    const { what } = describeError(error);
+    const entry = findBlamed(used, what);
+    return entry === undefined ? error : mistakeInFile(path, entry.line, what);
+  }
+  if (error.code !== 'kept-differs' && error.code !== 'port-taken') return error;
+  const entry = used.find(({ name }) => name === (error.code === 'port-taken' ? 'port' : error.facts.field));
+  return entry === undefined
+    ? error
+    : new ReplabError(error.code, { ...error.given, origin: `${path}, line ${entry.line}` });
+}
+
+/** The entry whose flag a message names first; else the one whose value it names last, such as a path or a mode. */
+function findBlamed(used: readonly FileEntry[], message: string): FileEntry | undefined {
+  const [, flag] = /--([a-z-]+)/.exec(message) ?? [];
+  const find = ({ value }: FileEntry): number => message.indexOf(value.split('=')[0]!);
   const ofFlag = used.filter(({ name }) => name === flag);
-  return (
-    ofFlag.find(isNamed) ??
-    ofFlag[0] ??
-    used.find(({ value }) => value.length > 2 && what.includes(`${value} `))
-  );
+  if (flag !== undefined) return ofFlag.find((entry) => find(entry) >= 0) ?? ofFlag[0];
+  const named = used.filter((entry) => entry.value.length > 2 && find(entry) >= 0);
+  return named.toSorted((a, b) => find(b) - find(a))[0];
 }

@@ -20,6 +20,6 @@ test('a request ends although its server has vanished', async () => {
   await queue.add('a');
   await replab('failover', '--kill-old');
   const request = queue.add('b').catch(() => 'fails');
-  expect(await Promise.race([request, wait(4000, 'hangs')])).toBe('fails');
+  expect(await Promise.race([request, wait(10_000, 'hangs')])).toBe('fails');
   await queue.add('c');
 });

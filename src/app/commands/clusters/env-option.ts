@@ -1,3 +1,6 @@
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
+import { engines } from '../../../engines/engines.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
 
@@ -21,10 +24,8 @@ const urlOptions = new Map<string, NamedUrl['options']>([
 ]);
 
 /** Users also name a URL by its usual variable: `--env READ_URL=REPLICA_URL`. */
-const otherWords = new Map([
-  ['database_url', 'leader'],
-  ['redis_url', 'leader'],
-  ['etcd_endpoints', 'leader'],
+const otherWords = new Map<string, string>([
+  ...engines.map(({ variables }) => [variables.url.toLowerCase(), 'leader'] as const),
   ['replica_url', 'replicas'],
   ['replica', 'replicas'],
   ['followers', 'replicas'],
@@ -37,6 +38,16 @@ export const envOption = repeated(
     parseNamedUrl,
   ),
 );
+
+/** Finds the usual mistakes before the cluster starts. `url` finds the others. */
+export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes: readonly string[]): void {
+  for (const { name, node, options } of urls) {
+    if (node !== null && !nodes.includes(node))
+      throw usageError('up', `--env ${name} has no URL. The cluster has no node ${node}.`);
+    if (options['format']?.startsWith('jdbc') === true && engine.urlForms?.jdbc === undefined)
+      throw usageError('up', `--env ${name} has no URL. The engine ${engine.name} has no JDBC driver.`);
+  }
+}
 
 function parseNamedUrl(given: string): NamedUrl {
   const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];

@@ -16,6 +16,7 @@ import { renewKeptOptions } from '../../../replication/check-options.ts';
 import type { Context } from '../command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
 import { expandPreset } from '../shared/presets.ts';
+import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
 import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { findEngine, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
@@ -55,6 +56,7 @@ export async function startCluster(
   const { nodes, durability, shards, regions, latency, database } = options;
   const asked = { database, nodes, durability, shards, regions, latency };
   const plain = await specOf(context, { name, ...kind }, kept, asked, given);
+  checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);
   const configs = options.config.length === 0 ? null : await import('./check-config.ts');
   const spec =
     (await configs?.addServerConfig(context, kind.engine, plain ?? kept!.spec, kept, options.config)) ??

@@ -209,15 +209,17 @@ export const clusterErrors = {
         ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
         : `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
-  'kept-differs': row<'field' | 'kept' | 'asked'>(
+  'kept-differs': row<'field' | 'kept' | 'asked' | 'origin'>(
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
-    (f) => `The cluster was created with ${f.field} ${f.kept}, not ${f.asked}.`,
-    (f) => `Start it as it was: \`replab up${c(f)}\`. Or remove its data first: \`replab down${c(f)}\`.`,
+    (f) =>
+      `The cluster was created with ${f.field} ${f.kept}, not ${f.asked}${f.origin ? ` (${f.origin})` : ''}.`,
+    (f) =>
+      `Start it as it was: \`replab up${c(f)}${f.origin ? ' --file none' : ''}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),
-  'port-taken': row<'port'>(
+  'port-taken': row<'port' | 'origin'>(
     refused,
-    (f) => `Cluster ${f.cluster} cannot listen on port ${f.port}.`,
+    (f) => `Cluster ${f.cluster} cannot listen on port ${f.port}${f.origin ? ` (${f.origin})` : ''}.`,
     (f) => `The port ${f.detail}.`,
     'Choose another one with --port. With --port 0, replab takes any free port.',
   ),

@@ -120,6 +120,7 @@ const sometimes: readonly (string | symbol)[] = [
   'candidate',
   'alternative',
   'goesOn',
+  'origin',
   'meant',
   'look',
   'holders',
