@@ -20,7 +20,15 @@ export async function runMariaSql(
   { sql, params = [], isNumbered }: SqlText,
   endMs: number,
 ): Promise<OrRefused<{ readonly result: SqlResult }>> {
-  const parts = splitMariaStatements(sql, params);
+  const hasBackslash = [sql, ...params].some(
+    (one) => typeof one === 'string' && (one.includes('\\') || one.includes('\0')),
+  );
+  const mode = hasBackslash ? String(await connection.readRows('SELECT @@sql_mode LIMIT 1')) : '';
+  const parts = splitMariaStatements(
+    sql,
+    params,
+    mode.includes('NO_BACKSLASH_ESCAPES') ? 'plain' : 'escapes',
+  );
   if (typeof parts === 'string') return { ok: false, code: 'sql-error', detail: parts };
   if (parts.some(controlsMariaTransaction)) {
     const detail = 'a request is one transaction, so it cannot begin or end others, or lock tables';

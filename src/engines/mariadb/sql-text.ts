@@ -1,9 +1,13 @@
 import type { ColumnValue } from '../../replication/entry.ts';
 
-/** The meaning of a backslash depends on `sql_mode`, so a text that would need one is written in hex. */
-export function quoteMariaText(text: string): string {
-  if (text.includes('\\') || text.includes('\0')) return `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
-  return `'${text.replaceAll("'", "''")}'`;
+/** The meaning of a backslash in a string, which depends on `sql_mode`. */
+export type Backslash = 'escapes' | 'plain' | 'unknown';
+
+/** Hex is right under each `sql_mode`, but only in an expression, and not after SEPARATOR or COMMENT. */
+export function quoteMariaText(text: string, backslash: Backslash = 'unknown'): string {
+  const escaped = backslash === 'plain' ? text : text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0');
+  if (backslash === 'unknown' && escaped !== text) return `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
+  return `'${escaped.replaceAll("'", "''")}'`;
 }
 
 export function quoteMariaName(name: string): string {
@@ -11,8 +15,8 @@ export function quoteMariaName(name: string): string {
 }
 
 /** Parameters become literals, so that a statement in the binary log shows them. */
-function quoteMariaValue(value: ColumnValue): string {
-  if (typeof value === 'string') return quoteMariaText(value);
+function quoteMariaValue(value: ColumnValue, backslash: Backslash): string {
+  if (typeof value === 'string') return quoteMariaText(value, backslash);
   if (value === null || typeof value === 'number') return String(value);
   if ('integer' in value) return String(BigInt(value.integer));
   if ('real' in value) return Number(value.real).toExponential();
@@ -26,8 +30,11 @@ export interface MariaStatement {
 }
 
 /** SQLite's rules do not fit: MariaDB has backslashes in strings, and comments that begin with `#`. */
-const piece =
-  /(?<quoted>'(?:[^'\\]+|\\[^])*'?|"(?:[^"\\]+|\\[^])*"?|`[^`]*`?)|(?<comment>(?:#|--(?=\s|$))[^\n]*|\/\*(?!M?!)[^]*?(?:\*\/|$))|\w+|[^]/g;
+function buildPiecePattern(backslash: Backslash): RegExp {
+  const strings = backslash === 'plain' ? /'[^']*'?|"[^"]*"?/ : /'(?:[^'\\]+|\\[^])*'?|"(?:[^"\\]+|\\[^])*"?/;
+  const comments = /(?:#|--(?=\s|$))[^\n]*|\/\*(?!M?!)[^]*?(?:\*\/|$)/;
+  return new RegExp(`(?<quoted>${strings.source}|\`[^\`]*\`?)|(?<comment>${comments.source})|\\w+|[^]`, 'g');
+}
 
 /** The body of such a statement has semicolons of its own. */
 export const mariaCompound =
@@ -40,19 +47,22 @@ export const mariaCompound =
 export function splitMariaStatements(
   sql: string,
   params: readonly ColumnValue[],
+  backslash: Exclude<Backslash, 'unknown'> = 'escapes',
 ): readonly MariaStatement[] | string {
   const statements: MariaStatement[] = [];
   let [text, outline, marks] = ['', '', 0];
+  let quoting: Backslash = backslash;
   const endStatement = (): void => {
     if (outline.trim() !== '') statements.push({ text: text.trim(), outline: outline.trim() });
+    if (/sql_mode/i.test(text) && /\bset\b|^\s*(?:prepare|execute)\b/.test(outline)) quoting = 'unknown';
     [text, outline] = ['', ''];
   };
-  for (const { 0: found, groups } of sql.matchAll(piece)) {
+  for (const { 0: found, groups } of sql.matchAll(buildPiecePattern(backslash))) {
     if (found === ';' && !mariaCompound.test(outline)) {
       endStatement();
       continue;
     }
-    text += found === '?' ? quoteMariaValue(params[marks++] ?? null) : found;
+    text += found === '?' ? quoteMariaValue(params[marks++] ?? null, quoting) : found;
     if (groups!['quoted'] === undefined)
       outline += groups!['comment'] === undefined ? found.toLowerCase() : ' ';
     else outline += '_';

@@ -10,10 +10,17 @@ function split(sql: string, ...params: readonly ColumnValue[]): readonly string[
 
 test('strings, names and comments of MariaDB hide semicolons and parameters', () => {
   expect(split("select 'a\\';?', `b;?`, ? # c;?\n; select 1--1; /* ; */", "it's \\")).toEqual([
-    "select 'a\\';?', `b;?`, _utf8mb4 x'69742773205c' # c;?",
+    "select 'a\\';?', `b;?`, 'it''s \\\\' # c;?",
     'select 1--1',
   ]);
   expect(split('select ?, ?', 1)).toMatch(/2 of `\?`.* 1 parameters/);
+});
+
+test('a backslash follows the sql_mode, also after the request has changed that', () => {
+  expect(splitMariaStatements("select '\\', ?", ["\\'"], 'plain')).toMatchObject([
+    { text: "select '\\', '\\'''" },
+  ]);
+  expect(split('set sql_mode = @other; select ?', '\\')[1]).toBe("select _utf8mb4 x'5c'");
 });
 
 test('the body of a trigger stays in one piece, and BEGIN and COMMIT around a request are left out', () => {
