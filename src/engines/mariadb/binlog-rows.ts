@@ -1,13 +1,9 @@
 import type { DroppedRow } from '../../model/dropped-rows.ts';
 import type { MariaAdmin } from './admin.ts';
-
-interface Column {
-  readonly name: string;
-  readonly type: string;
-}
+import { listLiteralEscapes, readBinlogValue, type BinlogColumn } from './binlog-values.ts';
 
 /** The columns by `database.table`. The binary log has only their numbers. */
-export type BinlogTables = ReadonlyMap<string, readonly Column[]>;
+export type BinlogTables = ReadonlyMap<string, readonly BinlogColumn[]>;
 
 interface Reading {
   readonly tables: BinlogTables;
@@ -18,51 +14,106 @@ interface Reading {
 
 export async function readBinlogTables(admin: MariaAdmin): Promise<BinlogTables> {
   const rows = await admin.acting()
-    .readRows(`SELECT CONCAT(table_schema, '.', table_name), column_name, column_type
+    .readRows(`SELECT CONCAT(table_schema, '.', table_name), column_name, column_type, IFNULL(character_set_name, '')
     FROM information_schema.columns
     WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY ordinal_position`);
-  const columns = rows.map(([table, name, type]) => ({
+  const columns = rows.map(([table, name, type, charset]) => ({
     table: String(table),
     name: String(name),
     type: String(type),
+    charset: String(charset),
   }));
   return Map.groupBy(columns, ({ table }) => table);
 }
 
-/** Reads the output of `mariadb-binlog --verbose`. A transaction counts only if the log has its end. */
-export function* listBinlogRows(text: string, reading: Reading): Generator<DroppedRow> {
-  let tables = reading.tables;
-  for (const transaction of text.split(/^#\d{6} [ \d:]+ server id .*\tGTID (?=\d)/m).slice(1)) {
-    const [, server, sequence] = /^\d+-(\d+)-(\d+)/.exec(transaction)!;
-    const isOpen = /^START TRANSACTION$/m.test(transaction) && !/^COMMIT\n?\/\*!\*\/;$/m.test(transaction);
-    if (isOpen || !reading.isDropped(Number(server), Number(sequence))) continue;
-    for (const event of transaction.split(/^# at \d+\n/m).slice(1)) {
-      const sql = readStatement(event);
-      if (sql === null) yield* listEventRows(event, { ...reading, tables });
-      else if (!/^(?:COMMIT$|SAVEPOINT |\/\* n\d+ becomes the leader)/.test(sql)) {
-        yield { action: 'statement', table: null, values: { sql } };
-        // The names of the new leader may not fit the columns of this table any more.
-        if (/\b(?:ALTER|DROP|RENAME|REPLACE)\s+TABLE\b/i.test(sql))
-          tables = new Map([...tables].filter(([name]) => !sql.includes(name.slice(name.indexOf('.') + 1))));
-      }
+/** Reads the files of one binary log in their order, and leaves out what was rolled back or has no end. */
+export class BinlogRowReader {
+  #reading: Reading;
+  /** By XID: the rows of the XA transactions that wait for their decision. */
+  readonly #prepared = new Map<string, readonly DroppedRow[]>();
+
+  constructor(reading: Reading) {
+    this.#reading = reading;
+  }
+
+  /** `text` is what `mariadb-binlog --verbose` prints for `bytes`. */
+  *take(text: string, bytes: Buffer): Generator<DroppedRow> {
+    const literals = listLiteralEscapes(bytes);
+    for (const transaction of text.split(/^#\d{6} [ \d:]+ server id .*\tGTID (?=\d)/m).slice(1)) {
+      const [, server, sequence] = /^\d+-(\d+)-(\d+)/.exec(transaction)!;
+      if (!this.#reading.isDropped(Number(server), Number(sequence))) continue;
+      const [head, ...events] = transaction.split(/^# at \d+\n/m);
+      const xid = /^XA START (X'\w*',X'\w*',\d+)/m.exec(head!)?.[1];
+      if (xid !== undefined) this.#prepared.set(xid, this.#readEvents(events, literals));
+      else if (
+        !/^START TRANSACTION$/m.test(head!) ||
+        /^(?:COMMIT\n?|ROLLBACK\n)\/\*!\*\/;$/m.test(transaction)
+      )
+        yield* this.#readEvents(events, literals);
     }
   }
+
+  #readEvents(events: readonly string[], literals: ReadonlySet<string>): readonly DroppedRow[] {
+    const rows: DroppedRow[] = [];
+    const savepoints = new Map<string, number>();
+    const add = (more: Iterable<DroppedRow>): void => {
+      for (const row of more) rows.push(row);
+    };
+    for (const event of events) {
+      const sql = readStatement(event);
+      const statement = { action: 'statement', table: null, values: { sql } };
+      const [, verb, name = ''] = transactionControl.exec(sql ?? '') ?? [];
+      if (sql === null) add(listEventRows(event, this.#reading, literals));
+      else if (verb === 'SAVEPOINT') savepoints.set(name.toLowerCase(), rows.length);
+      else if (verb === 'XA COMMIT') add(this.#prepared.get(name) ?? [statement]);
+      else if (verb === 'ROLLBACK') {
+        // The rows of MyISAM tables are transactions of their own. A statement may have changed such a table for good.
+        const statements = rows
+          .splice(savepoints.get(name.toLowerCase()) ?? 0)
+          .filter(({ table }) => table === null);
+        if (statements.length > 0) add([...statements, statement]);
+      } else if (verb === undefined && !/^\/\* n\d+ becomes the leader/.test(sql)) {
+        rows.push(statement);
+        this.#forgetAltered(sql);
+      }
+    }
+    return rows;
+  }
+
+  /** The columns that the new leader knows may not fit such a table any more. */
+  #forgetAltered(sql: string): void {
+    if (
+      !/\b(?:ALTER|DROP|RENAME|REPLACE)\s+(?:(?:ONLINE|IGNORE)\s+)*(?:TABLES?|DATABASE|SCHEMA)\b/i.test(sql)
+    )
+      return;
+    const words = new Set(sql.split(/\W+/));
+    const part = /\b(?:DROP|REPLACE)\s+(?:DATABASE|SCHEMA)\b/i.test(sql) ? 0 : -1;
+    const isNamed = (name: string): boolean => (/\W/.test(name) ? sql.includes(name) : words.has(name));
+    const kept = [...this.#reading.tables].filter(([name]) => !isNamed(name.split('.').at(part)!));
+    this.#reading = { ...this.#reading, tables: new Map(kept) };
+  }
 }
+
+const transactionControl = /^(COMMIT|SAVEPOINT|ROLLBACK|XA \w+)(?: (?:TO )?(.*))?$/;
 
 /** The lines that prepare the session end with the delimiter, and a statement has it on a line of its own. */
 function readStatement(event: string): string | null {
   return /^.*\tQuery\w*\t.*\n(?:.+\/\*!\*\/;\n)*([^]*?)\n\/\*!\*\/;/.exec(event)?.[1] ?? null;
 }
 
-function* listEventRows(event: string, { tables, main }: Reading): Generator<DroppedRow> {
+function* listEventRows(
+  event: string,
+  { tables, main }: Reading,
+  literals: ReadonlySet<string>,
+): Generator<DroppedRow> {
   for (const row of event.split(/^### (?=INSERT|UPDATE|DELETE)/m).slice(1)) {
     const [, action, database, table] = /^(\w+)[ A-Z]*`(.*?)`\.`(.*)`/.exec(row)!;
     const columns = tables.get(`${database}.${table}`);
     // An update lists each column twice, and the new value comes last.
     const cells = new Map(
       [...row.matchAll(/^### {3}@(\d+)=([^\n]*)/gm)].map(([, number, text]) => {
-        const { name = `@${number}`, type = '' } = columns?.[Number(number) - 1] ?? {};
-        return [name, readValue(text!.trim(), type)];
+        const column = columns?.[Number(number) - 1] ?? { name: `@${number}`, type: '', charset: '' };
+        return [column.name, readBinlogValue(text!.trim(), column, literals)];
       }),
     );
     const unread = [...cells.keys()].filter((name) => cells.get(name) === undefined);
@@ -75,26 +126,4 @@ function* listEventRows(event: string, { tables, main }: Reading): Generator<Dro
       ...(unread.length > 0 && { unread }),
     };
   }
-}
-
-/** Undefined for bytes that are no text. */
-function readValue(text: string, type: string): string | null | undefined {
-  if (text === 'NULL') return null;
-  if (text.includes('\uFFFD') || /^(?:uuid|inet|set\()/.test(type)) return undefined;
-  if (type === 'date') return text.slice(1, -1).replaceAll(':', '-');
-  if (text.startsWith("'"))
-    return text
-      .slice(1, -1)
-      .replaceAll(/\\x([\da-f]{2})/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)));
-  const [signed, unsigned = signed] = text.split(/ \(|\)/);
-  if (type.startsWith('enum('))
-    return type
-      .match(/'(?:[^']|'')*'/g)
-      ?.[Number(unsigned) - 1]?.slice(1, -1)
-      .replaceAll("''", "'");
-  if (type.startsWith('timestamp'))
-    return text.replace(/^\d+/, (seconds) =>
-      new Date(1000 * Number(seconds)).toISOString().slice(0, 19).replace('T', ' '),
-    );
-  return type.includes('unsigned') ? unsigned : signed;
 }

@@ -5,7 +5,7 @@ import { runProgram } from '../../cluster/servers/run-program.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { createUnknownTail, TailBuilder, type LogTail } from '../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
-import { listBinlogRows, type BinlogTables } from './binlog-rows.ts';
+import { BinlogRowReader, type BinlogTables } from './binlog-rows.ts';
 
 const gtidEvent = 162;
 const headerBytes = 19;
@@ -34,6 +34,7 @@ export async function readBinlogTail(
   }
   const tool = node.installation.programs['mariadb-binlog'];
   const tail = new TailBuilder();
+  let rows: BinlogRowReader | undefined;
   for (const { path, at } of parts) {
     if (tool === undefined)
       return createUnknownTail(`${node.id} has later transactions, and mariadb-binlog is not installed`);
@@ -42,12 +43,12 @@ export async function readBinlogTail(
       prefix: parentDeathCommand() ?? [],
       signal: AbortSignal.timeout(20_000),
     });
-    for (const row of listBinlogRows(text, {
+    rows ??= new BinlogRowReader({
       tables: (await tables) ?? new Map(),
       main: node.endpoint.database ?? '',
       isDropped,
-    }))
-      tail.add(() => row);
+    });
+    for (const row of rows.take(text, (await readFile(path)).subarray(at))) tail.add(() => row);
   }
   return tail.finish(hasAll ? null : `the binary log of ${node.id} begins after the fork`);
 }

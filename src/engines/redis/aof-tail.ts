@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { once } from 'node:events';
 import { createReadStream, linkSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -74,6 +75,7 @@ export class AofMarks {
       if (file === null) return createUnknownTail(`the append-only file of ${id} does not show the fork`);
       const tail = await readWrites(
         file,
+        next.endpoint.database ?? '0',
         async () => (shared ??= await readStream(next, branch, mark!.offset, fork)),
       );
       // A replica that needed no full copy had nothing after the fork, and its file goes on with the new master's writes.
@@ -114,22 +116,37 @@ export class AofMarks {
   }
 }
 
-/** `readShared` gives the writes between the mark and the fork, which both servers have. */
+/** `readShared` gives the writes between the mark and the fork, which both servers have. `main` is the database of the URLs. */
 async function readWrites(
   { path, start }: { readonly path: string; readonly start: number },
+  main: string,
   readShared: () => Promise<readonly RedisCommand[]>,
 ): Promise<LogTail> {
   const tail = new TailBuilder();
   let seen = 0;
+  let database: string | undefined;
   for await (const command of decodeCommands(createReadStream(path, { start }))) {
+    if (/^select$/i.test(command[0]!)) database = command[1];
     if (notWrites.test(command[0]!)) continue;
     const shared = (await readShared())[seen];
     seen += 1;
-    if (shared === undefined) tail.add(() => describeWrite(command));
-    else if (shared.join() !== command.join())
+    if (shared === undefined) {
+      const own = (database ??= await findSelected(path, start));
+      tail.add(() => describeWrite(command, own === main ? null : own));
+    } else if (shared.join() !== command.join())
       throw new Error('it differs from the stream of the new master');
   }
   return tail.finish();
+}
+
+/** The database at a place in the file, which has a SELECT only where that changes. */
+async function findSelected(path: string, end: number): Promise<string> {
+  let [database, text] = ['0', ''];
+  for await (const chunk of createReadStream(path, { end, encoding: 'latin1' })) {
+    text = text.slice(-40) + String(chunk);
+    for (const [, number] of text.matchAll(/\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n(\d+)\r\n/g)) database = number!;
+  }
+  return database;
 }
 
 /** Reads a part of the new master's backlog, as a replica would. */
@@ -178,8 +195,22 @@ async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGenerator<Re
   }
 }
 
-function describeWrite(command: RedisCommand): DroppedRow {
-  const [name, key, ...rest] = command.map((bytes) => Buffer.from(bytes, 'latin1').toString());
-  const values = { ...(key !== undefined && { key }), ...(rest.length > 0 && { value: rest.join(' ') }) };
+function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
+  const [name, key, ...rest] = command.map((bytes) => printBytes(bytes));
+  const words = rest.map((word) =>
+    rest.length > 1 && /^$|[\s']/.test(word) ? `'${word.replaceAll("'", "\\'")}'` : word,
+  );
+  const values = {
+    ...(key !== undefined && { key }),
+    ...(rest.length > 0 && { value: words.join(' ') }),
+    ...(database !== null && { database }),
+  };
   return { action: name!.toLowerCase(), table: null, values };
+}
+
+/** Bytes that are no text get the escapes of redis-cli. */
+function printBytes(latin1: string): string {
+  const bytes = Buffer.from(latin1, 'latin1');
+  if (isUtf8(bytes)) return bytes.toString();
+  return latin1.replaceAll(/[^ -~]|\\/g, (one) => `\\x${one.codePointAt(0)!.toString(16).padStart(2, '0')}`);
 }

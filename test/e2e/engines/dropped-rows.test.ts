@@ -1,8 +1,63 @@
 import { expect, test } from 'vitest';
+import type { Endpoint } from '../../../src/cluster/control/attachment.ts';
+import { MariaConnection } from '../../../src/engines/mariadb/connection.ts';
+import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';
 import { cluster } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
+
+type Shell = Awaited<ReturnType<typeof cluster>>;
+
+async function findEndpoint({ ok }: Shell): Promise<Endpoint> {
+  const { hostname: host, port, username, password, pathname } = new URL(await ok('url', 'n1'));
+  return { host, port: Number(port), user: username || null, password, database: pathname.slice(1) || null };
+}
+
+async function readDrops({ say }: Shell): Promise<NonNullable<LostReport['dropped']>> {
+  return (JSON.parse((await say(['lost', '--json'])).stdout) as LostReport).dropped!;
+}
+
+async function strand({ ok }: Shell, node = 'n1'): Promise<void> {
+  await ok('wait', 'caught-up');
+  await ok('isolate', node);
+}
+
+async function failOver({ ok }: Shell, node = 'n1'): Promise<void> {
+  await ok('kill', node);
+  await ok('failover');
+}
+
+const insert = (a: string) => ({ action: 'insert', table: 'z', values: { a } });
+
+/** A table `v` with one column for each type, and a row whose values must come back as they are written. */
+function buildSample(cells: readonly (readonly [type: string, text: string])[]) {
+  return {
+    create: `create table v (${cells.map(([type], i) => `c${i} ${type}`).join()})`,
+    insert: `insert into v values (${cells.map(([, text]) => `'${text.replaceAll("'", "''")}'`).join()})`,
+    row: {
+      action: 'insert',
+      table: 'v',
+      values: Object.fromEntries(cells.map(([, text], i) => [`c${i}`, text])),
+    },
+  };
+}
+
+const pgSample = buildSample([
+  ['int2', '-7'],
+  ['real', '52.520008'],
+  ['real', '16777216'],
+  ['real', '0.1'],
+  ['float8', '19.99'],
+  ['uuid', 'a8fa2c7d-2a48-4c9a-84bf-0d77549d700c'],
+  ['mood', 'paid'],
+  ['date', '1999-12-31'],
+  ['bytea', '\\x00ff'],
+  ['time', '24:00:00'],
+  ['timestamptz', '1969-07-20 20:17:40.5+00'],
+  ['numeric', '0.00000010'],
+  ['text', 'x'.repeat(150)],
+]);
 
 const stranded = [
   'commit',
@@ -14,6 +69,13 @@ const stranded = [
   'truncate z; insert into z values (5)',
   'analyze o; checkpoint',
   "create table fresh (id int8, doc jsonb, ok bool); insert into fresh values (6, '{}', true)",
+  pgSample.insert,
+  "copy z from program 'seq 7 8'",
+  "begin; insert into z values (-4); prepare transaction 'no'",
+  "rollback prepared 'no'",
+  "begin; insert into z values (-5); prepare transaction 'open'",
+  "begin; savepoint s; insert into z values (9); drop table fresh; prepare transaction 'yes'",
+  "commit prepared 'yes'",
   'begin; insert into z values (-3); checkpoint',
 ];
 
@@ -21,16 +83,16 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
   'lost names the committed rows of a PostgreSQL leader that was rewound',
   { timeout: 180_000 },
   async () => {
-    const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '2');
-    const { hostname: host, port, username: user, password, pathname } = new URL(await ok('url', 'n1'));
-    const endpoint = { host, port: Number(port), user, password, database: pathname.slice(1) };
-    const client = await PgConnection.open(endpoint, AbortSignal.timeout(60_000));
+    const config = ['--config', 'max_prepared_transactions=2', '--config', 'n2:wal_level=replica'];
+    const shell = await cluster('--engine', 'postgres', '--nodes', '2', ...config);
+    const { ok } = shell;
+    const client = await PgConnection.open(await findEndpoint(shell), AbortSignal.timeout(60_000));
     await client.query(`create table o (id int primary key, gone int, item text, price numeric, at timestamp);
-    alter table o drop gone; insert into o values (1); create table z (a int primary key)`);
+    alter table o drop gone; insert into o values (1); create table z (a int primary key);
+    create type mood as enum ('new', 'paid'); ${pgSample.create}`);
     // This row is in an earlier segment than the fork, and only its commit comes later.
     await client.query('begin; insert into z values (2); select pg_switch_wal(); checkpoint');
-    await ok('wait', 'caught-up');
-    await ok('isolate', 'n1');
+    await strand(shell);
     await ok('failover');
     for (const sql of stranded) await client.query(sql);
     client.close();
@@ -38,10 +100,9 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     await ok('heal');
     await ok('wait', 'caught-up');
 
-    const { dropped } = JSON.parse((await say(['lost', '--json'])).stdout) as LostReport;
-    const insert = (a: string) => ({ action: 'insert', table: 'z', values: { a } });
-    expect(dropped).toMatchObject([{ from: 'n1', to: 'n2', acknowledged: 'yes', count: 9, unknown: null }]);
-    expect(dropped![0]!.rows).toEqual([
+    const dropped = await readDrops(shell);
+    expect(dropped).toMatchObject([{ from: 'n1', to: 'n2', acknowledged: 'yes', count: 14, unknown: null }]);
+    expect(dropped[0]!.rows).toEqual([
       insert('2'),
       {
         action: 'update',
@@ -55,6 +116,105 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       insert('5'),
       { action: 'schema', table: null, values: {} },
       { action: 'insert', table: 'fresh', values: { id: '6', ok: 'true' }, unread: ['doc'] },
+      pgSample.row,
+      insert('7'),
+      insert('8'),
+      insert('9'),
+      { action: 'schema', table: null, values: {} },
+    ]);
+
+    // The WAL of n2 has no record of TRUNCATE, and no WAL has the rows of an unlogged table.
+    await ok('sql', 'create unlogged table cache as select 1');
+    await strand(shell, 'n2');
+    await ok('sql', 'truncate v');
+    await failOver(shell, 'n2');
+    expect((await readDrops(shell))[1]).toMatchObject({
+      rows: [{ action: 'schema' }],
+      unknown: 'a failover empties unlogged tables, such as cache',
+    });
+  },
+);
+
+const mariaSample = buildSample([
+  ['double', '19.99'],
+  ['float', '52.52'],
+  ['decimal(12,2)', '-0.05'],
+  ['mediumint unsigned', '16777215'],
+  ['tinyint', '-1'],
+  ['year', '0000'],
+  ['date', '1999-12-31'],
+  ['time(3)', '-01:02:03.500'],
+  ['datetime(6)', '2020-01-02 03:04:05.000006'],
+  ['timestamp', '0000-00-00 00:00:00'],
+  ['timestamp(1)', '2020-01-02 03:04:05.6'],
+  ["enum('a', 'b')", 'b'],
+  ['json', '{"a":"x\\"y"}'],
+  ['binary(3)', 'A\0\0'],
+  ['text', "O'B \\x41 ü\n😀"],
+]);
+
+test.skipIf(!(await isEngineInstalled('mariadb')))(
+  'lost names the rows that MariaDB has committed, and none that it has rolled back',
+  { timeout: 180_000 },
+  async () => {
+    const shell = await cluster(
+      '--engine',
+      'mariadb',
+      '--nodes',
+      '2',
+      '--config',
+      'sql_mode=NO_BACKSLASH_ESCAPES',
+    );
+    const joined = 'select group_concat(a separator ?) from (select 1 a union select 2) t';
+    expect(await shell.ok('sql', joined, '--params', JSON.stringify(['\\']), '--json')).toContain(
+      JSON.stringify('1\\2'),
+    );
+    const client = new MariaConnection(await findEndpoint(shell));
+    await client.ask(`set time_zone = '+00:00'; create table z (a int); create table zm (a int) engine = MyISAM;
+    create table odd (wide text charset utf16, escape text); ${mariaSample.create}`);
+    await strand(shell);
+    await client.ask(`${mariaSample.insert}; insert into odd values ('a', '\\x09');
+    begin; insert into z values (1); savepoint s; insert into z values (-1); insert into zm values (2); rollback to S; commit;
+    begin; insert into z values (-2); create temporary table t (a int); rollback;
+    xa start 'x'; insert into z values (-3); xa end 'x'; xa prepare 'x'; xa rollback 'x';
+    xa start 'x'; insert into z values (3); xa end 'x'; xa prepare 'x'; xa commit 'x';
+    xa start 'x'; insert into z values (4); xa end 'x'; xa commit 'x' one phase;
+    alter table zm add b int first; insert into zm values (5, 6); insert into z values (7);
+    xa start 'x'; insert into z values (-4); xa end 'x'; xa prepare 'x'`);
+    client.close();
+    await failOver(shell);
+    expect((await readDrops(shell))[0]!.rows).toEqual([
+      mariaSample.row,
+      { action: 'insert', table: 'odd', values: {}, unread: ['wide', 'escape'] },
+      { ...insert('2'), table: 'zm' },
+      insert('1'),
+      insert('3'),
+      insert('4'),
+      { action: 'statement', table: null, values: { sql: 'alter table zm add b int first' } },
+      { action: 'insert', table: 'zm', values: { '@1': '5', '@2': '6' } },
+      insert('7'),
+    ]);
+  },
+);
+
+test.skipIf(!(await isEngineInstalled('redis')))(
+  'lost names the commands of Redis, with their database and their bytes',
+  { timeout: 120_000 },
+  async () => {
+    const shell = await cluster('--engine', 'redis', '--nodes', '2', '--database', '3');
+    const client = await RedisConnection.open(await findEndpoint(shell), AbortSignal.timeout(60_000));
+    await client.send(['select', '5'], ['set', 'kept', '1']);
+    await strand(shell);
+    await client.send(['del', 'kept'], ['select', '3'], ['multi'], ['set', 'no', '1'], ['discard']);
+    await client.send(['multi'], ['hset', 'h', 'a', 'b c'], ['set', '\xC3\xA9', '\x80\0a'], ['exec']);
+    await client.send(['eval', "redis.call('incr', 'n')", '0'], ['publish', 'news', '1']);
+    client.close();
+    await failOver(shell);
+    expect((await readDrops(shell))[0]!.rows.map(({ action, values }) => [action, values])).toEqual([
+      ['del', { key: 'kept', database: '5' }],
+      ['hset', { key: 'h', value: "a 'b c'" }],
+      ['set', { key: 'é', value: '\\x80\\x00a' }],
+      ['incr', { key: 'n' }],
     ]);
   },
 );

@@ -58,7 +58,9 @@ function describeRow({ action, table, values, unread = [] }: DroppedRow): string
     text !== null && /^(?!null$)[\w.:@-]+$/.test(text) ? text : JSON.stringify(text);
   const words =
     table === null
-      ? Object.values(values).map(show)
+      ? Object.entries(values).map(([name, text]) =>
+          name === 'database' ? `(database ${text})` : show(text),
+        )
       : [
           table,
           ...Object.entries(values).map(([name, text]) => `${name}=${show(text)}`),

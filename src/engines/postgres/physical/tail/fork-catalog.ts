@@ -18,6 +18,8 @@ export interface DatabaseFacts extends StoredTypes {
   readonly name: string;
   readonly schemas: Record<number, string>;
   readonly tables: readonly StoredTable[];
+  /** The names of the tables whose rows no WAL has. */
+  readonly unlogged: readonly string[];
 }
 
 const oids = { attributes: 1249, classes: 1259, schemas: 2615, toastSchema: 99, firstOfUsers: 16_384 };
@@ -29,6 +31,7 @@ const selectFacts = `${withoutRoleLimits} select json_build_object(
   'oid', (select oid::int8 from pg_database where datname = current_database()), 'name', current_database(),
   'schemas', (select json_object_agg(oid, nspname) from pg_namespace),
   'outputs', (select json_object_agg(oid, typoutput::text) from pg_type where typcategory not in ('A', 'C')),
+  'unlogged', array(select relname from pg_class where relkind = 'r' and relpersistence = 'u' order by 1),
   'labels', (select json_object_agg(oid, enumlabel) from pg_enum),
   'tables', (select json_agg(json_build_object('oid', c.oid::int8, 'name', relname, 'schema', relnamespace::int8,
       'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'place', c.ctid, 'columns', array(
@@ -142,5 +145,5 @@ export class ForkCatalog {
 export function classifyTable({ oid, schema, name }: StoredTable): 'user' | 'system' | 'internal' {
   if (schema === oids.toastSchema || /^pg_(?:temp_\d+|statistic|statistic_ext_data)$/.test(name))
     return 'internal';
-  return oid < oids.firstOfUsers ? 'system' : 'user';
+  return oid < oids.firstOfUsers && !name.startsWith('pg_largeobject') ? 'system' : 'user';
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { DroppedRow } from '../../../../model/dropped-rows.ts';
 import type { HeapTuple } from './heap-changes.ts';
 import { alignUp } from './wal-records.ts';
@@ -64,29 +65,41 @@ export function printPgName(value: Buffer): string {
   return value.toString('utf8', 0, value.indexOf(0));
 }
 
+const dayMicros = 86_400_000_000n;
 const textOutputs = ['textout', 'varcharout', 'bpcharout', 'charout', 'citextout', 'json_out', 'xml_out'];
 
 const printers = new Map(
   Object.entries<Printer>({
-    ...Object.fromEntries(textOutputs.map((name) => [name, (value: Buffer) => value.toString()])),
+    ...Object.fromEntries(textOutputs.map((name) => [name, printText])),
     nameout: printPgName,
     boolout: (value) => String(value[0] === 1),
     int2out: (value) => String(value.readInt16LE()),
     int4out: (value) => String(value.readInt32LE()),
     int8out: (value) => String(value.readBigInt64LE()),
     oidout: (value) => String(value.readUInt32LE()),
-    float4out: (value) => String(Number(value.readFloatLE().toPrecision(7))),
+    float4out: (value) => printReal(value.readFloatLE()),
     float8out: (value) => String(value.readDoubleLE()),
     numeric_out: printNumeric,
     byteaout: (value) => `\\x${value.toString('hex')}`,
     uuid_out: (value) => value.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     enum_out: (value, { labels }) => labels?.[value.readUInt32LE()],
-    date_out: (value) => printTime(BigInt(value.readInt32LE()) * 86_400_000_000n)?.slice(0, 10),
-    time_out: (value) => printTime(value.readBigInt64LE())?.slice(11),
+    date_out: (value) => printTime(BigInt(value.readInt32LE()) * dayMicros)?.slice(0, 10),
+    time_out: (value) =>
+      value.readBigInt64LE() === dayMicros ? '24:00:00' : printTime(value.readBigInt64LE())?.slice(11),
     timestamp_out: (value) => printTime(value.readBigInt64LE()),
     timestamptz_out: (value) => printTime(value.readBigInt64LE())?.concat('+00'),
   }),
 );
+
+function printText(value: Buffer): string | undefined {
+  return isUtf8(value) ? value.toString() : undefined;
+}
+
+/** The fewest digits that mean the same 32 bits. */
+function printReal(real: number): string {
+  const rounded = [6, 7, 8, 9].map((digits) => Number(real.toPrecision(digits)));
+  return String(rounded.find((one) => Math.fround(one) === real) ?? real);
+}
 
 /** PostgreSQL counts microseconds from the year 2000. */
 function printTime(micros: bigint): string | undefined {

@@ -35,28 +35,34 @@ export async function readWalTail(
   const removed = `${node.id} has removed a part of its WAL (see --log-keep)`;
   let first = Math.max(0, atFork);
   const transactions = new Map<number, number>();
+  const truncating = new Set<number>();
   await scan(segments.slice(first), major, (record) => {
+    if (record.kind === walKinds.truncate) truncating.add(record.xid);
     const xids = record.start < fork ? [] : listCommittedXids(record, major);
     for (const xid of xids) transactions.set(xid, xids[0]!);
   });
-  if (transactions.size === 0) return new TailBuilder().finish(atFork < 0 ? removed : null);
   const databases = await facts;
+  const [unlogged] = databases?.flatMap((one) => one.unlogged) ?? [];
+  const emptied = unlogged === undefined ? null : `a failover empties unlogged tables, such as ${unlogged}`;
+  if (transactions.size === 0) return new TailBuilder().finish(atFork < 0 ? removed : emptied);
   if (databases === null)
     return createUnknownTail('the new leader did not answer when replab asked for its tables');
   // A transaction can have written long before its commit. The server logs its next xid every 15 seconds.
   const oldest = [...transactions.keys()].reduce((a, b) => Math.min(a, b));
   let hasAll = false;
   for (; ; first -= 1) {
-    await scan([segments[first]!], major, ({ kind, main }) => {
+    await scan([segments[first]!], major, ({ kind, main, xid }) => {
+      if (kind === walKinds.truncate) truncating.add(xid);
       hasAll ||= kind === walKinds.runningTransactions && main.readUInt32LE(12) <= oldest;
     });
     if (hasAll || first === 0) break;
   }
   const rows = new RowCollector(databases, node.endpoint.database ?? 'postgres');
   await scan(segments.slice(first), major, (record) => {
-    if (transactions.has(record.xid)) rows.take(record, transactions.get(record.xid)!);
+    if (transactions.has(record.xid))
+      rows.take(record, transactions.get(record.xid)!, truncating.has(record.xid));
   });
-  return rows.tail.finish(hasAll && atFork >= 0 ? null : removed);
+  return rows.tail.finish(hasAll && atFork >= 0 ? emptied : removed);
 }
 
 /** The first segment of a timeline repeats the end of the one before, so each place needs only one file. */
@@ -100,7 +106,8 @@ class RowCollector {
     [this.#databases, this.#main] = [databases, main];
   }
 
-  take(record: WalRecord, transaction: number): void {
+  /** `logsTruncate`: the transaction has a record of TRUNCATE, which only `wal_level=logical` writes. */
+  take(record: WalRecord, transaction: number, logsTruncate: boolean): void {
     const { kind, main, blocks } = record;
     if (kind === walKinds.truncate) this.#takeTruncate(main);
     if (kind === walKinds.confirm && this.#speculative.has(transaction))
@@ -116,9 +123,9 @@ class RowCollector {
       else if (owner === 'system') {
         const former = catalog.files;
         catalog.follow(table!, change);
-        // TRUNCATE and REINDEX change `pg_class` too, but only to name new files.
+        // TRUNCATE changes `pg_class` too, but only to name new files.
         const isNewFile = change.action === 'update' && catalog.files > former;
-        if (isNewFile || this.#defining.has(transaction)) continue;
+        if ((isNewFile && logsTruncate) || this.#defining.has(transaction)) continue;
         this.#defining.add(transaction);
         this.tail.add(() => ({ action: 'schema', table: null, values: {} }));
       }
@@ -153,10 +160,12 @@ function describeChange(
     table: table === undefined ? `(file ${file})` : catalog.nameTable(table.oid),
     values: {},
   };
-  if (table === undefined || tuple === null || skipped !== undefined) return row;
-  const decoded = { ...row, ...tryOr(() => decodeTuple(tuple, table.columns, catalog.types), null) };
-  if (action !== 'delete') return decoded;
+  if (table === undefined) return row;
+  const isWhole = tuple !== null && skipped === undefined;
+  const decoded = isWhole ? tryOr(() => decodeTuple(tuple, table.columns, catalog.types), null) : null;
+  if (action !== 'delete')
+    return { ...row, ...(decoded ?? { unread: table.columns.flatMap(({ name }) => name ?? []) }) };
   // The WAL has nulls in place of the columns that are no part of the key.
-  const key = Object.entries<string | null>(decoded.values).filter(([, text]) => text !== null);
-  return { ...decoded, values: Object.fromEntries(key) };
+  const key = Object.entries(decoded?.values ?? {}).filter(([, text]) => text !== null);
+  return { ...row, ...decoded, values: Object.fromEntries(key) };
 }

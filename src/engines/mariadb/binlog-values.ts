@@ -1,0 +1,62 @@
+export interface BinlogColumn {
+  readonly name: string;
+  /** As in CREATE TABLE; empty if it is not known. */
+  readonly type: string;
+  readonly charset: string;
+}
+
+/** mariadb-binlog prints a control character so, and leaves a backslash as it is. */
+const escape = /\\x[01][\da-f]/g;
+const packedTypes = /^(?:uuid|inet|set\(|geometry|point|linestring|polygon|multi|vector)|COMPRESSED\*\//;
+
+/** The escapes that are ambiguous in a part of the log, because a value has these very characters. */
+export function listLiteralEscapes(bytes: Buffer): ReadonlySet<string> {
+  const found = new Set<string>();
+  for (let at = 0; (at = bytes.indexOf('\\x', at)) !== -1; at += 1)
+    found.add(bytes.toString('latin1', at, at + 4));
+  return found;
+}
+
+/** Converts a value that `mariadb-binlog --verbose` has printed. Undefined if the text does not tell it for sure. */
+export function readBinlogValue(
+  text: string,
+  column: BinlogColumn,
+  literals: ReadonlySet<string>,
+): string | null | undefined {
+  const { type } = column;
+  if (text === 'NULL') return null;
+  if (packedTypes.test(type)) return undefined;
+  if (text.startsWith("'")) return readQuoted(text.slice(1, -1), column, literals);
+  const [signed, unsigned = signed] = text.split(/ \(|\)/);
+  if (type.startsWith('enum('))
+    return type
+      .match(/'(?:[^']|'')*'/g)
+      ?.[Number(unsigned) - 1]?.slice(1, -1)
+      .replaceAll("''", "'");
+  if (type.startsWith('timestamp'))
+    return text.replace(/^\d+/, (seconds) =>
+      Number(text) === 0
+        ? '0000-00-00 00:00:00'
+        : new Date(1000 * Number(seconds)).toISOString().slice(0, 19).replace('T', ' '),
+    );
+  if (type.startsWith('double')) return String(Number(text));
+  if (type.startsWith('year') && text === '1900') return '0000';
+  // The log does not say whether a column has a sign, so the text has both readings.
+  if (type === '') return text;
+  return type.includes('unsigned') ? unsigned : signed;
+}
+
+function readQuoted(
+  text: string,
+  { type, charset }: BinlogColumn,
+  literals: ReadonlySet<string>,
+): string | undefined {
+  if (type === 'date') return text.replaceAll(':', '-');
+  const isUtf8 = /^(?:utf8|$)/.test(charset)
+    ? !text.includes('\uFFFD')
+    : !/^(?:utf|ucs)/.test(charset) && /^[ -~]*$/.test(text);
+  if (!isUtf8 || text.match(escape)?.some((one) => literals.has(one))) return undefined;
+  const value = text.replaceAll(escape, (one) => String.fromCodePoint(Number.parseInt(one.slice(2), 16)));
+  const padding = Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0) - Buffer.byteLength(value);
+  return value + '\0'.repeat(Math.max(0, padding));
+}
