@@ -76,6 +76,7 @@ describe('commands', () => {
   test('inline quotes', () => {
     expect(splitInline(String.raw`a "b\n\x41\"" 'c\'d' ""`)).toEqual(['a', 'b\nA"', "c'd", '']);
     for (const wrong of ['"a', 'a"b"', '"a"b', "'a"]) expect(splitInline(wrong), wrong).toBeNull();
+    expect(splitInline(' \xC3\xA0b \xC3\xA0 ')).toEqual(['\xC3\xA0b', '\xC3\xA0']);
     expect(splitInline('   ')).toEqual([]);
   });
 
