@@ -69,6 +69,7 @@ const stranded = [
   'truncate z; insert into z values (5)',
   'analyze o; checkpoint',
   "create table fresh (id int8, doc jsonb, ok bool); insert into fresh values (6, '{}', true)",
+  'alter table o alter id type int8, drop price, drop at; alter table o rename item to it; insert into o values (2)',
   pgSample.insert,
   "copy z from program 'seq 7 8'",
   "begin; insert into z values (-4); prepare transaction 'no'",
@@ -101,7 +102,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     await ok('wait', 'caught-up');
 
     const dropped = await readDrops(shell);
-    expect(dropped).toMatchObject([{ from: 'n1', to: 'n2', acknowledged: 'yes', count: 14, unknown: null }]);
+    expect(dropped).toMatchObject([{ from: 'n1', to: 'n2', acknowledged: 'yes', count: 16, unknown: null }]);
     expect(dropped[0]!.rows).toEqual([
       insert('2'),
       {
@@ -116,6 +117,8 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       insert('5'),
       { action: 'schema', table: null, values: {} },
       { action: 'insert', table: 'fresh', values: { id: '6', ok: 'true' }, unread: ['doc'] },
+      { action: 'schema', table: null, values: {} },
+      { action: 'insert', table: 'o', values: { id: '2', it: null } },
       pgSample.row,
       insert('7'),
       insert('8'),

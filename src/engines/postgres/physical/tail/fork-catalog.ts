@@ -26,6 +26,7 @@ const oids = { attributes: 1249, classes: 1259, schemas: 2615, toastSchema: 99, 
 
 /** The row of a table in `pg_class` begins with these fields in all versions. */
 const classRow = { name: 4, schema: 68, file: 88, bytes: 92 };
+const attributeRow = { name: 4, bytes: 68 };
 
 const selectFacts = `${withoutRoleLimits} select json_build_object(
   'oid', (select oid::int8 from pg_database where datname = current_database()), 'name', current_database(),
@@ -35,7 +36,7 @@ const selectFacts = `${withoutRoleLimits} select json_build_object(
   'labels', (select json_object_agg(oid, enumlabel) from pg_enum),
   'tables', (select json_agg(json_build_object('oid', c.oid::int8, 'name', relname, 'schema', relnamespace::int8,
       'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'place', c.ctid, 'columns', array(
-        select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign)
+        select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign, 'place', ctid)
         from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes}) order by attnum)))
     from pg_class c where relkind in ('r', 't') or c.oid >= ${oids.firstOfUsers})) as facts`;
 
@@ -96,6 +97,7 @@ export class ForkCatalog {
     const { action, tuple } = change;
     if (tuple === null) return;
     if (table.oid === oids.classes) return this.#followClass(change, tuple.data);
+    if (table.oid === oids.attributes && action === 'update') this.#followColumn(change, tuple.data);
     if (action !== 'insert') return;
     if (table.oid === oids.schemas)
       this.#schemas[tuple.data.readUInt32LE()] = printPgName(tuple.data.subarray(4));
@@ -107,13 +109,29 @@ export class ForkCatalog {
     ).values;
     const owner = this.#byOid.get(Number(attrelid));
     if (owner === undefined || Number(attnum) < 1) return;
-    const name = attname!.startsWith('........pg.dropped.') ? null : attname!;
     owner.columns[Number(attnum) - 1] = {
-      name,
+      name: nameColumn(attname!),
+      place: change.place,
       type: Number(atttypid),
       bytes: Number(attlen),
       align: attalign!,
     };
+  }
+
+  /** RENAME COLUMN and DROP COLUMN both change the name. */
+  #followColumn({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
+    for (const { columns } of this.#byOid.values()) {
+      const old = columns.find((one: StoredColumn | undefined) => one?.place === formerPlace);
+      if (old === undefined || old.name === null) continue;
+      const row = Buffer.alloc(attributeRow.bytes);
+      row.write(old.name, attributeRow.name);
+      data.copy(row, skipped);
+      columns[columns.indexOf(old)] = {
+        ...old,
+        place,
+        name: nameColumn(printPgName(row.subarray(attributeRow.name))),
+      };
+    }
   }
 
   #followClass({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
@@ -133,12 +151,19 @@ export class ForkCatalog {
     const oid = old?.oid ?? row.readUInt32LE();
     // A rewrite fills a table with the new columns, and then takes its file.
     const rewritten = this.#byFile.get(file);
-    const columns = (rewritten?.name === `pg_temp_${oid}` ? rewritten : old)?.columns ?? [];
+    const columns =
+      rewritten?.name === `pg_temp_${oid}`
+        ? rewritten.columns.map((one, i) => ({ ...one, place: old?.columns[i]?.place }))
+        : (old?.columns ?? []);
     const name = printPgName(row.subarray(classRow.name));
     const table = { oid, name, schema: row.readUInt32LE(classRow.schema), file, place, columns };
     this.#byOid.set(oid, table);
     this.#byFile.set(file, table);
   }
+}
+
+function nameColumn(attname: string): string | null {
+  return attname.startsWith('........pg.dropped.') ? null : attname;
 }
 
 /** `internal`: long values, statistics, and the copy that a rewrite of a table makes. */

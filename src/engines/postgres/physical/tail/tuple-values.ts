@@ -11,6 +11,8 @@ export interface StoredColumn {
   readonly bytes: number;
   /** The letter of `pg_attribute.attalign`. */
   readonly align: string;
+  /** The `ctid` of its row in `pg_attribute`. */
+  readonly place: string | undefined;
 }
 
 export interface StoredTypes {
