@@ -13,7 +13,7 @@ export interface DroppedRow {
 }
 
 /** The changes in an old leader's log after the fork. */
-export interface LogTail {
+export interface DroppedTail {
   readonly count: number;
   /** The first `mostDroppedRows`, in the order of the log. */
   readonly rows: readonly DroppedRow[];
@@ -22,7 +22,7 @@ export interface LogTail {
 }
 
 /** The changes that one failover has dropped. */
-export interface FailoverDrop extends LogTail {
+export interface FailoverDrop extends DroppedTail {
   /** The newest event at the time when replab saw the loss. */
   readonly event: number;
   /** The old and the new leader. Null where the changes are those of all failovers since `up` or `reset`. */
@@ -35,7 +35,7 @@ export interface FailoverDrop extends LogTail {
 const mostDroppedRows = 10_000;
 const mostCharacters = 200;
 
-export function createUnknownTail(unknown: string): LogTail {
+export function createUnknownTail(unknown: string): DroppedTail {
   return { count: 0, rows: [], unknown };
 }
 
@@ -52,7 +52,7 @@ export class TailBuilder {
     this.#rows.push({ ...row, values: Object.fromEntries(values) });
   }
 
-  finish(unknown: string | null = null): LogTail {
+  finish(unknown: string | null = null): DroppedTail {
     return { count: this.#count, rows: this.#rows, unknown };
   }
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerControl } from './server.ts';
-import type { LogTail } from '../../model/dropped-rows.ts';
+import type { DroppedTail } from '../../model/dropped-rows.ts';
 
 /** The steps from which the supervisor builds failovers on a real engine. */
 export interface LeaderControl extends ServerControl<ServerStatus> {
@@ -33,7 +33,7 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
 
 /** Reads the commits after a fork from the files of an old leader, and changes none of them. */
 export interface TailReader {
-  read(): Promise<LogTail>;
+  read(): Promise<DroppedTail>;
   /** Under `sync`, the server answers no commit without its followers. */
   readonly waitsForFollowers: boolean;
 }

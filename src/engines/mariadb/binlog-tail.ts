@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { runProgram } from '../../cluster/servers/run-program.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { createUnknownTail, TailBuilder, type LogTail } from '../../model/dropped-rows.ts';
+import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import { BinlogRowReader, type BinlogTables } from './binlog-rows.ts';
 
@@ -16,7 +16,7 @@ export async function readBinlogTail(
   { branch, ancestors }: ServerStatus,
   fork: number,
   tables: Promise<BinlogTables | null>,
-): Promise<LogTail> {
+): Promise<DroppedTail> {
   // A node that follows again logs the transactions of the new leader too.
   const servers = [branch, ...ancestors.map((one) => one.branch)].map(Number);
   const isDropped = (server: number, sequence: number): boolean =>

@@ -36,6 +36,9 @@ function buildPiecePattern(backslash: Backslash): RegExp {
   return new RegExp(`(?<quoted>${strings.source}|\`[^\`]*\`?)|(?<comment>${comments.source})|\\w+|[^]`, 'g');
 }
 
+/** The outline of a BEGIN that a request may have around its statements. */
+export const mariaBegin = /^(?:begin|start\s+transaction)$/;
+
 /** The body of such a statement has semicolons of its own. */
 export const mariaCompound =
   /^\s*(?:begin\s+not\b|create\b[^(]*\b(?:trigger|procedure|function|event)\b[^]*\bbegin\b)/;
@@ -70,9 +73,7 @@ export function splitMariaStatements(
   endStatement();
   if (marks !== params.length)
     return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
-  const isWrapped =
-    /^(?:begin|start\s+transaction)$/.test(statements[0]?.outline ?? '') &&
-    statements.at(-1)!.outline === 'commit';
+  const isWrapped = mariaBegin.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';
   return isWrapped ? statements.slice(1, -1) : statements;
 }
 

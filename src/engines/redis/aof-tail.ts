@@ -7,7 +7,12 @@ import type { Endpoint } from '../../cluster/control/attachment.ts';
 import type { TailReader } from '../../cluster/servers/leader-control.ts';
 import { within } from '../../cluster/servers/server-prober.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { createUnknownTail, TailBuilder, type DroppedRow, type LogTail } from '../../model/dropped-rows.ts';
+import {
+  createUnknownTail,
+  TailBuilder,
+  type DroppedRow,
+  type DroppedTail,
+} from '../../model/dropped-rows.ts';
 import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
 import { listItems, readScalar, requireReply, type RedisCommand, type RedisLine } from './connection.ts';
@@ -69,7 +74,7 @@ export class AofMarks {
     const mark = marks.findLast(({ offset }) => offset <= fork);
     const file = mark === undefined ? null : tryOr(() => this.#keepFile(mark), null);
     let shared: readonly RedisCommand[] | undefined;
-    const read = async (): Promise<LogTail> => {
+    const read = async (): Promise<DroppedTail> => {
       if (this.#info?.get('aof_enabled') !== '1' && file === null)
         return createUnknownTail('Redis keeps a log of its writes only with --persistence aof');
       if (file === null) return createUnknownTail(`the append-only file of ${id} does not show the fork`);
@@ -121,7 +126,7 @@ async function readWrites(
   { path, start }: { readonly path: string; readonly start: number },
   main: string,
   readShared: () => Promise<readonly RedisCommand[]>,
-): Promise<LogTail> {
+): Promise<DroppedTail> {
   const tail = new TailBuilder();
   let seen = 0;
   let database: string | undefined;

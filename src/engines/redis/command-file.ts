@@ -13,6 +13,7 @@ import {
   skipComments,
 } from '../../cluster/client/dumps/scan.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
+import { unquoteInline } from '../../node/process/resp-parser.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 
 interface FileCommand extends DumpStatement {
@@ -24,7 +25,6 @@ const notForData =
   /^(?:acl|auth|client|config|debug|failover|hello|migrate|module|monitor|[ps]?(?:un)?subscribe|p?sync|quit|replconf|replicaof|reset|shutdown|slaveof)$/i;
 const word =
   /(?:([^ \t\r"']*)(?:"([^"\\]*(?:\\[^][^"\\]*)*)"|'([^']*(?:(?<=\\)'[^']*)*)(?<!\\)')?)(?:[ \t\r]+|$)/y;
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 /** Reads commands as `redis-cli < FILE` takes them, one on each line, and in RESP as `redis-cli --pipe` does. */
 export const redisCommandReader: DumpReader = {
@@ -48,7 +48,12 @@ export const redisCommandReader: DumpReader = {
     }
     const bound = commands.findLast(({ words }) => /^(?:multi|exec|discard)$/i.test(words[0]!));
     if (bound?.words[0]!.toLowerCase() === 'multi') throw refuseOpenTransaction(bound.at, 'EXEC');
-    return { statements: commands, fitsRequest: 'never', load: (target) => sendCommands(commands, target) };
+    return {
+      statements: commands,
+      inner: commands,
+      fitsRequest: 'never',
+      load: (target) => sendCommands(commands, target),
+    };
   },
 };
 
@@ -56,12 +61,9 @@ function readLine(text: string, at: number): FileCommand {
   const line = text.slice(at, findLineEnd(text, at));
   const words: string[] = [];
   for (let from = 0; from < line.length; from = word.lastIndex) {
-    const [, plain, double = '', single = ''] = matchFrom(word, line, from) ?? [];
+    const [, plain, double, single] = matchFrom(word, line, from) ?? [];
     if (plain === undefined) throw new DumpError(at, 'a quote is not closed, or no space follows it');
-    const unescaped = double.replaceAll(/\\(x[\da-fA-F]{2}|[^])/g, (_, code: string) =>
-      code.length > 1 ? String.fromCodePoint(Number(`0${code}`)) : (escapes[code] ?? code),
-    );
-    words.push(plain + unescaped + single.replaceAll("\\'", "'"));
+    words.push(plain + unquoteInline(double, single));
   }
   return { at, text: line, words };
 }

@@ -14,10 +14,8 @@ import {
 } from '../shared/dump-file.ts';
 import { nameInput, readInput } from '../shared/input.ts';
 
-export type InitFile = DumpFile;
-
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
-export async function readInitFile(context: Context, path: string, kind: ClusterKind): Promise<InitFile> {
+export async function readInitFile(context: Context, path: string, kind: ClusterKind): Promise<DumpFile> {
   const { dumps, title, modes } = findEngine(kind.engine.name)!;
   const hasSql = ({ face }: EngineMode): boolean => face.accepted.operations.includes('sql');
   if (dumps === undefined || (!hasSql(kind) && Object.values(modes).some(hasSql))) {
@@ -51,7 +49,7 @@ export async function readInitFile(context: Context, path: string, kind: Cluster
 export async function loadInitFile(
   context: Context,
   cluster: ClusterConnection,
-  file: InitFile,
+  file: DumpFile,
 ): Promise<void> {
   const { nodes, health } = await cluster.freshSnapshot();
   const [node] = health.shards[0]!.writers;

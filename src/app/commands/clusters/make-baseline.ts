@@ -7,7 +7,8 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
-import { loadInitFile, readInitFile, type InitFile } from './init-file.ts';
+import type { DumpFile } from '../shared/dump-file.ts';
+import { loadInitFile, readInitFile } from './init-file.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './user-program.ts';
 
@@ -36,7 +37,7 @@ export async function planBaseline(
       return null;
     };
   }
-  const files: InitFile[] = [];
+  const files: DumpFile[] = [];
   for (const path of init) files.push(await readInitFile(context, path, kind));
   return async (name) => {
     const own = { ...context, cluster: name };

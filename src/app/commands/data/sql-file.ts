@@ -34,7 +34,12 @@ export async function runSqlFile(context: Context, user: User, input: SqlFileInp
   const { request, requestOption } = input;
   if (cluster.attached !== undefined)
     guardAttached(cluster.attached, cluster.name, cluster.kind.face, { kind: 'sql', sql: '' });
-  const reader = await findEngine(cluster.kind.engine.name)!.dumps!.loadReader();
+  const { dumps, title } = findEngine(cluster.kind.engine.name)!;
+  if (dumps === undefined) {
+    if (request !== null) return await request();
+    throw usageError('sql', `${input.source} is no text that fits one request, and ${title} loads no dumps.`);
+  }
+  const reader = await dumps.loadReader();
   const unpacked = await unpackDump(context, reader, input.source, input.bytes);
   let dump: Dump | undefined;
   try {
@@ -66,14 +71,13 @@ export async function runSqlFile(context: Context, user: User, input: SqlFileInp
   return await loadFile(context, cluster, file, input);
 }
 
-/** A refusal ends with the number of its statement, which does not count a BEGIN around the request. */
+/** A refusal ends with the number of its statement. */
 function addLine(file: DumpFile, error: unknown): unknown {
   if (!hasErrorCode(error, 'sql-error', 'partly-done')) return error;
   const { source, dump } = file;
   if (typeof error.given.line === 'number') return new ReplabError(error.code, { ...error.given, source });
   const [, words, number] = /^(.*?)(?: \(statement (\d+)\))?$/s.exec(String(error.given.detail))!;
-  const isWrapped = /^(?:begin(?!\s+not)|start)\b/i.test(dump.statements[0]?.text ?? '');
-  const inner = isWrapped ? dump.statements.slice(1, -1) : dump.statements;
+  const { inner } = dump;
   const statement = inner[inner.length === 1 ? 0 : Number(number) - 1];
   if (statement === undefined) return error;
   return new ReplabError(error.code, {

@@ -61,7 +61,8 @@ export async function unpackDump(
       )
     : given;
   const script = await reader.unpack?.(bytes, signal).catch(refuse);
-  if (script) return { source: `${source} (as pg_restore prints it)`, text: script.toString('latin1') };
+  if (script)
+    return { source: `${source} (as ${script.program} prints it)`, text: script.bytes.toString('latin1') };
   const isBinary = reader.binaryStart?.test(bytes.toString('latin1', 0, 8192)) === true;
   const text = (
     isBinary ? bytes : Buffer.from(decodeUserText(bytes, source, { keepLineEnds: true }))

@@ -10,13 +10,21 @@ export interface DumpReader {
   /** Matches the start of a file whose bytes need not be UTF-8, because it names its encoding or has binary values. */
   readonly binaryStart?: RegExp;
   /** Turns an archive into its script; null if the bytes are no archive. */
-  unpack?(bytes: Buffer, signal: AbortSignal): Promise<Buffer | null>;
+  unpack?(bytes: Buffer, signal: AbortSignal): Promise<DumpScript | null>;
   /** `text` has one character for each byte. Throws DumpError. */
   read(text: string): Dump;
 }
 
+export interface DumpScript {
+  readonly bytes: Buffer;
+  /** The program that has printed it, with which a user finds the line of an error. */
+  readonly program: string;
+}
+
 export interface Dump {
   readonly statements: readonly DumpStatement[];
+  /** The statements that a request runs and numbers: all but a BEGIN and a COMMIT around the file. */
+  readonly inner: readonly DumpStatement[];
   /** `never`: it needs a session of its own. `perhaps`: a tool has written it, and `load` may mend what a request refuses. */
   readonly fitsRequest: 'yes' | 'perhaps' | 'never';
   /** The first statement that tells the server to start a program. */

@@ -51,6 +51,14 @@ export function decodeDumpText(bytes: string): string {
   return Buffer.from(bytes, 'latin1').toString();
 }
 
+/** Gives `Dump.inner`. `begins` knows the BEGIN that a request of the engine takes; the request checks the last statement. */
+export function unwrapTransaction<S extends DumpStatement>(
+  statements: readonly S[],
+  begins: (text: string) => boolean,
+): readonly S[] {
+  return begins(statements[0]?.text ?? '') ? statements.slice(1, -1) : statements;
+}
+
 /** Groups neighbours that may share a request, because a round trip for each row is slow. */
 export function* batchStatements<S extends DumpStatement>(
   statements: readonly S[],

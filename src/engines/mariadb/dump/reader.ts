@@ -6,9 +6,10 @@ import {
   matchFrom,
   refuseClientCommand,
   skipComments,
+  unwrapTransaction,
 } from '../../../cluster/client/dumps/scan.ts';
 import type { SqlDialect } from '../../../cluster/servers/kind.ts';
-import { controlsMariaTransaction, mariaCompound } from '../sql-text.ts';
+import { controlsMariaTransaction, mariaBegin, mariaCompound } from '../sql-text.ts';
 import { needsMariaAdaptation, outlineMariaStatement } from './adapt.ts';
 import { loadMariaDump } from './load.ts';
 
@@ -24,15 +25,11 @@ export const mariaDumpReader: DumpReader = {
   read(text) {
     const { statements, hasDelimiter } = splitMariaDump(text);
     const outlines = statements.map((one) => outlineMariaStatement(one.text));
-    const isWrapped = /^(?:begin|start transaction)$/.test(outlines[0] ?? '');
     // Without DELIMITER, a request leaves it to the server to find the end of a body.
     const body = statements.findIndex(
       (one, i) =>
         !hasDelimiter && /^(?:create|begin)/.test(outlines[i]!) && mariaCompound.test(one.text.toLowerCase()),
     );
-    const needsSession = outlines
-      .slice(isWrapped ? 1 : 0, body === -1 ? (isWrapped ? -1 : undefined) : body + 1)
-      .some((outline) => controlsMariaTransaction({ outline }) || needsMariaAdaptation(outline));
     const sent =
       body === -1
         ? statements
@@ -40,8 +37,15 @@ export const mariaDumpReader: DumpReader = {
             ...statements.slice(0, body),
             { at: statements[body]!.at, text: text.slice(statements[body]!.at) },
           ];
+    // A body takes the COMMIT with it, so a request would see only the BEGIN.
+    const inner = unwrapTransaction(sent, () => body === -1 && mariaBegin.test(outlines[0] ?? ''));
+    const needsSession = inner.some((one) => {
+      const outline = outlineMariaStatement(one.text);
+      return controlsMariaTransaction({ outline }) || needsMariaAdaptation(outline);
+    });
     return {
       statements: sent,
+      inner,
       fitsRequest:
         hasDelimiter ||
         (statements.length > 1 && needsSession) ||

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
-import type { DumpReader } from '../../../cluster/client/dumps/contract.ts';
-import { describeMissingEnd } from '../../../cluster/client/dumps/scan.ts';
+import type { DumpReader, DumpScript } from '../../../cluster/client/dumps/contract.ts';
+import { describeMissingEnd, unwrapTransaction } from '../../../cluster/client/dumps/scan.ts';
 import { isProgram } from '../../../cluster/control/is-program.ts';
 import { loadExeca } from '../../../cluster/control/load-execa.ts';
 import { findProgram } from '../../../cluster/servers/find-program.ts';
@@ -20,12 +20,12 @@ export const pgDumpReader: DumpReader = {
   read(text) {
     const { statements, hasCommands } = splitPgDump(text);
     const isDump = dumpMark.test(text.slice(0, 8192));
-    const isWrapped = /^(?:begin|start)\b/i.test(statements[0]?.text ?? '');
-    const inner = isWrapped ? statements.slice(1, -1) : statements;
+    const inner = unwrapTransaction(statements, (first) => /^(?:begin|start)\b/i.test(first));
     const hasSeveralTransactions =
       statements.length > 1 && inner.some((one) => outsideTransaction.test(one.text));
     return {
       statements,
+      inner,
       fitsRequest: hasCommands || hasSeveralTransactions ? 'never' : isDump ? 'perhaps' : 'yes',
       startsProgram: statements.find((one) => one.startsProgram),
       load(target) {
@@ -39,7 +39,7 @@ export const pgDumpReader: DumpReader = {
 };
 
 /** Without a database, pg_restore only prints the script of an archive. */
-async function unpackArchive(bytes: Buffer, signal: AbortSignal): Promise<Buffer | null> {
+async function unpackArchive(bytes: Buffer, signal: AbortSignal): Promise<DumpScript | null> {
   const head = bytes.toString('latin1', 0, 8);
   if (!head.startsWith('PGDMP') && head !== 'toc.dat\0') return null;
   const installation = await findPostgres(process.env);
@@ -55,7 +55,8 @@ async function unpackArchive(bytes: Buffer, signal: AbortSignal): Promise<Buffer
     reject: false,
   });
   if (isMaxBuffer) throw new Error(describeSize(inputLimits.dump));
-  if (exitCode === 0) return Buffer.from(stdout.buffer, stdout.byteOffset, stdout.length);
+  if (exitCode === 0)
+    return { program: 'pg_restore', bytes: Buffer.from(stdout.buffer, stdout.byteOffset, stdout.length) };
   const said = Buffer.from(stderr).toString().trim() || 'pg_restore has failed';
   throw new Error(
     said.includes('unsupported version')

@@ -5,6 +5,7 @@ import {
   refuseClientCommand,
   refuseOpenTransaction,
   skipComments,
+  unwrapTransaction,
 } from '../../../cluster/client/dumps/scan.ts';
 import { loadSqliteDump, type SqliteDumpStatement } from './load.ts';
 
@@ -27,12 +28,10 @@ export const sqliteDumpReader: DumpReader = {
     const bounds = all.filter((one) => beginning.test(one.text) || ending.test(one.text));
     const statements = all.map((one) => ({ ...one, kind: classify(one, isOfNode) }));
     if (beginning.test(bounds.at(-1)?.text ?? '')) throw refuseOpenTransaction(all.at(-1)!.at);
-    const inner =
-      bounds.length === 2 && bounds[0] === all[0] && bounds[1] === all.at(-1)
-        ? statements.slice(1, -1)
-        : statements;
+    const inner = unwrapTransaction(statements, (first) => beginning.test(first));
     return {
       statements,
+      inner,
       fitsRequest: all.length === 1 || inner.every(({ kind }) => kind === 'sql') ? 'yes' : 'never',
       load: (target) => loadSqliteDump(statements, target),
     };

@@ -3,7 +3,7 @@ import type { TailReader } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
-import { createUnknownTail, type FailoverDrop, type LogTail } from '../../../model/dropped-rows.ts';
+import { createUnknownTail, type FailoverDrop, type DroppedTail } from '../../../model/dropped-rows.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { findCommonOffset } from '../../../replication/single-leader/servers/lineage.ts';
 import { countSyncFollowers } from '../../../replication/single-leader/servers/options.ts';
@@ -190,7 +190,7 @@ function findFork({ lineage }: ServersLook, old: LiveServer, next: LiveServer): 
   return findCommonOffset(lineage, { branch: a, offset: Infinity }, { branch: b, offset: Infinity });
 }
 
-async function readTail({ id, node, disk }: SeenLeader, reader: TailReader): Promise<LogTail> {
+async function readTail({ id, node, disk }: SeenLeader, reader: TailReader): Promise<DroppedTail> {
   const tail = await reader
     .read()
     .catch((error: unknown) => createUnknownTail(`the log of ${id} cannot be read: ${messageOf(error)}`));

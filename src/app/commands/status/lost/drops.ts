@@ -6,7 +6,7 @@ import { tryOr } from '../../../../lib/try-or.ts';
 import {
   createUnknownTail,
   TailBuilder,
-  type LogTail,
+  type DroppedTail,
   type DroppedRow,
   type FailoverDrop,
 } from '../../../../model/dropped-rows.ts';
@@ -61,7 +61,7 @@ async function readUnsaved(cluster: ClusterConnection): Promise<readonly Failove
   }
 }
 
-function toTail({ writes, unlisted }: LostReport, acknowledged: true | null): LogTail {
+function toTail({ writes, unlisted }: LostReport, acknowledged: true | null): DroppedTail {
   const builder = new TailBuilder();
   for (const write of writes) if (write.acknowledged === acknowledged) builder.add(() => toRow(write));
   const tail = builder.finish();

@@ -6,7 +6,7 @@ import {
   createUnknownTail,
   TailBuilder,
   type DroppedRow,
-  type LogTail,
+  type DroppedTail,
 } from '../../../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/servers/status.ts';
 import { locatePgFiles } from '../../data-dir.ts';
@@ -28,7 +28,7 @@ export async function readWalTail(
   status: ServerStatus,
   fork: number,
   facts: Promise<readonly DatabaseFacts[] | null>,
-): Promise<LogTail> {
+): Promise<DroppedTail> {
   const major = readMajorVersion(node.installation);
   const segments = await listSegments(node, status);
   const atFork = segments.findLastIndex(({ lsn }) => lsn <= fork);
