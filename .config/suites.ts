@@ -45,6 +45,8 @@ export const longestFirst: readonly string[] = [
   'test/verify/sim/planted.seeds.test.ts',
   'test/e2e/advice.test.ts',
   'test/e2e/examples.test.ts',
+  'test/e2e/example-apps.test.ts',
+  'test/e2e/baseline.test.ts',
   'test/e2e/docs.test.ts',
   'test/e2e/engines/conformance.test.ts',
   'test/verify/sim/single-leader/single-leader.seeds.test.ts',
