@@ -97,7 +97,9 @@ test('--timeout is a failure, after which --leave-up keeps the cluster and --rep
   expect(await own.ok('env', '--env', 'A=valkey://')).toContain(
     `export A=${(await own.ok('url')).replace('redis', 'valkey')}`,
   );
-  expect(readFileSync(report, 'utf8')).toContain('<html');
+  expect(readFileSync(report, 'utf8')).toMatch(
+    /sleep on 1 built-in node[^]*reached --timeout[^]*never connected[^]*replab run --nodes 1/,
+  );
 });
 
 test.for([

@@ -24,6 +24,8 @@ export interface PageRun {
   /** The result of its worst timeline. */
   readonly result?: PageResult;
   readonly verdict: { readonly text: string; readonly tone: Tone } | null;
+  /** The lines in which `replab run` says what its program went through. */
+  readonly summary?: string;
   /** For example the seed, the date and the duration. */
   readonly facts: readonly PageFact[];
   /** The command lines that repeat the run; empty if they are not known. */

@@ -135,6 +135,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
     { id },
     // A green "passed" above a lost write would read as good news.
     tag('h1', {}, title, ' ', verdict?.tone !== 'good' && writeVerdict(run)),
+    run.summary !== undefined && tag('pre', { class: 'summary' }, run.summary),
     timelines.length === 0 && about,
     timelines.map((timeline, i) =>
       writeTimeline(timeline, nameFigure(i), places[i]!, i > 0, i === 0 && about),

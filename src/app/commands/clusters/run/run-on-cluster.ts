@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import {
   exitCodeOf,
   hasErrorCode,
@@ -10,14 +10,15 @@ import {
 } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { describeLimit } from '../../../../cluster/control/errors/facts.ts';
+import { clusterDir } from '../../../../cluster/control/state-dir.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import { count } from '../../../../lib/text.ts';
+import type { PageRun } from '../../../page/page-data.ts';
 import type { Context, DocumentResult } from '../../command.ts';
-import { callCommand } from '../../shared/call-command.ts';
 import { labNames, ownLabs } from '../../shared/lab-names.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
-import type { Style } from '../../style.ts';
+import { plain, type Style } from '../../style.ts';
 import { buildProgramEnv } from '../program-env.ts';
 import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '../start-cluster.ts';
 import type { StartValues } from '../up-options.ts';
@@ -67,7 +68,8 @@ export async function runOnNewCluster(
   try {
     const { before, ...ended } = await runUntilEnd(context, command, options);
     context.logLine(cluster);
-    const { unwritten, ...review } = await reviewRun(context, before, options.report);
+    const heading = { title: `${basename(command[0]!)} on ${nameNodes(started)}`, verdict: judgeEnd(ended) };
+    const { unwritten, ...review } = await reviewRun(context, before, options.report, heading);
     leftUp = ended.exit !== 0 && options['leave-up'] && (await started.release());
     const json = { schema: 'replab.run/1', cluster, command, ...ended, ...review, leftUp };
     return {
@@ -153,7 +155,12 @@ async function runUntilEnd(
 }
 
 /** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
-async function reviewRun(context: Context, before: Snapshot, file: string | null): Promise<Review> {
+async function reviewRun(
+  context: Context,
+  before: Snapshot,
+  file: string | null,
+  heading: Pick<PageRun, 'title' | 'verdict'>,
+): Promise<Review> {
   const problems: string[] = [];
   const addProblem = (what: string, thrown: unknown): ReplabError => {
     context.signal.throwIfAborted();
@@ -171,25 +178,44 @@ async function reviewRun(context: Context, before: Snapshot, file: string | null
   );
   if (file === null) return { summary, problems, report: null, unwritten: null };
   try {
-    await callCommand((await import('../../status/report.ts')).reportCommand, context, [], { output: file });
+    await writePage(context, file, { ...heading, ...(summary && { summary: describeRun(summary, plain) }) });
     return { summary, problems, report: resolve(file), unwritten: null };
   } catch (error) {
     return { summary, problems, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
   }
 }
 
+async function writePage(context: Context, file: string, head: Partial<PageRun>): Promise<void> {
+  const { describeRecordedRun } = await import('../../status/report-page.ts');
+  const { writeReportFile } = await import('../../status/report-file.ts');
+  context.progress('writing the page');
+  const found = { dir: clusterDir(context.root, context.cluster!), load: null };
+  const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
+  await writeReportFile('run', file, [{ ...run, ...head }], null);
+}
+
+function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly tone: 'good' | 'bad' } {
+  return {
+    text: timedOut ? 'reached --timeout' : `ended with exit ${exit}`,
+    tone: exit === 0 ? 'good' : 'bad',
+  };
+}
+
+function nameNodes({ spec, kind }: StartedCluster): string {
+  return count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
+}
+
 function describeEnd(
-  { spec, kind }: StartedCluster,
+  started: StartedCluster,
   run: Ended & Omit<Review, 'unwritten'> & { readonly command: readonly string[]; readonly leftUp: boolean },
   style: Style,
 ): string {
-  const how = run.timedOut ? 'reached --timeout' : `ended with exit ${run.exit}`;
-  const where = count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
+  const { text, tone } = judgeEnd(run);
   return [
-    `replab: ${run.command[0]} ${(run.exit === 0 ? style.good : style.bad)(how)} after ${formatDuration(run.tookMs)}, on ${where}`,
+    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${nameNodes(started)}`,
     ...(run.summary === null ? [] : [describeRun(run.summary, style)]),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
-    ...(run.leftUp ? [style.caution(`The cluster ${spec.name} is still up.`)] : []),
+    ...(run.leftUp ? [style.caution(`The cluster ${started.spec.name} is still up.`)] : []),
   ].join('\n');
 }
