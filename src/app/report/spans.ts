@@ -34,6 +34,10 @@ class OpenRanges<T extends object> {
     }
   }
 
+  listOpen(): readonly T[] {
+    return [...this.#open.values()];
+  }
+
   finish(endMs: number): readonly (T & TimeRange)[] {
     this.end(endMs, () => true);
     return this.#ended.toSorted((a, b) => a.fromMs - b.fromMs);
@@ -109,6 +113,7 @@ class NodeTracker {
     else if (['promoted', 'following', 'stepped-down'].includes(name)) {
       this.#running.get(node)?.told.add(shard);
       this.#endLead(node, shard, tMs);
+      if ('heldMs' in fields) this.#handOver(shard, tMs);
       const ofShard = 'shard' in fields ? ` shard ${shard}` : '';
       if (name === 'promoted')
         this.#beginLead(node, shard, tMs, `leads${ofShard} in ${sayEpoch(fields['epoch'])}`);
@@ -128,6 +133,14 @@ class NodeTracker {
         else this.#beginLead(id, shard, tMs, replicas.length > 1 ? `leads shard ${shard}` : 'leads');
       }
     }
+  }
+
+  /** In a switchover, the old server refuses writes before its successor leads, but its own event comes later. */
+  #handOver(shard: number, atMs: number): void {
+    const [old, ...others] = this.spans.listOpen().filter(({ kind }) => kind === 'leads');
+    if (old === undefined || others.length > 0) return;
+    this.#running.get(old.node)?.told.add(shard);
+    this.#endLead(old.node, shard, atMs);
   }
 
   #beginLead(node: string, shard: number, atMs: number, text: string): void {

@@ -40,6 +40,17 @@ describe('the states of nodes', () => {
     expect(listSplitBrains(spans, 1)).toEqual([{ fromMs: 200, toMs: 400, text: '2 nodes lead: n1, n2' }]);
   });
 
+  test('a switchover of servers is no split brain', () => {
+    const { lines } = listSpans(
+      tellEvents(
+        ['n1', 'promoted', { epoch: '1@n1' }],
+        ['n2', 'promoted', { epoch: '2@n2', heldMs: 9 }],
+        ['n1', 'stepped-down'],
+      ),
+    );
+    expect(lines).toEqual(['n1 leads in epoch 1 0-100', 'n2 leads in epoch 2 100-1000']);
+  });
+
   test('the leaders of two shards are no split brain', () => {
     const { spans } = listSpans(
       tellEvents(['n1', 'promoted', { shard: 0 }], ['n2', 'promoted', { shard: 1 }]),
