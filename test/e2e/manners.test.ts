@@ -210,7 +210,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
     const result = await command.run(contextIn(root), parseWords(command, words).input);
     const texts = [];
     if (result.kind === 'document')
-      texts.push((style: Style) => result.text(style) + (result.closing?.(style) ?? ''));
+      texts.push((style: Style) => result.text(style) + (result.closing?.(style, false) ?? ''));
     if (result.kind === 'stream') for await (const { text } of result.items) texts.push(text);
     for (const text of texts)
       expect({ line, text: stripVTControlCharacters(text(colour) ?? '') }).toEqual({

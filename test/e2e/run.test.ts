@@ -106,10 +106,11 @@ test.for([
   [['--', 'no-such-program'], 7, 'No folder of the PATH has it'],
   [['--nodes=1', '--env=A=n9', '--', 'true'], 3, '--env A has no URL'],
   [['--nodes=1', '--timeout=1s', '--setup=sleep 100', '--', 'true'], 5, 'The set-up'],
+  [['--nodes=1', '-q', '--timeout=1ms', '--', 'sleep', '100'], 5, 'reached --timeout'],
   [['split-brain'], 3, 'replab lab run split-brain'],
   [['--report', 'notes.md', '--', 'true'], 3, 'ends in .html'],
   [['--env', 'DEBUG=1', '--', 'true'], 3, 'inherits your other variables'],
-] as const)('run %j is refused', async ([words, exit, text]) => {
+] as const)('run %j fails, and says why', async ([words, exit, text]) => {
   const said = await shell().say(['run', ...words]);
   expect(said.stderr).toContain(text);
   expect(said.exit).toBe(exit);

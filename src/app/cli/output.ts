@@ -42,8 +42,9 @@ export function printDocument(result: DocumentResult, output: Output): void {
   const own = result.text(output.style, output.columns?.() || undefined);
   const text = result.suggests === true ? adaptCommands(own, output) : own;
   if (text !== '') output.out(`${text}\n`, result.exact && 'exact');
+  const closing = result.closing?.(output.style, output.quiet) ?? '';
+  if (closing !== '') output.err(`${closing}\n`);
   if (output.quiet) return;
-  if (result.closing !== undefined) output.err(`${result.closing(output.style)}\n`);
   printChoices(output);
   const note = result.note?.(output.style) ?? '';
   if (note !== '') output.err(`${output.style.dim(note)}\n`);

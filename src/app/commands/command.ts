@@ -195,7 +195,7 @@ export interface DocumentResult {
   /** Replaces `exit`. It comes from a program of the user, so its number means nothing to replab. */
   readonly programExit?: number;
   /** The text of a command whose standard output belongs to such a program. It is printed on standard error. */
-  closing?(style: Style): string;
+  closing?(style: Style, isQuiet: boolean): string;
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;
   /** Commands that are useful after this one. One that occurs twice is printed once. */

@@ -79,7 +79,9 @@ export async function runOnNewCluster(
       ...(unwritten !== null && ended.exit === 0
         ? { exit: exitCodeOf(unwritten) }
         : { programExit: ended.exit }),
-      closing: (style) => describeEnd(started, json, style),
+      // --quiet must hide neither the cause of an exit code, nor a cluster that is still up.
+      closing: (style, isQuiet) =>
+        isQuiet && !ended.timedOut && unwritten === null && !leftUp ? '' : describeEnd(started, json, style),
       ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
     };
   } finally {
