@@ -70,6 +70,9 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       exit: 9,
       stderr: expect.stringContaining('dump, line 4: invalid input syntax'),
     });
+    expect(await ok('sql', '--file', save('copy t from stdin;\n1\n\\.\ncopy t to stdout;'))).toContain(
+      '; 1 row changed',
+    );
   },
 );
 

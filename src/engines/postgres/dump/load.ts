@@ -12,6 +12,8 @@ import { outlinePgStatement } from './adapt.ts';
 import { PgDumpSession } from './session.ts';
 import type { PgDumpStatement } from './split.ts';
 
+/** The server counts the rows of COPY TO as it does those of COPY FROM. */
+const copiesOut = /^copy\s*(?:\(|(?:"[^"]*"|(?!\bfrom\b)[^"])*?\bto\b)/i;
 export function loadPgDump(
   statements: readonly PgDumpStatement[],
   isDump: boolean,
@@ -55,7 +57,8 @@ class PgDumpLoad {
       const isCleaning: boolean = isDump && !hasCreated && cleans.test(outline);
       hasCreated ||= !isCleaning && outline.startsWith('create ');
       if (this.#subscribers.length > 0) await this.#runAtSubscribers(batch, outline, isCleaning);
-      target.countRows(await leader.run(batch, isCleaning));
+      const rows = await leader.run(batch, isCleaning);
+      if (!copiesOut.test(text)) target.countRows(rows);
     }
     if (leader.isInTransaction) throw refuseOpenTransaction(statements.at(-1)!.at);
     if (leader.createdRoles.size > 0)
