@@ -1,6 +1,7 @@
 import type { PgConnection } from '../../connection.ts';
 import { withoutRoleLimits } from '../../session-settings.ts';
 import type { HeapChange } from './heap-changes.ts';
+import { TemporaryObjects } from './temporary-objects.ts';
 import { decodeTuple, printPgName, type StoredColumn, type StoredTypes } from './tuple-values.ts';
 
 export interface StoredTable {
@@ -60,6 +61,7 @@ export async function readDatabaseFacts(connection: PgConnection): Promise<reado
 /** The tables of one database at the fork. It follows the changes that the old leader has made to them since. */
 export class ForkCatalog {
   readonly types: StoredTypes;
+  readonly temporary: TemporaryObjects;
   readonly #schemas: Record<number, string>;
   readonly #byOid: Map<number, StoredTable>;
   readonly #byFile: Map<number, StoredTable>;
@@ -71,6 +73,7 @@ export class ForkCatalog {
     const facts = structuredClone(own ?? all[0]!);
     const tables = facts.tables.filter(({ oid }) => own !== undefined || oid < oids.firstOfUsers);
     [this.types, this.#schemas] = [facts, facts.schemas];
+    this.temporary = new TemporaryObjects(facts.schemas);
     this.#byOid = new Map(tables.map((table) => [table.oid, table]));
     this.#byFile = new Map(tables.map((table) => [table.file, table]));
     this.#prefix = own === undefined || own.name === main ? '' : `${own.name}.`;
@@ -166,9 +169,9 @@ function nameColumn(attname: string): string | null {
   return attname.startsWith('........pg.dropped.') ? null : attname;
 }
 
-/** `internal`: long values, statistics, and the copy that a rewrite of a table makes. */
+/** `internal`: long values, statistics, the second record of an owner, and the copy that a rewrite of a table makes. */
 export function classifyTable({ oid, schema, name }: StoredTable): 'user' | 'system' | 'internal' {
-  if (schema === oids.toastSchema || /^pg_(?:temp_\d+|statistic|statistic_ext_data)$/.test(name))
+  if (schema === oids.toastSchema || /^pg_(?:temp_\d+|shdepend|statistic|statistic_ext_data)$/.test(name))
     return 'internal';
   return oid < oids.firstOfUsers && !name.startsWith('pg_largeobject') ? 'system' : 'user';
 }

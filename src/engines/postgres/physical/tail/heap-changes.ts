@@ -12,7 +12,7 @@ export interface HeapChange {
   readonly action: 'insert' | 'update' | 'delete';
   /** The new row, or the replica identity of a deleted one. Null: the record lacks it. */
   readonly tuple: HeapTuple | null;
-  /** The `ctid` of the new row, and that of the row which an update replaces. */
+  /** The `ctid` of the new row, and that of the row which an update or a delete removes. */
   readonly place?: string;
   readonly formerPlace?: string;
   /** Only if an update leaves out unchanged bytes at either end: the number of those at the start. */
@@ -41,7 +41,15 @@ export function listHeapChanges(record: WalRecord): readonly HeapChange[] {
       return [readUpdate(record, block)];
     case walKinds.delete:
       // This flag marks the end of a speculative insert that has failed.
-      return main[7]! & 8 ? [] : [{ action: 'delete', tuple: readTuple(main.subarray(8)) }];
+      return main[7]! & 8
+        ? []
+        : [
+            {
+              action: 'delete',
+              tuple: readTuple(main.subarray(8)),
+              formerPlace: `(${block.number},${main.readUInt16LE(4)})`,
+            },
+          ];
     default:
       return [];
   }

@@ -123,6 +123,7 @@ class RowCollector {
       else if (owner === 'system') {
         const former = catalog.files;
         catalog.follow(table!, change);
+        if (catalog.temporary.take(table!.name, change)) continue;
         // TRUNCATE changes `pg_class` too, but only to name new files.
         const isNewFile = change.action === 'update' && catalog.files > former;
         if ((isNewFile && logsTruncate) || this.#defining.has(transaction)) continue;
@@ -163,8 +164,8 @@ function describeChange(
   if (table === undefined) return row;
   const isWhole = tuple !== null && skipped === undefined;
   const decoded = isWhole ? tryOr(() => decodeTuple(tuple, table.columns, catalog.types), null) : null;
-  if (action !== 'delete')
-    return { ...row, ...(decoded ?? { unread: table.columns.flatMap(({ name }) => name ?? []) }) };
+  const unread = table.columns.flatMap(({ name }) => name ?? []);
+  if (action !== 'delete') return { ...row, ...(decoded ?? (unread.length > 0 && { unread })) };
   // The WAL has nulls in place of the columns that are no part of the key.
   const key = Object.entries(decoded?.values ?? {}).filter(([, text]) => text !== null);
   return { ...row, ...decoded, values: Object.fromEntries(key) };

@@ -1,0 +1,50 @@
+import type { HeapChange } from './heap-changes.ts';
+import { printPgName } from './tuple-values.ts';
+
+const temporarySchema = /^pg_(?:toast_)?temp_\d+$/;
+
+/** Where a row of a catalog has the oid of its schema or owner. All but those of `pg_depend` begin with an oid of their object. */
+const ownerOffsets: Readonly<Record<string, number>> = {
+  pg_class: 68,
+  pg_type: 68,
+  pg_constraint: 68,
+  pg_rewrite: 68,
+  pg_attrdef: 4,
+  pg_depend: 4,
+  pg_attribute: 0,
+  pg_index: 0,
+  pg_sequence: 0,
+};
+
+/** The WAL has the definitions of temporary tables. They end with their session, so a failover drops nothing with them. */
+export class TemporaryObjects {
+  readonly #oids: Set<number>;
+  /** The catalog and `ctid` of each of their rows since the fork. A delete tells no more than that. */
+  readonly #rows = new Set<string>();
+
+  constructor(schemas: Readonly<Record<number, string>>) {
+    this.#oids = new Set(
+      Object.entries(schemas).flatMap(([oid, name]) => (temporarySchema.test(name) ? [Number(oid)] : [])),
+    );
+  }
+
+  /** Takes a change of a catalog, and returns true only if it surely concerns a temporary object. */
+  take(catalog: string, { action, tuple, place, formerPlace }: HeapChange): boolean {
+    const isTemporary =
+      action === 'insert'
+        ? tuple !== null && this.#takeInsert(catalog, tuple.data)
+        : this.#rows.delete(catalog + formerPlace!);
+    if (isTemporary && place !== undefined) this.#rows.add(catalog + place);
+    return isTemporary;
+  }
+
+  #takeInsert(catalog: string, data: Buffer): boolean {
+    const offset = ownerOffsets[catalog];
+    const isTemporary =
+      catalog === 'pg_namespace'
+        ? temporarySchema.test(printPgName(data.subarray(4)))
+        : offset !== undefined && this.#oids.has(data.readUInt32LE(offset));
+    if (isTemporary && catalog !== 'pg_depend') this.#oids.add(data.readUInt32LE());
+    return isTemporary;
+  }
+}
