@@ -14,6 +14,7 @@ import type { PgDumpStatement } from './split.ts';
 
 /** The server counts the rows of COPY TO as it does those of COPY FROM. */
 const copiesOut = /^copy\s*(?:\(|(?:"[^"]*"|(?!\bfrom\b)[^"])*?\bto\b)/i;
+
 export function loadPgDump(
   statements: readonly PgDumpStatement[],
   isDump: boolean,
