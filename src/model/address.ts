@@ -38,7 +38,8 @@ export const noAddressConnections: AddressConnections = {
 
 export const defaultAddressBehaviour = 'close';
 export const addressBehaviourWords = ['close', 'stale', 'stale:30s', 'silent'];
-export const addressBehaviourForms = 'close, stale, silent, or stale with a time, such as stale:30s';
+export const addressBehaviourForms =
+  'close, stale, silent, or stale with a time of at most 24 days, such as stale:30s';
 
 export function parseAddressBehaviour(text: string): AddressBehaviour | null {
   if (text === 'close' || text === 'silent') return { kind: text };

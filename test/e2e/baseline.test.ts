@@ -28,9 +28,10 @@ describe('the baseline', { timeout: 120_000 }, () => {
     await ok('down', '--keep');
     expect((await run(['up', ...flags])).stderr).toContain('skips --init');
     expect(await json('sql', '.tables')).toMatchObject({ rows: [{ name: 'kv' }] });
+    await ok('set', 'address=silent');
     expect(await json('reset')).toMatchObject({ baseline: true, leaders: [{ node: 'n1' }] });
     expect(await valueOf(replab, 'sql', 'select id from t', '--read', 'n2')).toBe(7);
-    expect(await json('status')).toMatchObject({ options: { sync: 'none' } });
+    expect(await json('status')).toMatchObject({ options: { sync: 'none' }, addressBehaviour: 'close' });
   });
 
   test('a start that fails leaves no cluster', async () => {

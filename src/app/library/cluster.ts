@@ -112,7 +112,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     return await this.#connection.freshSnapshot();
   }
 
-  /** The address for any Redis client that always leads to the current leader, such as `127.0.0.1:41000`. */
+  /** The address for any Redis client that leads to the current leader, such as `127.0.0.1:41000`. */
   async address({
     shard = 0,
     region,
@@ -126,7 +126,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     throw new ReplabError('usage', { message: `${this.name} has no address for shard ${shard}${where}.` });
   }
 
-  /** The URL, with the password, for a client of the engine. Without a node, it always leads to the current leader. */
+  /** The URL, with the password, for a client of the engine. Without a node, it leads to the current leader. */
   async url(nodeOrOptions?: string | UrlOptions, ofNode: UrlOptions = {}): Promise<string> {
     const [node, options] =
       typeof nodeOrOptions === 'object' ? [undefined, nodeOrOptions] : [nodeOrOptions, ofNode];

@@ -43,6 +43,7 @@ export class ClusterAddresses {
   readonly #pairs: readonly AddressPair[];
   /** The cluster addresses, then those of the followers. */
   #views: readonly AddressView[] = [];
+  #behaviourOfUp: string = defaultAddressBehaviour;
   #isResetting = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -65,6 +66,7 @@ export class ClusterAddresses {
     const { port = record.now.address?.port, behaviour = record.now.address?.behaviour } = asked;
     const ports = await this.#bind(port ?? 0);
     if ((port ?? behaviour) !== undefined) record.change({ address: { port, behaviour } });
+    this.#behaviourOfUp = this.#behaviour;
     this.#views = [...this.#pairs, ...this.#pairs].map(({ from, shard }, i) => ({
       shard,
       region: regionOfClient(from),
@@ -98,9 +100,10 @@ export class ClusterAddresses {
     return { changed: true, event: events.append(null, 'address-set', { behaviour }), before };
   }
 
-  /** A reset is no failover: it leaves no stale route and no silent connection. */
+  /** A reset is no failover: it leaves no stale route and no silent connection. It also undoes `set address`. */
   async duringReset<T>(reset: () => Promise<T>): Promise<T> {
     const { sampler } = this.#world;
+    await this.setBehaviour(this.#behaviourOfUp);
     if (this.#behaviour === defaultAddressBehaviour) return await reset();
     this.#isResetting = true;
     try {

@@ -24,7 +24,7 @@ export function readLagMs(given: string | null): number | null {
 
 /** Returns a snapshot with the lag; null if none is asked for. Without a single leader, every node is late. */
 export async function startLag(
-  { signal, progress }: Context,
+  { signal, progress, announce }: Context,
   client: ControlClient,
   { face }: ClusterKind,
   given: string | null,
@@ -34,7 +34,10 @@ export async function startLag(
   progress('beginning the lag');
   const fault = { kind: 'lag', target: 'leader' in face.roles ? '@followers' : '@all', delayMs } as const;
   await client.request('fault', { fault, isStanding: true }, { signal });
-  return await client.request('snapshot', { fresh: false }, { signal });
+  const snapshot = await client.request('snapshot', { fresh: false }, { signal });
+  if (snapshot.nodes.length === 1)
+    announce('warning: --lag has no effect while the cluster has only one node.');
+  return snapshot;
 }
 
 export function describeStartLag(lagging: Lagging, snapshot: Snapshot): readonly string[] {

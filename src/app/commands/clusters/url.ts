@@ -15,7 +15,7 @@ export const urlCommand = defineCommand({
   name: 'url',
   summary: 'print the URL, with the password, at which your own programs reach the cluster or a node',
   notes: [
-    'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
+    'Without a node, the URL is that of the cluster address, which leads to a node that takes writes; under `--address stale` it moves late. The built-in nodes speak the protocol of Redis, and have no password.',
     'With `--replicas`, new connections go to the followers in turn, and to the leader only while no follower runs. `replab help failovers` describes both addresses and the formats.',
     'The port of `--direct` can change when the node starts again.',
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
