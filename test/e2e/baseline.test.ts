@@ -34,6 +34,14 @@ describe('the baseline', { timeout: 120_000 }, () => {
     expect(await json('status')).toMatchObject({ options: { sync: 'none' }, addressBehaviour: 'close' });
   });
 
+  test('check blames the cluster for a stale read, but not for a value of the baseline', async () => {
+    const { ok, say } = await cluster('--nodes', '2', '--setup', 'replab put a 7');
+    for (const line of ['reset', 'isolate n2', 'put b 1', 'get b --read n2']) await ok(...line.split(' '));
+    expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'violated' });
+    for (const line of ['reset', 'get a']) await ok(...line.split(' '));
+    expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'unknown' });
+  });
+
   test('a start that fails leaves no cluster', async () => {
     const { run, json } = shell();
     for (const [flag, value, cause] of [

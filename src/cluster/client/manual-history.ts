@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { readRecord } from '../control/cluster-record.ts';
 import { errorTable } from '../control/errors/error-table.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
@@ -81,14 +82,16 @@ export class ManualHistory {
     this.#axisMs = openAxisClock(dir);
     try {
       makePrivateDir(paths.histories(dir));
-      begin(this.#path, {
-        beganMs: roundRecordingTime(this.#axisMs()),
-        life,
-        nodes,
-        initial: null,
-        ...(rules.hasSiblings ? { siblings: true } : {}),
-        ...(rules.dropsWrites ? { dropsWrites: true } : {}),
-      });
+      if (!existsSync(this.#path))
+        begin(this.#path, {
+          beganMs: roundRecordingTime(this.#axisMs()),
+          life,
+          nodes,
+          initial: null,
+          ...(beganWithBaseline(dir, life) ? { hadData: true } : {}),
+          ...(rules.hasSiblings ? { siblings: true } : {}),
+          ...(rules.dropsWrites ? { dropsWrites: true } : {}),
+        });
       this.process = process ?? nextProcess(paths.manualProcesses(dir));
       this.#since = readBeganMs(this.#path);
       this.#failure = null;
@@ -155,6 +158,11 @@ export class ManualHistory {
   }
 }
 
+function beganWithBaseline(dir: string, life: string): boolean {
+  const read = readRecord(dir);
+  return read.type === 'record' && read.record.baseline?.life === life;
+}
+
 /** A read changes nothing, so a failed read is always definite. */
 function definite(error: unknown, { f }: RecordedOp): boolean {
   return f === 'read' || (error instanceof ReplabError && errorTable[error.code].definite);
@@ -168,7 +176,6 @@ function describeFailure(error: unknown): { readonly node?: string; readonly err
 
 /** Creates the file with its first line already in it, so that several commands can do this at the same time. */
 function begin(path: string, about: Header & { readonly beganMs: number }): void {
-  if (existsSync(path)) return;
   const header = { schema: 'replab.history/1', ...about };
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, `${JSON.stringify(header)}\n`, { mode: 0o600 });

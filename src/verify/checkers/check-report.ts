@@ -126,11 +126,14 @@ export function checkHistory(
       .map((part) => ({ checker, ...part })),
   );
   const promisedBy = request.claims === null ? promisesOf(history) : null;
+  const lacksStart =
+    history.header.hadData === true && request.initial === undefined && mayUseOlderData(history.operations);
   const claims = asked.map(({ checker, subject, keys }) => {
     progress(`checking ${checker.name}`);
     const promise = promisedBy?.(checker.name) ?? null;
     const judged = promise?.inTheEnd === true ? inTheEnd(subject) : subject;
     const claim = { ...claimOf(checker, promise, judged, request.budgetMs, now), keys };
+    if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
     return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
   const outcomes = { ok: 0, fail: 0, info: 0 };
@@ -150,12 +153,31 @@ export function checkHistory(
     unjudged,
     heldAtFirst: held === undefined ? null : JSON.stringify(held),
     verdict:
-      verdict === 'valid' && (unjudged.length > 0 || isAcross(request.claims ?? [], parts))
+      verdict === 'valid' && (lacksStart || unjudged.length > 0 || isAcross(request.claims ?? [], parts))
         ? ('unknown' as const)
         : verdict,
     claims,
   };
   return { report, exported };
+}
+
+const olderDataClaim = {
+  verdict: 'unknown',
+  witness: null,
+  lost: null,
+  reason: 'the history lacks the values that --init and --setup gave to its keys',
+} as const;
+
+/** False only if the history has nothing but writes, deletes, and reads of its own values. */
+function mayUseOlderData(operations: readonly Operation[]): boolean {
+  const written = new Set(
+    operations.filter(({ f }) => f === 'write').map(({ key, input }) => JSON.stringify([key, input])),
+  );
+  return operations.some(({ f, key, output }) =>
+    f === 'read'
+      ? output !== null && !written.has(JSON.stringify([key, output]))
+      : f !== 'write' && f !== 'delete',
+  );
 }
 
 const tornClaim = {

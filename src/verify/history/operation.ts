@@ -85,6 +85,8 @@ export interface Header {
   readonly siblings?: boolean;
   /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */
   readonly dropsWrites?: boolean;
+  /** Keys may have had values before the history began, which it does not record. */
+  readonly hadData?: boolean;
   /** The history was written while it happened, so its last line may be torn. */
   readonly appended?: boolean;
 }

@@ -128,7 +128,7 @@ function headerOf(form: Form | undefined): Header | null {
   if (value['schema'] !== schema) {
     throw new HistoryMistake(line, `schema is ${shortText(value['schema'])}; expected ${schema}`);
   }
-  const { life, initial, model, siblings, dropsWrites, appended } = value;
+  const { life, initial, model, siblings, dropsWrites, hadData, appended } = value;
   const nodes = namesIn('nodes', value['nodes'], line);
   const claims = namesIn('claims', value['claims'], line);
   const setup = setupIn(value['setup'], line);
@@ -143,6 +143,7 @@ function headerOf(form: Form | undefined): Header | null {
     ...(claims === undefined ? {} : { claims }),
     ...(setup === undefined ? {} : { setup }),
     ...(siblings === true ? { siblings } : {}),
+    ...(hadData === true ? { hadData } : {}),
     ...(dropsWrites === true ? { dropsWrites } : {}),
     ...(appended === true ? { appended } : {}),
   };

@@ -6,7 +6,6 @@ import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/contr
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { ReplabError, userFileError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
@@ -166,14 +165,6 @@ async function writeOut(file: string, exported: string): Promise<void> {
   }
 }
 
-function warnOfBaseline(context: Context, dir: string): void {
-  const read = readRecord(dir);
-  if (read.type === 'record' && read.record.baseline?.life === read.record.life)
-    context.announce(
-      'The history may lack the writes of --init and --setup. A "value from nowhere" at one of their keys is no fault of the cluster.',
-    );
-}
-
 function codeOf(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? 'unknown error';
 }
@@ -196,7 +187,6 @@ async function withLogsNow(context: Context, file: string, history: string): Pro
       if (!history.endsWith('\n')) return history;
       const logs = await readLogRecords(cluster);
       if (readHeader(history)?.life !== cluster.life()) return history;
-      if (id === manualHistory) warnOfBaseline(context, cluster.dir);
       const nodes = [...new Set(logs.map(({ node }) => node))];
       const current = id === manualHistory && nodes.length > 0 ? replaceNodes(history, nodes) : history;
       return current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
