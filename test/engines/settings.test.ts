@@ -18,6 +18,7 @@ test.each([
   ['postgres', 'session_preload_libraries=a', 'a lab or an answer'],
   ['redis', 'loadmodule=a', 'a lab or an answer'],
   ['mariadb', 'plugin_load_add=a', 'a lab or an answer'],
+  ['mariadb', 'log_isam=a', 'a lab or an answer'],
   ['mariadb', 'language=../a', 'a lab or an answer'],
 ])('in a lab, %s refuses --config %s', async (engine, given, words) => {
   const spec = {

@@ -33,6 +33,8 @@ export interface SettingTable {
   /** `when` names the clusters that have the rows; null: all. */
   readonly groups: readonly { readonly when: string | null; readonly rows: readonly SettingRow[] }[];
   readonly reserved: readonly ReservedSettings[];
+  /** Settings that run a program, load code or name a file. A lab or an answer cannot give them. */
+  readonly unsafeInLabs: readonly RegExp[];
   /** The sign between the words of a name, if users write both `-` and `_`. */
   readonly separator?: '-' | '_';
   /** No two nodes can have the same value of these. */
@@ -50,6 +52,9 @@ export interface SettingTrial {
 
 /** The `ofNode` of a row whose value only the recipe or the control knows. */
 export const setElsewhere = (): undefined => undefined;
+
+/** The usual part of `unsafeInLabs`. The settings of a module have a dot, and may do anything. */
+export const sharedUnsafeNames = /command|cmd|librar|plugin|module|provider|debug|file(?!_size)|dir|path|\./;
 
 /** The reasons that all engines share. */
 export const sharedRows = {

@@ -201,7 +201,8 @@ function whyNotMade(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 
   if (!(error instanceof ReplabError) || !ofNodes.includes(error.code)) return error;
   const detail = error.code === 'not-ready' ? describeError(error).why : summarizeError(error);
   const room = roomIn(dirname(dir), neededKiB * spec.nodes.length);
-  return new ReplabError('not-ready', { cluster: spec.name, detail, ...room }, { cause: error });
+  const failed = error.code === 'node-failed' && { failedNode: String(error.facts.node) };
+  return new ReplabError('not-ready', { cluster: spec.name, detail, ...failed, ...room }, { cause: error });
 }
 
 /** The free space at `path`, if it is less than `enoughKiB`. Empty if there is enough, or if that is not known. */

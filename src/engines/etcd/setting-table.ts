@@ -4,6 +4,7 @@ import {
   setElsewhere,
   sharedReserves,
   sharedRows,
+  sharedUnsafeNames,
   type SettingRow,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
@@ -109,6 +110,7 @@ export function toEtcdFileValue(name: string, text: string): unknown {
 
 export const etcdSettingTable: SettingTable = {
   groups: [{ when: null, rows: etcdRows }],
+  unsafeInLabs: [sharedUnsafeNames],
   reserved: [
     { names: /^config-file$/, why: 'replab must see each setting', instead: 'a list in replab.yaml' },
     { names: /^(?:listen|socket|cipher)-|-file$|cert|tls|-san-|tracing/, ...sharedReserves.listeners },

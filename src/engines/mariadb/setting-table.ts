@@ -3,6 +3,7 @@ import {
   setElsewhere,
   sharedReserves,
   sharedRows,
+  sharedUnsafeNames,
   type SettingRow,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
@@ -138,6 +139,7 @@ export const mariaSettingTable: SettingTable = {
     { when: '--mode single-leader', rows: mariaLeaderRows },
     { when: '--mode multi-leader', rows: mariaMeshRows },
   ],
+  unsafeInLabs: [sharedUnsafeNames, /^(?:init|log_(?:isam|tc|ddl))/],
   reserved: [
     {
       names: /^(?:ssl|extra_port|skip_networking|require_secure_transport|wsrep_)/,

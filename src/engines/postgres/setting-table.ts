@@ -2,6 +2,7 @@ import {
   setElsewhere,
   sharedReserves,
   sharedRows,
+  sharedUnsafeNames,
   type SettingRow,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
@@ -180,6 +181,7 @@ export const pgSettingTable: SettingTable = {
     { when: '--log logical or --mode multi-leader', rows: pgLogicalRows },
     { when: '--mode multi-leader', rows: pgMeshRows },
   ],
+  unsafeInLabs: [sharedUnsafeNames],
   reserved: [
     { names: /^(?:ssl|bonjour)$/, ...sharedReserves.listeners },
     { names: /^(?:ident_file|external_pid_file)$/, ...sharedReserves.paths },

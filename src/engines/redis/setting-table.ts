@@ -1,6 +1,7 @@
 import {
   sharedReserves,
   sharedRows,
+  sharedUnsafeNames,
   type SettingRow,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
@@ -131,6 +132,7 @@ const lastLine = 'end-of-the-trial';
 
 export const redisSettingTable: SettingTable = {
   groups: [{ when: null, rows: redisServerRows }],
+  unsafeInLabs: [sharedUnsafeNames],
   reserved: [
     { names: /^(?:tls-|rdma-|unixsocket)/, ...sharedReserves.listeners },
     { names: /^(?:pidfile|dbfilename|appenddirname|appendfilename)$/, ...sharedReserves.paths },

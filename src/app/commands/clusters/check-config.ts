@@ -16,9 +16,6 @@ import type { ClusterSpec, ServerConfig } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
 import type { GivenConfig } from './config-option.ts';
 
-/** Settings that run a program, load code or name a file. A module, whose settings have a dot, may do any of that. */
-const reachesOut =
-  /command|cmd|librar|plugin|module|provider|^init|debug|file(?!_size)|dir|path|^log_(?:isam|tc|ddl)|\./;
 const plainValue = /^(?:[\w ,+-]|\.\d)*$/;
 
 /** Adds the values of `--config` to a specification. Throws `usage` if replab or the server refuses one. */
@@ -59,11 +56,11 @@ export async function addServerConfig(
 
 /** A server finds some mistakes only when it starts, such as a library that does not exist. */
 export function blameServerConfig(error: unknown): unknown {
-  const cause = error instanceof ReplabError ? error : null;
-  const detail = cause?.code === 'node-failed' ? summarizeError(cause) : String(cause?.facts.detail);
-  return /^Node \w+ did not start/.test(detail) && !('freeKiB' in cause!.facts)
-    ? usageError('up', `The cluster does not start with these values of --config. ${detail}`)
-    : error;
+  if (!(error instanceof ReplabError)) return error;
+  const { code, facts } = error;
+  if ((code !== 'node-failed' && !('failedNode' in facts)) || 'freeKiB' in facts) return error;
+  const detail = code === 'node-failed' ? summarizeError(error) : String(facts.detail);
+  return usageError('up', `The cluster does not start with these values of --config. ${detail}`);
 }
 
 function refuseEngine({ name, database }: Engine): ReplabError {
@@ -89,7 +86,7 @@ function findMistake(
     : table.reserved.find(({ names }) => names.test(name));
   if (owner !== undefined)
     return `replab owns this setting (${owner.why})${typeof owner.instead === 'string' ? `. Use ${owner.instead}` : ''}`;
-  if (!startsPrograms && (reachesOut.test(name) || !plainValue.test(value)))
+  if (!startsPrograms && (table.unsafeInLabs.some((names) => names.test(name)) || !plainValue.test(value)))
     return 'a lab or an answer can give only plain words and numbers, to settings that name no program and no file';
   return null;
 }

@@ -237,7 +237,7 @@ export const clusterErrors = {
     (f) =>
       `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the program that it runs; set REPLAB_ENGINE_PATH to use another one.`,
   ),
-  'not-ready': row<'freeKiB' | 'path'>(
+  'not-ready': row<'failedNode' | 'freeKiB' | 'path'>(
     refused,
     (f) => `Cluster ${f.cluster} did not become ready.`,
     (f) => detail(f, 'Some nodes did not answer or did not catch up in time.'),
