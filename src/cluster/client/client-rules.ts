@@ -102,6 +102,8 @@ interface RegionalRules {
   explain(snapshot: Snapshot, error: ReplabError): ErrorFacts<CauseFact | 'writer'> | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
+  /** What the field `behind` of a node counts. */
+  nameBehindUnit(snapshot: Snapshot): string;
   readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<VersionConflicts | HaltConflicts>;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];

@@ -127,7 +127,7 @@ async function warnOfOldData(
   const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
   const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;
-  return behind === 0 ? [] : [`it lacked ${count(behind, 'change')} just before`];
+  return behind === 0 ? [] : [`it lacked ${count(behind, regional.nameBehindUnit(fresh!))} just before`];
 }
 
 function oneValue(key: string, read: SessionRead, reader: Reader): DocumentResult {

@@ -35,6 +35,8 @@ export const lagCommand = defineCommand({
   run(context, { args: { nodes, time }, options }) {
     if (parseDuration(nodes) !== null && time === null)
       throw usageError('lag', `Name the nodes before the time, as in \`replab lag @followers ${nodes}\`.`);
+    if (time === '0' || parseDuration(time ?? '') === 0)
+      throw usageError('lag', 'A lag must be longer than 0. To end a lag, run `replab heal`.');
     return withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const target = chooseTarget(nodes, cluster, snapshot, context);

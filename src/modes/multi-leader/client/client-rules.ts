@@ -35,6 +35,7 @@ export const multiLeaderClient: ClientRules = {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,
     readConflicts: async (...asked) => (await import('./list-conflicts.ts')).readRegionConflicts(...asked),
+    nameBehindUnit: () => 'change',
     describeOutage(snapshot, word) {
       const region = withRegions(snapshot).regions.find(
         ({ name, nodes }) => name === word || nodes.includes(word),

@@ -25,6 +25,7 @@ export const meshClient: ClientRules = {
     ...regional,
     explain: () => null,
     readConflicts: async (...asked) => (await import('./conflicts.ts')).readMeshConflicts(...asked),
+    nameBehindUnit: (snapshot) => (snapshot as MeshSnapshot).unit,
     describeOutage: () => null,
     listGroups: ({ nodes }) => nodes.map((node) => [node]),
     expectsMessages: (snapshot, node, from) => regional.sendsTo(snapshot, from, node),
