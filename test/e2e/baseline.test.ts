@@ -35,10 +35,14 @@ describe('the baseline', { timeout: 120_000 }, () => {
   });
 
   test('check blames the cluster for a stale read, but not for a value of the baseline', async () => {
-    const { ok, say } = await cluster('--nodes', '2', '--setup', 'replab put a 7');
+    const setUnrecorded = String.raw`const s = net.connect(new URL(process.env.REDIS_URL).port, "127.0.0.1"); s.on("data", () => s.destroy()).write("SET c 5\r\n")`;
+    const setup = `replab put a 7 && "${process.execPath}" -e '${setUnrecorded}'`;
+    const { ok, say } = await cluster('--nodes', '2', '--setup', setup);
+    expect(await ok('get', 'c')).toMatch(/^5/);
+    expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'unknown' });
     for (const line of ['reset', 'isolate n2', 'put b 1', 'get b --read n2']) await ok(...line.split(' '));
     expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'violated' });
-    for (const line of ['reset', 'get a']) await ok(...line.split(' '));
+    for (const line of ['reset', 'get a', 'put a 7']) await ok(...line.split(' '));
     expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'unknown' });
   });
 

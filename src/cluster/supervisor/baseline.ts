@@ -1,6 +1,7 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods } from '../control/message.ts';
-import { makePrivateDir, paths, removeTree } from '../control/state-dir.ts';
+import { makePrivateDir, manualHistory, paths, removeTree } from '../control/state-dir.ts';
 import type { BaselineControl } from '../servers/baseline-control.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
 import { within } from '../servers/server-prober.ts';
@@ -32,11 +33,21 @@ export async function saveBaseline(
   else await fillSaved(cluster, first.id, (to) => control.exportTo!(to));
   const saved = control?.exportTo === undefined ? nodes : [first];
   const fingerprints = await readFingerprints(cluster);
+  markManualHistory(dir);
   const { life, spec } = record.now;
   record.change({
     baseline: { nodes: saved.map(({ id }) => id), regions: spec.regions?.of ?? {}, fingerprints, life },
   });
   return { changed: true, event: events.append(null, 'baseline-saved') };
+}
+
+/** A `put` in `--setup` has begun this history, which lacks the writes of `--init` and of other clients. */
+function markManualHistory(dir: string): void {
+  const path = paths.history(dir, manualHistory);
+  if (!existsSync(path)) return;
+  const mark = (header: string): string =>
+    JSON.stringify({ ...(JSON.parse(header) as object), hadData: true });
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/^.+/, mark));
 }
 
 async function copyDisks(cluster: RunningCluster, progress: Progress): Promise<void> {

@@ -168,14 +168,17 @@ const olderDataClaim = {
   reason: 'the history lacks the values that --init and --setup gave to its keys',
 } as const;
 
-/** False only if the history has nothing but writes, deletes, and reads of its own values. */
+/** False only if the history has nothing but writes, deletes, and reads of values that it had written before. */
 function mayUseOlderData(operations: readonly Operation[]): boolean {
-  const written = new Set(
-    operations.filter(({ f }) => f === 'write').map(({ key, input }) => JSON.stringify([key, input])),
+  const firstWrites = new Map(
+    operations
+      .filter(({ f, outcome }) => f === 'write' && outcome !== 'fail')
+      .toReversed()
+      .map(({ key, input, start }) => [JSON.stringify([key, input]), start]),
   );
-  return operations.some(({ f, key, output }) =>
+  return operations.some(({ f, key, output, end }) =>
     f === 'read'
-      ? output !== null && !written.has(JSON.stringify([key, output]))
+      ? output !== null && (firstWrites.get(JSON.stringify([key, output])) ?? Infinity) > end
       : f !== 'write' && f !== 'delete',
   );
 }
