@@ -28,6 +28,8 @@ export interface ClusterSpec {
   /** If it is absent, there is no distance between any places. */
   readonly regions?: Regions;
   readonly config?: ServerConfig;
+  /** The last `--lag` that a start was given. */
+  readonly lagMs?: number;
 }
 
 export const clusterNamePattern = /^[a-z0-9][a-z0-9._-]{0,62}$/;

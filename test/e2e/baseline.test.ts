@@ -46,6 +46,19 @@ describe('the baseline', { timeout: 120_000 }, () => {
     expect((await say(['check', 'manual'])).document).toMatchObject({ verdict: 'unknown' });
   });
 
+  test('kept data keep --lag until a start turns it off', async () => {
+    const { ok, json } = await cluster('--nodes', '1', '--lag', '2s');
+    for (const [flags, faults] of [
+      [[], [{ text: 'lag @followers 2s' }]],
+      [['--lag', '0'], []],
+      [[], []],
+    ] as const) {
+      await ok('down', '--keep');
+      await ok('up', ...flags);
+      expect(await json('status')).toMatchObject({ faults });
+    }
+  });
+
   test('a start that fails leaves no cluster', async () => {
     const { run, json } = shell();
     for (const [flag, value, cause] of [

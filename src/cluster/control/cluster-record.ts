@@ -251,6 +251,7 @@ const storedSpec = v.object({
   shards: v.optional(jsonCount),
   options: jsonObject,
   config: v.optional(jsonRecord(v.string())),
+  lagMs: v.optional(jsonCount),
   regions: v.optional(v.object({ of: jsonRecord(v.string()), latencyMs: jsonRecord(jsonRecord(latency)) })),
 });
 

@@ -179,6 +179,7 @@ function takenOver(
             ...kept,
             options: renewKeptOptions(kind.face, kept.options, spec.options),
             ...(spec.config && { config: spec.config }),
+            ...(spec.lagMs !== undefined && { lagMs: spec.lagMs }),
           },
     formats: lineFormats,
     mark: newMark(),

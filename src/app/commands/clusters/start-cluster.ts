@@ -24,7 +24,7 @@ import { requireInstallation } from '../../../cluster/servers/require-engine.ts'
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
-import { startLag } from './start-lag.ts';
+import { addLag, startLag } from './start-lag.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -67,7 +67,7 @@ export async function startCluster(
   const launched = await launchCluster({
     root: context.root,
     name,
-    spec,
+    spec: options.lag === null ? spec : addLag(spec ?? kept!.spec, options.lag),
     engine: kind.engine,
     bound: true,
     address: { behaviour: options.address ?? undefined, port: options.port ?? undefined },
@@ -81,7 +81,7 @@ export async function startCluster(
     const set = await withSettings(context, launched, given);
     const snapshot = (await makeBaseline?.(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
-    const lagged = await startLag(context, launched.client, kind, options.lag);
+    const lagged = await startLag(context, launched.client, kind, launched.spec);
     return { ...launched, snapshot: lagged ?? snapshot, kind, verified };
   } catch (error) {
     await endStarted(context, launched);

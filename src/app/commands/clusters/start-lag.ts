@@ -3,6 +3,7 @@ import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { longestLagMs } from '../../../faults/lag.ts';
 import { exactDuration, parseDuration } from '../../../lib/duration.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
 import { text, UsageError } from '../params.ts';
 import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
@@ -17,9 +18,13 @@ export const lagOption = text(
   },
 );
 
-/** `--lag 0` turns off the lag of replab.yaml. */
+/** `--lag 0` turns off the lag of replab.yaml or of kept data. */
 export function readLagMs(given: string | null): number | null {
   return given === null || given === '0' || given === 'none' ? 0 : parseDuration(given);
+}
+
+export function addLag(spec: ClusterSpec, given: string): ClusterSpec {
+  return { ...spec, lagMs: Math.ceil(readLagMs(given)!) };
 }
 
 /** Returns a snapshot with the lag; null if none is asked for. Without a single leader, every node is late. */
@@ -27,9 +32,8 @@ export async function startLag(
   { signal, progress, announce }: Context,
   client: ControlClient,
   { face }: ClusterKind,
-  given: string | null,
+  { lagMs: delayMs = 0 }: ClusterSpec,
 ): Promise<Snapshot | null> {
-  const delayMs = Math.ceil(readLagMs(given)!);
   if (delayMs === 0) return null;
   progress('beginning the lag');
   const fault = { kind: 'lag', target: 'leader' in face.roles ? '@followers' : '@all', delayMs } as const;

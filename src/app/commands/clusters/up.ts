@@ -28,7 +28,7 @@ export const upCommand = defineCommand({
     'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
     presetsNote,
     ...modePresetNotes,
-    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, --config, --port and --sql-time-limit. Faults do not return, so give --lag again.',
+    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, --config, --port, --lag and --sql-time-limit.',
   ],
   args: {},
   takesModeOptions: true,
