@@ -22,6 +22,8 @@ export interface WriteSituation {
   /** The other nodes that have a process, and those of them that can confirm a write of `node`. */
   readonly alive: readonly NodeId[];
   readonly reached: readonly NodeId[];
+  /** Those whose heartbeats arrive. A paused lag holds back writes, and does not stop these. */
+  readonly heard: readonly NodeId[];
   readonly options: ModeOptions;
   /** The last known fields of the leader; may be empty. */
   readonly replica: ShownReplica;

@@ -7,6 +7,7 @@ export function findLeaderObstacle({
   members,
   alive,
   reached,
+  heard,
   options,
   replica,
 }: WriteSituation): WriteObstacle | null {
@@ -16,7 +17,7 @@ export function findLeaderObstacle({
   if ('min-replicas' in options) {
     const least = Number(options['min-replicas']);
     const afterMs = alive.length < least ? 0 : electionTimeoutMs;
-    return reached.length < least ? { why: 'too few followers', afterMs } : null;
+    return heard.length < least ? { why: 'too few followers', afterMs } : null;
   }
   const needed = copiesRequired(sync, members.length);
   if (reached.length >= needed.count && [null, node, ...reached].includes(needed.node)) return null;

@@ -7,10 +7,10 @@ import type { ClusterSpec } from '../../../../src/model/spec.ts';
 type Step = readonly [name: string, node: string | null, fields?: ClusterEvent['fields']];
 
 /** The steps are a second apart, and the run ends at 10 s. */
-function replay(options: object, steps: readonly Step[], address = 'close') {
+function replay(options: object, steps: readonly Step[], address = 'close', engine = 'postgres') {
   const nodes = ['n1', 'n2'];
   const spec = {
-    engine: 'postgres',
+    engine,
     mode: 'single-leader',
     nodes,
     shards: 1,
@@ -64,6 +64,13 @@ test.each<[string, object, readonly Step[]]>([
       .stops.map(({ why, fromMs, toMs }) => `${why} ${fromMs}-${toMs}`)
       .join(),
   ).toBe(expected);
+});
+
+test('--min-replicas misses a follower that is cut off, but not one whose lag is paused', () => {
+  const listStops = (text: string) =>
+    replay({ 'min-replicas': '1' }, fault(text).slice(0, 1), 'close', 'redis').stops;
+  expect(listStops('isolate n2')).toMatchObject([{ why: 'too few followers' }]);
+  expect(listStops('lag n2 --pause')).toEqual([]);
 });
 
 test('a stale address counts from the promotion until it moves, or until a reset or the end', () => {

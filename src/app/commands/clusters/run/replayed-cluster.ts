@@ -138,14 +138,22 @@ export class ReplayedCluster {
     const isHeld = (id: NodeId): boolean =>
       lagHoldsAnswers && findLag(this.#faults, id, true)?.params.delayMs === null;
     const alive = members.filter((id) => id !== node && this.states.get(id) !== 'killed');
-    const reached = alive.filter(
+    const heard = alive.filter(
       (id) =>
         this.states.get(id) === 'running' &&
         !isFull(id) &&
-        !isHeld(id) &&
         cutBy(node, id).length + cutBy(id, node).length === 0,
     );
-    const situation = { node, members, alive, reached, options: this.#options, replica: this.#replica };
+    const reached = heard.filter((id) => !isHeld(id));
+    const situation = {
+      node,
+      members,
+      alive,
+      heard,
+      reached,
+      options: this.#options,
+      replica: this.#replica,
+    };
     return this.#face.fields.page.findWriteObstacle?.(situation) ?? null;
   }
 }
