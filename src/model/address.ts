@@ -17,8 +17,10 @@ export interface AddressConnections {
   readonly openedToReplicas: number;
   /** The address has reset them, because their leader was replaced. */
   readonly closed: number;
-  /** They stayed open when their leader was replaced. */
+  /** They stayed open when their leader was replaced, or at an old leader when the stale address moved on. */
   readonly stayed: number;
+  /** Those of `stayed` that were still open when the address had moved on. */
+  readonly stuck: number;
   /** They were opened to a leader that had already been replaced. */
   readonly sentToOldLeader: number;
   readonly silenced: number;
@@ -31,6 +33,7 @@ export const noAddressConnections: AddressConnections = {
   openedToReplicas: 0,
   closed: 0,
   stayed: 0,
+  stuck: 0,
   sentToOldLeader: 0,
   silenced: 0,
   atOldLeader: 0,

@@ -28,8 +28,8 @@ interface Waiting extends Guest {
 
 interface Routed {
   readonly node: NodeId;
-  /** It has been counted as a connection at an old leader. */
-  isCounted: boolean;
+  /** The last count that includes it. */
+  counted: 'opened' | 'sentToOldLeader' | 'stayed' | 'stuck';
 }
 
 /**
@@ -111,14 +111,19 @@ export class Entrance {
 
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
     if (this.#route.old === 'silent') return this.#silence(connection);
-    if (this.#route.old === 'stale') {
-      if (!routed.isCounted) this.#counts.stayed += 1;
-      routed.isCounted = true;
-      return;
-    }
+    if (this.#route.old === 'stale') return this.#countStay(routed);
     this.#counts.closed += 1;
     this.#routed.delete(connection);
     connection.reset();
+  }
+
+  /** While the address names the old leader, even a correct pool connects there again. That is no stay yet. */
+  #countStay(routed: Routed): void {
+    const hasMoved = this.#route.pinned?.node !== routed.node;
+    if (routed.counted === 'stuck' || (routed.counted === 'sentToOldLeader' && !hasMoved)) return;
+    if (routed.counted !== 'stayed') this.#counts.stayed += 1;
+    if (hasMoved) this.#counts.stuck += 1;
+    routed.counted = hasMoved ? 'stuck' : 'stayed';
   }
 
   /** Holds the client's socket until the client gives up. */
@@ -155,9 +160,13 @@ export class Entrance {
 
   #passSocket(socket: Socket, link: Link): void {
     const connection = link.accept(socket.resume());
-    const isCounted = this.#isOld(link.id.to);
-    if (isCounted) this.#counts.sentToOldLeader += 1;
-    this.#routed.set(connection, { node: link.id.to, isCounted });
+    const isOld = this.#isOld(link.id.to);
+    const routed: Routed = { node: link.id.to, counted: isOld ? 'sentToOldLeader' : 'opened' };
+    if (isOld) {
+      this.#counts.sentToOldLeader += 1;
+      this.#countStay(routed);
+    }
+    this.#routed.set(connection, routed);
     socket.once('close', () => this.#routed.delete(connection));
   }
 

@@ -48,13 +48,20 @@ test.for([
     await ok('switchover');
     await ok('wait', 'caught-up');
     await expect(writeAtOld()).rejects.toMatchObject(error);
+    expect(await json('status')).toMatchObject({ addressConnections: { stayed, stuck: 0 } });
 
     await ok('set', 'address=stale:0s');
     await clients[engine](url)();
     await expect(writeAtOld()).rejects.toMatchObject(error);
     await expect(clients[engine]((await ok('url', '--replicas')).trim())()).rejects.toMatchObject(error);
     expect(await json('status')).toMatchObject({
-      addressConnections: { stayed, sentToOldLeader: 1 - stayed, atOldLeader: 1, openedToReplicas: 1 },
+      addressConnections: {
+        stayed: 1,
+        stuck: 1,
+        sentToOldLeader: 1 - stayed,
+        atOldLeader: 1,
+        openedToReplicas: 1,
+      },
     });
   },
 );

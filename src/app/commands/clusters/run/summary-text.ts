@@ -72,11 +72,12 @@ function describeConnections(
   { connections, dropped, address }: ProgramSummary,
   style: Style,
 ): readonly string[] {
-  const { opened, openedToReplicas, stayed, sentToOldLeader, silenced } = connections;
+  const { opened, openedToReplicas, stayed, stuck, sentToOldLeader, silenced } = connections;
   if (opened + openedToReplicas === 0)
     return [style.caution('the program never connected to the cluster address or REPLICA_URL')];
   const old = [
     ...(stayed > 0 ? [`${stayed} stayed at an old leader`] : []),
+    ...(stuck > 0 ? [`${stuck} even after the address had moved on`] : []),
     ...(sentToOldLeader > 0 ? [`${count(sentToOldLeader, 'new one')} went to an old leader`] : []),
     ...(silenced > 0 ? [`${silenced} went silent at an old leader`] : []),
   ];
