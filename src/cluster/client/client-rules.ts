@@ -102,7 +102,7 @@ interface RegionalRules {
   explain(snapshot: Snapshot, error: ReplabError): ErrorFacts<CauseFact | 'writer'> | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
-  /** What the field `behind` of a node counts. */
+  /** The unit of the field `behind` of a node. */
   nameBehindUnit(snapshot: Snapshot): string;
   readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<VersionConflicts | HaltConflicts>;
   /** The nodes of each region. */
