@@ -1,5 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -32,6 +33,18 @@ describe('the baseline', { timeout: 120_000 }, () => {
     expect(await json('reset')).toMatchObject({ baseline: true, leaders: [{ node: 'n1' }] });
     expect(await valueOf(replab, 'sql', 'select id from t', '--read', 'n2')).toBe(7);
     expect(await json('status')).toMatchObject({ options: { sync: 'none' }, addressBehaviour: 'close' });
+  });
+
+  test('comes from the SQL files of a folder, in the order of their names', async () => {
+    const folder = tempDir();
+    const replab = shell();
+    const up = ['up', '--nodes', '1', '--init', folder] as const;
+    writeFileSync(join(folder, '03.sh'), 'exit 1');
+    expect((await replab.run(up)).stderr).toContain('has no .sql');
+    writeFileSync(join(folder, '02.sql.gz'), gzipSync('insert into t values (7);'));
+    writeFileSync(join(folder, '01.sql'), 'create table t (id integer primary key);');
+    expect((await replab.run(up)).stderr).toContain('03.sh');
+    expect(await valueOf(replab, 'sql', 'select id from t')).toBe(7);
   });
 
   test('check blames the cluster for a stale read, but not for a value of the baseline', async () => {

@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
@@ -13,6 +15,34 @@ import {
   type DumpFile,
 } from '../shared/dump-file.ts';
 import { nameInput, readInput } from '../shared/input.ts';
+
+/** A folder stands for its SQL files in the order of their names, as docker-entrypoint-initdb.d does. */
+export async function listInitFiles(context: Context, path: string): Promise<readonly string[]> {
+  // If the path cannot be read at all, `readInitFile` says why.
+  const names = path === '-' ? null : await readdir(path).catch(() => null);
+  if (names === null) return [path];
+  const paths = names
+    .filter((name) => !name.startsWith('.'))
+    .toSorted()
+    .map((name) => join(path, name));
+  const { sql = [], other = [] } = Object.groupBy(paths, (one) =>
+    /\.sql(?:\.gz)?$/.test(one) ? 'sql' : 'other',
+  );
+  if (sql.length === 0)
+    throw usageError(
+      'up',
+      escapeControls(
+        `The folder ${path} has no .sql or .sql.gz file. Name other files with one --init each.`,
+      ),
+    );
+  for (const one of other) {
+    const advice = one.endsWith('.sh') ? ' Run a script with --setup.' : '';
+    context.announce(
+      escapeControls(`warning: --init skips ${one}, which is not a .sql or .sql.gz file.${advice}`),
+    );
+  }
+  return sql;
+}
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
 export async function readInitFile(context: Context, path: string, kind: ClusterKind): Promise<DumpFile> {

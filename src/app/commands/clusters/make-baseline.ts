@@ -8,7 +8,7 @@ import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import type { DumpFile } from '../shared/dump-file.ts';
-import { loadInitFile, readInitFile } from './init-file.ts';
+import { listInitFiles, loadInitFile, readInitFile } from './init-file.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './user-program.ts';
 
@@ -38,7 +38,9 @@ export async function planBaseline(
     };
   }
   const files: DumpFile[] = [];
-  for (const path of init) files.push(await readInitFile(context, path, kind));
+  for (const given of init)
+    for (const path of await listInitFiles(context, given))
+      files.push(await readInitFile(context, path, kind));
   return async (name) => {
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
