@@ -119,10 +119,10 @@ test.for([
 for (const [engine, line, printed] of [
   [
     'postgres',
-    'psql -Atc "select pg_is_in_recovery()"; psql "$REPLICA_URL" -Atc "select pg_is_in_recovery()"',
-    'f\nt\n',
+    'replab put x 1 >&2 && psql -Atc "select current_database(), pg_table_is_visible(oid) from pg_class where relname = \'replab_kv\'"; psql "$REPLICA_URL" -Atc "select pg_is_in_recovery()"',
+    'app|f\nt\n',
   ],
-  ['mariadb', 'mariadb -Ne "select database(), @@read_only + 0"', 'replab\t0\n'],
+  ['mariadb', 'mariadb -Ne "select database(), @@read_only + 0; show tables"', 'app\t0\n'],
   [
     'redis',
     'for url in $REDIS_URL $REPLICA_URL; do redis-cli -u $url role | head -1; done',

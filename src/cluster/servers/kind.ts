@@ -49,7 +49,13 @@ export interface Engine {
   readonly checksClientEpochs?: true;
   readonly sql: SqlDialect;
   /** The values of `--database`. Absent if the engine has only one space of keys. */
-  readonly databaseNames?: { readonly pattern: RegExp; readonly expected: string; readonly fallback: string };
+  readonly databaseNames?: {
+    readonly pattern: RegExp;
+    readonly expected: string;
+    readonly fallback: string;
+    /** The default for a user's own program or data, if `fallback` shows a table of replab. */
+    readonly forPrograms?: string;
+  };
   readonly variables: ClientVariables;
   readonly urlForms?: UrlForms;
   /** The dropped changes that `lost` and `run` can name after a failover. */

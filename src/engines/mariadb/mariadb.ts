@@ -71,6 +71,7 @@ export const mariadbEngine = defineServerEngine({
     expected:
       'a name of at most 63 letters, digits, dashes and underscores that the server does not use itself',
     fallback: 'replab',
+    forPrograms: 'app',
   },
   login: { user: 'replab', database: 'replab' },
   urlForms: { jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },

@@ -157,18 +157,13 @@ export async function initPgData(node: ServerNode, more: readonly string[] = [])
 }
 
 /**
- * Creates replab's objects in the database of clients. In a database of the user, the schema `public` stays empty,
- * because some tools for migrations refuse to begin otherwise.
+ * Creates replab's objects in the database of clients. In a database of the user, they stay off the search path,
+ * because tools for migrations drop a table that they do not know, or refuse to begin.
  */
 export function listPgHomeStatements(home: string): readonly string[] {
   return [
     'create schema if not exists replab',
-    ...(home === 'postgres'
-      ? [pgKeyTable]
-      : [
-          pgKeyTable.replace('replab_kv', 'replab.replab_kv'),
-          `alter database ${quoteName(home)} set search_path = "$user", public, replab`,
-        ]),
+    home === 'postgres' ? pgKeyTable : pgKeyTable.replace('replab_kv', 'replab.replab_kv'),
     "do $$ begin if exists (select from pg_available_extensions where name = 'pg_walinspect') then create extension if not exists pg_walinspect schema replab; end if; end $$",
   ];
 }

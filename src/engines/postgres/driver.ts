@@ -112,7 +112,7 @@ class PostgresDriver implements Driver {
   async createKeyTable(): Promise<void> {
     // Even with IF NOT EXISTS, PostgreSQL demands the right to create tables.
     const [found] = await this.#connection.query(`select to_regclass('${pgKeyTableName}') as name`);
-    if (found!['name'] === null) await this.#connection.query(pgKeyTable);
+    if (found!['name'] === null && !this.#facts.hidesKeys) await this.#connection.query(pgKeyTable);
   }
 
   isOpen(): boolean {
@@ -129,8 +129,12 @@ class PostgresDriver implements Driver {
     timeoutMs: number | null,
   ): Promise<DriverOutcome> {
     const { sql, read } = planPgKeys(op);
+    const opening = [
+      'begin isolation level read committed',
+      ...(this.#facts.hidesKeys ? ['set local search_path = replab'] : []),
+    ];
     for (;;) {
-      const end = await this.#commit(`begin isolation level read committed; ${sql}`, timeoutMs, (error) =>
+      const end = await this.#commit([...opening, sql].join('; '), timeoutMs, (error) =>
         error.code === missingTable
           ? refuse(
               'unsupported',
@@ -139,7 +143,7 @@ class PostgresDriver implements Driver {
           : refuse(keyRefusals[error.code ?? ''] ?? 'sql-error', error.message),
       );
       if (end.type !== 'ok') return end;
-      const result = read(end.results.slice(1));
+      const result = read(end.results.slice(opening.length));
       if (result !== null) return typeof result === 'string' ? refuse(result) : succeed(end, result);
     }
   }

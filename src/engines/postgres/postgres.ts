@@ -15,6 +15,7 @@ export const postgresEngine = defineServerEngine({
     expected:
       'a name of at most 63 letters, digits, dashes and underscores that the server does not use itself',
     fallback: 'postgres',
+    forPrograms: 'app',
   },
   login: { user: 'postgres', database: 'postgres' },
   urlForms: {

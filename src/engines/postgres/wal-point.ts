@@ -15,6 +15,8 @@ export interface PgFacts {
   readonly checksClients: boolean;
   /** The server follows by logical replication, so its log points are in the WAL of the publisher. */
   readonly isSubscriber: boolean;
+  /** The table of keys is in the schema `replab`, which the search path lacks. */
+  readonly hidesKeys: boolean;
 }
 
 /** The columns of `selectPgPoint`. */
@@ -40,11 +42,14 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
     pg_size_bytes(current_setting('wal_segment_size')) as segment,
     extract(epoch from current_setting('statement_timeout')::interval) as timeout,
     current_setting('server_version_num') as version,
+    to_regclass('replab_kv') is null and exists (select from pg_class
+      where relname = 'replab_kv' and relnamespace = to_regnamespace('replab')) as hides,
     has_function_privilege('pg_ls_waldir()', 'execute') as lists,
     has_function_privilege('pg_read_file(text)', 'execute') as reads from pg_control_system()`);
   const facts = {
     system: row!['role'] === null ? row!['system']! : logicalSystem,
     isSubscriber: row!['role'] === 'subscriber',
+    hidesKeys: row!['hides'] === 't',
     segmentBytes: Number(row!['segment']),
     statementLimitMs: 1000 * Number(row!['timeout']) || Infinity,
     checksClients: Number(row!['version']) >= 150_000,

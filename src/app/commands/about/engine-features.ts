@@ -17,7 +17,12 @@ export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] 
   const lags = listLaggings(modes);
   return [
     offer('--init', dumps?.what, 'it has no files of statements; use --setup'),
-    offer('--database', names && `${names.expected} (default ${names.fallback})`, 'it has one space of keys'),
+    offer(
+      '--database',
+      names &&
+        `${names.expected} (default ${names.fallback}${names.forPrograms === undefined ? '' : `; ${names.forPrograms} with run, --init or --setup`})`,
+      'it has one space of keys',
+    ),
     offer(
       '--config',
       database?.loadSettingTable && 'a setting of the server, for all nodes or one',

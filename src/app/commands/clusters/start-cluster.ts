@@ -44,6 +44,7 @@ export async function startCluster(
   context: Context,
   name: string,
   options: StartValues,
+  isForProgram: boolean = asksForBaseline(options),
 ): Promise<StartedCluster> {
   const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
   const read = readRecord(clusterDir(context.root, name));
@@ -53,7 +54,9 @@ export async function startCluster(
   const kind = await chooseKind(name, options, kept?.spec ?? null);
   const preset = expandPreset(options.preset, kind, 'up');
   const given = { ...preset, ...pickModeOptions(options) };
-  const { nodes, durability, shards, regions, latency, database } = options;
+  const { nodes, durability, shards, regions, latency } = options;
+  const usual = isForProgram && kept === null ? kind.engine.databaseNames?.forPrograms : undefined;
+  const database = options.database ?? usual ?? null;
   const asked = { database, nodes, durability, shards, regions, latency };
   const plain = await specOf(context, { name, ...kind }, kept, asked, given);
   checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);

@@ -54,7 +54,10 @@ export const startOptions = {
     text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
   ),
   ...addressOptions,
-  database: text('NAME', 'the database that clients get; on Redis, its number'),
+  database: text(
+    'NAME',
+    'the database that clients get: app with run, --init or --setup; on Redis, its number',
+  ),
   init: repeated(
     withCompletion(files, text('FILE', 'load a schema or a dump; `reset` returns to these data')),
   ),

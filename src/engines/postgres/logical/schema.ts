@@ -43,7 +43,8 @@ const shown = `create function replab.shown(subscription oid) returns pg_lsn lan
   end $$`;
 
 /** A table from single-user mode has the OID of a system table, and no publication has it. It is still empty then. */
-export const publishKeyTable = `do $$ begin if not pg_relation_is_publishable(to_regclass('replab_kv')) then
+export const publishKeyTable = `do $$ begin perform set_config('search_path', 'public, replab', true);
+  if not pg_relation_is_publishable(to_regclass('replab_kv')) then
   perform set_config('search_path', relnamespace::regnamespace::text, true) from pg_class where oid = to_regclass('replab_kv');
   drop table replab_kv; ${pgKeyTable}; alter table replab_kv owner to postgres; end if; end $$`;
 

@@ -112,7 +112,7 @@ async function checkRun(context: Context, program: string, options: RunValues): 
 /** The user's files and set-up can hang too. Without them, a start has its own limits. */
 async function startInTime(context: Context, name: string, options: RunValues): Promise<StartedCluster> {
   const { timeout } = options;
-  if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options);
+  if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options, true);
   const late = new AbortController();
   const error = new ReplabError('timeout', { what: 'The set-up', ...describeLimit(timeout) });
   const timer = setTimeout(() => late.abort(error), timeout);
@@ -193,7 +193,9 @@ async function writePage(context: Context, file: string, head: Partial<PageRun>)
   context.progress('writing the page');
   const found = { dir: clusterDir(context.root, context.cluster!), load: null };
   const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
-  await writeReportFile('run', file, [{ ...run, ...head }], null);
+  // A suite resets before each test, and the page would open on the empty time before the first one.
+  const timelines = run.timelines.map((one) => ({ ...one, scenes: [] }));
+  await writeReportFile('run', file, [{ ...run, ...head, timelines }], null);
 }
 
 function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly tone: 'good' | 'bad' } {
