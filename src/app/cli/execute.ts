@@ -156,7 +156,7 @@ class Line {
     this.output = { ...this.output, chance };
     this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
     const progress = this.host.progress(!this.output.quiet && !this.output.json);
-    if (file !== null && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
+    if (file?.sentence && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
     try {
       return await this.runInput(command, input, timeoutMs, chance, progress);
     } catch (error) {

@@ -16,7 +16,7 @@ import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.t
 export interface UsedOptionsFile {
   /** The command line, with the options of the file before those that the user typed. */
   readonly parsed: ParsedCommand;
-  /** Tells the user what came from the file. */
+  /** Tells the user what came from the file; empty if nothing did. */
   readonly sentence: string;
   /** Adds the line of the file to an error about one of its options, which only the command could find. */
   locate(error: ReplabError): ReplabError;
@@ -41,10 +41,7 @@ export async function applyOptionsFile(
   const names = [...new Set(used.map(({ name }) => name))];
   return {
     parsed: parseWords(command, [...used.flatMap(({ words }) => words), ...typed.words]),
-    sentence:
-      names.length === 0
-        ? `replab has read ${path}, and takes no option from it.`
-        : `replab takes these options from ${path}: ${names.join(', ')}.`,
+    sentence: names.length === 0 ? '' : `replab takes these options from ${path}: ${names.join(', ')}.`,
     locate: (error) => locateError(error, path, used),
   };
 }
