@@ -73,6 +73,14 @@ test('--min-replicas misses a follower that is cut off, but not one whose lag is
   expect(listStops('lag n2 --pause')).toEqual([]);
 });
 
+test('writes depend on a lag only if they need the late node to apply them', () => {
+  expect(replay({ sync: '1', ack: 'applied' }, fault('lag n2 1m'))).toMatchObject({
+    stops: [],
+    lateWritesMs: 1000,
+  });
+  expect(replay({ sync: '1' }, fault('lag n2 1m')).lateWritesMs).toBe(0);
+});
+
 test('a stale address counts from the promotion until it moves, or until a reset or the end', () => {
   expect(replay({}, failover, 'stale:3s').staleAddressMs).toBe(3000);
   expect(replay({}, failover, 'stale:30s').staleAddressMs).toBe(8000);

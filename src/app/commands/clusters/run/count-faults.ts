@@ -30,12 +30,17 @@ export function countFaults(
   /** The shards that have got a leader since then. Only built-in nodes have an event for the first one, with `at`. */
   let led: Set<unknown> | null = null;
   let order: ClusterEvent | null = null;
+  let justStopped: string | null = null;
   let isAfterReset = false;
   let hasNewLeader = false;
   for (const event of events) {
     const { name, node, fields } = event;
     if (isRestartingReset(event)) [started, led] = [new Set(), new Set()];
     if (name === 'started' || name === 'node-added') started?.add(node);
+    // `restart` has no event of its own.
+    if (name === 'started' && node === justStopped && texts.at(-1) === `stop ${node}`)
+      texts.splice(-1, 1, `stop and start ${node}`);
+    if (name === 'stopped' || name === 'reset') justStopped = started?.has(node) === false ? null : node;
     // A reset puts `--lag` into force again.
     if (isAfterReset && inForce.some(({ text }) => text === fields['text'])) continue;
     isAfterReset ||= name === 'reset';

@@ -124,7 +124,15 @@ export class ReplayedCluster {
     return { why: this.#isHandingOver ? 'switchover' : 'no leader' };
   }
 
-  #findObstacleAt(node: NodeId): WriteObstacle | null {
+  /** Writes succeed, but only with the confirmation of a node that lags. */
+  waitsForLag(): boolean {
+    const [leader] = this.listLeaders();
+    return (
+      leader !== undefined && this.findObstacle() === null && this.#findObstacleAt(leader, true) !== null
+    );
+  }
+
+  #findObstacleAt(node: NodeId, withoutLate = false): WriteObstacle | null {
     const members = this.#members;
     const { cutBy } = (this.#links ??= connectivityUnder(members, this.#faults, this.#spec.engine));
     const answers = judgeFlow(this.#faults, { from: clientPlace, to: node, direction: 'back' });
@@ -135,8 +143,10 @@ export class ReplayedCluster {
       );
     if (isFull(node)) return { why: 'disk full' };
     const lagHoldsAnswers = this.#lagging(this.#options).by === 'link' || this.#options['ack'] === 'applied';
-    const isHeld = (id: NodeId): boolean =>
-      lagHoldsAnswers && findLag(this.#faults, id, true)?.params.delayMs === null;
+    const isHeld = (id: NodeId): boolean => {
+      const lag = findLag(this.#faults, id, true);
+      return lagHoldsAnswers && lag !== null && (withoutLate || lag.params.delayMs === null);
+    };
     const alive = members.filter((id) => id !== node && this.states.get(id) !== 'killed');
     const heard = alive.filter(
       (id) =>

@@ -12,12 +12,17 @@ const width = 80 - labelWidth;
 const most = { faults: 12, rows: 8 };
 
 export function describeRun(summary: ProgramSummary, style: Style): string {
-  const { faults, resets, noWrites, staleAddressMs, dropped, gaps } = summary;
+  const { faults, resets, noWrites, staleAddressMs, lateWritesMs, dropped, gaps } = summary;
   const drops = describeDrops(dropped ?? [], most.rows, width, style);
   const parts = {
     faults: foldList([...listFaults(faults), ...(resets > 0 ? [`with ${count(resets, 'reset')}`] : [])]),
     writes: [
-      ...(faults.length > 0 || noWrites.times > 0 ? describeStops(noWrites, style) : []),
+      ...((faults.length > 0 && lateWritesMs === 0) || noWrites.times > 0
+        ? describeStops(noWrites, style)
+        : []),
+      ...(lateWritesMs > 0
+        ? [style.caution(`depended on a lagging node for ${formatDuration(lateWritesMs)}`)]
+        : []),
       ...(staleAddressMs > 0
         ? [style.caution(`the stale address led to an old leader for ${formatDuration(staleAddressMs)}`)]
         : []),

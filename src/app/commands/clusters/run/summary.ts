@@ -28,6 +28,8 @@ export interface ProgramSummary {
   };
   /** The time in which `--address stale` sent new connections to an old leader. */
   readonly staleAddressMs: number;
+  /** The time in which writes needed the confirmation of a node that lags. */
+  readonly lateWritesMs: number;
   readonly connections: AddressConnections;
   /** The value of `--address` at the end. */
   readonly address: string;
@@ -50,7 +52,7 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
   const journal = faults.length === 0 ? [] : (findJournals(dir).get(snapshotJournal) ?? []);
   const address = before.addressBehaviour ?? defaultAddressBehaviour;
   const past = { spec, events, snapshots: readRecordedSnapshots(journal, []), address };
-  const { stops, staleAddressMs } = findWriteStops(past, kind, {
+  const { stops, staleAddressMs, lateWritesMs } = findWriteStops(past, kind, {
     fromMs: toMs - (after.tMs - before.tMs),
     toMs,
   });
@@ -59,6 +61,7 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
     resets: own.filter(({ name }) => name === 'reset').length,
     noWrites: sumStops(stops),
     staleAddressMs,
+    lateWritesMs,
     connections: countConnections(before, after),
     address: after.addressBehaviour ?? address,
     dropped: hasNewLeader

@@ -15,6 +15,8 @@ export interface WriteStops {
   readonly stops: readonly WriteStop[];
   /** The time in which a stale address sent new connections to an old leader, although there was a new one. */
   readonly staleAddressMs: number;
+  /** The time in which writes needed the confirmation of a node that lags. */
+  readonly lateWritesMs: number;
 }
 
 type Past = Pick<Recording, 'spec' | 'events' | 'snapshots'> & {
@@ -30,7 +32,15 @@ export function findWriteStops(past: Past, kind: ClusterKind, range: TimeRange):
     shards.flatMap((one) => one.stale),
     range,
   );
-  return { stops: removeOverlaps(stops, range), staleAddressMs: sumRanges(stale) };
+  const late = removeOverlaps(
+    shards.flatMap((one) => one.late),
+    range,
+  );
+  return {
+    stops: removeOverlaps(stops, range),
+    staleAddressMs: sumRanges(stale),
+    lateWritesMs: sumRanges(late),
+  };
 }
 
 export function sumRanges(ranges: readonly TimeRange[]): number {
@@ -42,12 +52,17 @@ function replayShard(
   kind: ClusterKind,
   shard: number,
   range: TimeRange,
-): { readonly stops: readonly WriteStop[]; readonly stale: readonly TimeRange[] } {
+): {
+  readonly stops: readonly WriteStop[];
+  readonly stale: readonly TimeRange[];
+  readonly late: readonly TimeRange[];
+} {
   const cluster = new ReplayedCluster(past.spec, kind, shard);
   const moments = [...past.events, ...past.snapshots].toSorted((a, b) => a.tMs - b.tMs);
   const routes = new AddressRoutes(() => 0);
   const obstacles: (WriteObstacle & { readonly fromMs: number; toMs: number })[] = [];
   const stale: TimeRange[] = [];
+  const late: TimeRange[] = [];
   let { address } = past;
   let isResetting = false;
   for (const [i, moment] of moments.entries()) {
@@ -72,6 +87,7 @@ function replayShard(
       routes.routeToLeader(facts, parseAddressBehaviour(address)!, toMs);
     const obstacle = cluster.findObstacle();
     isResetting &&= obstacle !== null || cluster.isStarting;
+    if (!isResetting && cluster.waitsForLag()) late.push({ fromMs, toMs });
     if (obstacle === null || isResetting) continue;
     const last = obstacles.at(-1);
     if (last?.toMs === fromMs && last.why === obstacle.why) last.toMs = toMs;
@@ -82,7 +98,7 @@ function replayShard(
     fromMs: fromMs + afterMs,
     toMs: Math.min(toMs, fromMs + forMs),
   }));
-  return { stops, stale };
+  return { stops, stale, late };
 }
 
 /** The supervisor measures its own switchovers. One that the servers carry out lasts from the order to its result. */
