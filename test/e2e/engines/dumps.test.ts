@@ -55,7 +55,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       await ok(
         'sql',
         `drop owned by clerk, "Shop Owner" cascade; drop role clerk, "Shop Owner"; drop type mood;
-      drop function note, sign_of; select lo_unlink(4711); delete from replab_kv`,
+      drop function note, sign_of; select lo_unlink(4711); delete from replab.replab_kv`,
       );
       expect(await ok('sql', '--file', save(file))).toContain('without a login: Shop Owner and clerk');
       expect(readAll()).toBe(expected);
