@@ -111,6 +111,20 @@ for (const engine of ['redis', 'etcd', 'mariadb']) {
   );
 }
 
+test.skipIf(!(await isEngineInstalled('mariadb')))(
+  'a MEMORY table forks no follower of MariaDB',
+  { timeout: 120_000 },
+  async () => {
+    const file = writeSql('create table m (id int primary key) engine = memory;');
+    const replab = await cluster('--engine', 'mariadb', '--nodes', '2', '--init', file);
+    await replab.ok('reset');
+    await replab.ok('sql', 'select * from m', '--read', 'n2');
+    await replab.ok('sql', 'insert into m values (7)');
+    await replab.ok('wait', 'caught-up');
+    expect(await valueOf(replab, 'sql', 'select id from m', '--read', 'n2')).toBe(7);
+  },
+);
+
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'PostgreSQL uses templates only while they are exact',
   { timeout: 180_000 },

@@ -54,6 +54,8 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     this.#leads = false;
     await this.#admin.pace.change(node);
     const [channel] = await this.#admin.listChannels();
+    // The first use of a MEMORY table after a start logs that it is empty, which would fork the log of a follower.
+    if (node.source !== null || (channel !== undefined && !node.leads)) await this.#openMemoryTables();
     if (node.source !== null) {
       if (node.isFirstStart) await node.awaitNode(node.source);
       else await this.#copyIfNeeded(node, node.source);
@@ -140,6 +142,11 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
       .readRows(`SELECT CONCAT(@@global.read_only) IN ('0', 'OFF') OR variable_value > 0
       FROM information_schema.global_status WHERE variable_name = 'RPL_SEMI_SYNC_MASTER_WAIT_SESSIONS'`);
     return Number(row?.[0]) !== 0;
+  }
+
+  async #openMemoryTables(): Promise<void> {
+    await this.#admin.ask(`SET STATEMENT sql_log_bin = 0 FOR SELECT table_rows FROM information_schema.tables
+      WHERE table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')`);
   }
 
   /** A leader that starts again continues its branch. */

@@ -44,8 +44,10 @@ class PgDumpLoad {
     const [target, leader] = [this.#target, this.#leader];
     await this.#connect(leader.home);
     let hasCreated = false;
-    for (const batch of batchStatements(statements, ({ text }) =>
-      /^insert\b(?! into \S*replab_kv)/i.test(text),
+    // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
+    for (const batch of batchStatements(
+      statements,
+      ({ text }) => isDump && /^insert\b(?! into \S*replab_kv)/i.test(text),
     )) {
       const { at, text, database } = batch[0]!;
       target.advance(at);
