@@ -97,6 +97,10 @@ export function optionWords(settings: ListSettings): string[] {
   return Object.entries(settings).flatMap(([name, value]) => {
     const option = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     if (value === undefined || value === false) return [];
+    if (typeof value === 'object' && String(value) === '[object Object]')
+      throw new ReplabError('usage', {
+        message: `${name} is an object; expected a text, or a list such as ['a=1', 'b=2'].`,
+      });
     return value === true ? [option] : [value].flat().map((one) => `${option}=${one}`);
   });
 }

@@ -71,8 +71,16 @@ export async function readInitFile(context: Context, path: string, kind: Cluster
       context.announce(escapeControls(`warning: ${file.source} contains no statement.`));
     return { ...file, dump };
   } catch (error) {
-    throw new ReplabError('init-failed', locateDumpError(file, error));
+    throw refuseInitFile(kind, file, error);
   }
+}
+
+/** On the built-in nodes, the user may have forgotten `--engine`. */
+function refuseInitFile({ engine }: ClusterKind, file: Omit<DumpFile, 'dump'>, error: unknown): ReplabError {
+  return new ReplabError('init-failed', {
+    ...locateDumpError(file, error),
+    isBuiltIn: engine.database === null,
+  });
 }
 
 /** It does not wait for the followers. */
@@ -91,7 +99,7 @@ export async function loadInitFile(
     region: null,
     findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
   }).catch((error: unknown) => {
-    throw new ReplabError('init-failed', locateDumpError(file, error));
+    throw refuseInitFile(cluster.kind, file, error);
   });
   for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
 }

@@ -180,7 +180,10 @@ async function reviewRun(
   );
   if (file === null) return { summary, problems, report: null, unwritten: null };
   try {
-    await writePage(context, file, { ...heading, ...(summary && { summary: describeRun(summary, plain) }) });
+    await writePage(context, file, {
+      ...heading,
+      ...(summary && { summary: describeRun(summary, plain, true) }),
+    });
     return { summary, problems, report: resolve(file), unwritten: null };
   } catch (error) {
     return { summary, problems, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };

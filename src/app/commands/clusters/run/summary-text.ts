@@ -10,12 +10,18 @@ const labelWidth = 15;
 const width = 80 - labelWidth;
 /** `--json` has all of them. */
 const most = { faults: 12, rows: 8 };
+/** A page may be all that remains of a run in CI. */
+const onPage = { rows: 30, width: 500 };
 
-export function describeRun(summary: ProgramSummary, style: Style): string {
+export function describeRun(summary: ProgramSummary, style: Style, isForPage = false): string {
+  const room = isForPage ? onPage : { rows: most.rows, width };
   const { faults, resets, noWrites, staleAddressMs, lateWritesMs, dropped, gaps } = summary;
-  const drops = describeDrops(dropped ?? [], most.rows, width, style);
+  const drops = describeDrops(dropped ?? [], room.rows, room.width, style);
   const parts = {
-    faults: foldList([...listFaults(faults), ...(resets > 0 ? [`with ${count(resets, 'reset')}`] : [])]),
+    faults: foldList([
+      ...listFaults(faults),
+      ...(resets > 0 ? [`with ${count(resets, 'reset')} of the data`] : []),
+    ]),
     writes: [
       ...((faults.length > 0 && lateWritesMs === 0) || noWrites.times > 0
         ? describeStops(noWrites, style)

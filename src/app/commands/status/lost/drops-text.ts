@@ -28,7 +28,7 @@ export function describeDrops(
     const shown = pickRows(rows, most);
     return [
       ...fold(head, width).map((line) => style[acknowledged === 'yes' ? 'bad' : 'caution'](line)),
-      ...shown.map((row) => `  ${shortenToCells(describeRow(row), width - 2)}`),
+      ...shown.map((row) => `  ${shortenToCells(describeRow(row), width - 3)}`),
       ...(total > shown.length ? [style.dim(`  and ${total - shown.length} more`)] : []),
     ];
   });
