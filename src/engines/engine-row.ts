@@ -12,6 +12,8 @@ export interface EngineRow extends Engine {
   readonly steering: 'replicas' | 'servers';
   /** Absent if the engine has no files of statements. `what` names the files that `--init` takes. */
   readonly dumps?: { readonly what: string; loadReader(): Promise<DumpReader> };
+  /** Parts of general features that the server cannot give, each with the reason. */
+  readonly lacks?: Readonly<Record<string, string>>;
   loadHosting(): Promise<EngineHosting>;
   loadAccess(): Promise<EngineAccess>;
 }
@@ -22,7 +24,7 @@ const listTables = `select table_name as name from information_schema.tables
 
 /** Makes a row for a database server, from its driver and its recipes. */
 export function defineServerEngine(
-  engine: ServerEngine & Pick<EngineRow, 'dumps'>,
+  engine: ServerEngine & Pick<EngineRow, 'dumps' | 'lacks'>,
 ): EngineRow & ServerEngine {
   return {
     namesSuspects: 'followers',

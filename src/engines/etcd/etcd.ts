@@ -50,7 +50,8 @@ const etcdLeaderMode: ServerMode = {
   },
   lagging: () => ({
     ...laggingByLink,
-    caveat: 'A late member of etcd makes a read wait. Only a serializable read returns old data.',
+    caveat:
+      'A late member of etcd makes a read wait. Only a serializable read returns old data. Writes wait if a majority is late.',
     growsSlowly: true,
     needsMajority: true,
     delaysChanges: ['members'],
@@ -72,6 +73,9 @@ export const etcdEngine = defineServerEngine({
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   variables: { url: 'ETCD_ENDPOINTS', list: ({ url }) => ({ ETCDCTL_ENDPOINTS: url }) },
   login: { user: null, database: null },
+  lacks: {
+    'a baseline with users, roles, revisions or older values': 'reset brings back only keys and leases',
+  },
   drops: 'nothing, because an election drops no commit',
   modes: { 'single-leader': etcdLeaderMode },
   find: (env) => findLoneServer(['etcd'], env),

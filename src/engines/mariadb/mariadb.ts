@@ -25,7 +25,7 @@ const lagging: ServerMode['lagging'] = () => ({
   delay: 'MASTER_DELAY',
   pause: 'a stopped SQL thread',
   stepMs: 1000,
-  caveat: 'MariaDB counts whole seconds: replab rounds up, and a write can be up to 1s early.',
+  caveat: 'MariaDB counts whole seconds: replab rounds up, and the lag can be up to 1s shorter or longer.',
 });
 
 const leaderMode: ServerMode = {
@@ -101,6 +101,9 @@ export const mariadbEngine = defineServerEngine({
       from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
       and left(table_name, 7) <> 'replab_' order by 1`,
     backslashClients: 'psql or the mariadb client',
+  },
+  lacks: {
+    'a baseline with SET GLOBAL, MEMORY rows or sequence caches': 'reset starts from a copy of the disks',
   },
   drops: 'the rows and statements in the binary log of the old leader, if mariadb-binlog is installed',
   modes: {

@@ -48,6 +48,10 @@ export const postgresEngine = defineServerEngine({
     escaping: ["e'", "E'"],
     nestsComments: true,
   },
+  lacks: {
+    'connections that outlive a demotion':
+      'the leader restarts to become a standby; with --address stale, a pool connects to it again',
+  },
   drops: 'the rows in the WAL of the old leader',
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,

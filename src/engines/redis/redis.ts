@@ -20,6 +20,7 @@ export const redisEngine = defineServerEngine({
   databaseNames: { pattern: /^(?:\d|1[0-5])$/, expected: 'a number from 0 to 15', fallback: '0' },
   login: { user: 'default', database: null },
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
+  lacks: { 'a baseline with ACL users, CONFIG SET or cached scripts': 'reset loads a snapshot of the data' },
   drops: 'the commands of the old leader, with --persistence aof',
   modes: { 'single-leader': redisLeaderMode },
   find: (env) => findLoneServer(['redis-server', 'valkey-server'], env),

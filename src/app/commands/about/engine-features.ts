@@ -41,6 +41,7 @@ export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] 
       engine.drops && `after a failover, \`run\` and \`lost\` name ${engine.drops}`,
       'replab cannot read its log',
     ),
+    ...Object.entries(engine.lacks ?? {}).map(([name, why]) => offer(name, undefined, why)),
   ];
 }
 
