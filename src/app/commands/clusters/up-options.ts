@@ -59,7 +59,10 @@ export const startOptions = {
     'the database that clients get: app with run, --init or --setup; on Redis, its number',
   ),
   init: repeated(
-    withCompletion(files, text('FILE', 'load a schema or a dump; `reset` returns to these data')),
+    withCompletion(
+      files,
+      text('FILE', 'load a schema, a dump or a folder of them; `reset` returns to these data'),
+    ),
   ),
   setup: text(
     'COMMAND',
