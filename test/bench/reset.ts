@@ -29,14 +29,14 @@ export async function baselineResets(bench: Bench, runs: number): Promise<readon
     return [];
   }
   const figures: Figure[] = [];
-  for (const [nodes, ...more] of [[2], [3], [3, '--database', 'shop']] as const) {
-    const flags = ['--engine', 'postgres', '--setup', `replab sql '${shop}'`, ...more];
+  for (const nodes of [2, 3]) {
+    const flags = ['--engine', 'postgres', '--setup', `replab sql '${shop}'`];
     const rounds = await bench.withCluster(
       nodes,
       (name) => repeat(runs, () => timeWays(bench, name)),
       ...flags,
     );
-    const of = [`${nodes} nodes`, ...more].join(' ');
+    const of = `${nodes} nodes`;
     figures.push(
       {
         name: `the first \`reset\` from templates on new disks, ${of}`,
