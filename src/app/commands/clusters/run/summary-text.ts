@@ -68,7 +68,7 @@ function describeStops(
   { totalMs, times, longestMs, causes }: ProgramSummary['noWrites'],
   style: Style,
 ): readonly string[] {
-  if (times === 0) return ['possible at the leader all the time'];
+  if (times === 0) return ['possible in the cluster all the time'];
   const spread = times === 1 ? '' : ` in all (${times} times, at most ${formatDuration(longestMs)})`;
   const head = `not possible for ${formatDuration(totalMs)}${spread}:`;
   const [first, ...more] = causes.map(({ why, ms }) =>
