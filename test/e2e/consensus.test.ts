@@ -1,9 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { CheckReport } from '../../src/verify/checkers/check-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
+import { startLoad } from './running-load.ts';
 
 /** A cluster that takes command lines as people type them. */
 async function up(flags: string) {
@@ -26,20 +26,10 @@ async function up(flags: string) {
       const { claims } = document as unknown as CheckReport;
       return { exit, stdout, ...claims.find((claim) => claim.name === name)! };
     },
-    async startLoad() {
-      const { history } = await own.json<{ history: string }>('load', 'register', '--background');
-      const acknowledged = () =>
-        readFileSync(history, 'utf8')
-          .split('\n')
-          .slice(0, -1)
-          .map((line) => JSON.parse(line) as { type: string; f: string; at: string })
-          .filter(({ type, f }) => type === 'ok' && f === 'write');
-      const awaitWrites = async (): Promise<void> => {
-        const enough = acknowledged().length + 25;
-        await until('more writes', () => acknowledged().length >= enough, { deadlineMs: 30_000 });
-      };
-      await awaitWrites();
-      return { acknowledged, awaitWrites };
+    async loadLeader() {
+      const load = await startLoad(own);
+      await load.awaitWrites(await findLeader(), 25);
+      return load;
     },
   };
 }
@@ -49,8 +39,8 @@ const holdEntries = 'link @leader:@followers --class append --delay 1m';
 
 describe('a leader is killed under load', () => {
   test('--sync 1 --failover quorum promises to lose no write, and loses none', async () => {
-    const { type, startLoad, check } = await up('--nodes 3 --sync 1 --failover quorum');
-    await startLoad();
+    const { type, loadLeader, check } = await up('--nodes 3 --sync 1 --failover quorum');
+    await loadLeader();
     await type('kill @leader', 'wait leader', 'load stop l1');
     expect(await check('l1', 'lost-writes')).toMatchObject({
       exit: 0,
@@ -61,15 +51,15 @@ describe('a leader is killed under load', () => {
   });
 
   test('with --sync none --failover naive, check lists each write that the new leader lacks', async () => {
-    const { type, say, startLoad, check } = await up('--nodes 3 --sync none --failover naive');
-    const { acknowledged, awaitWrites } = await startLoad();
+    const { type, say, loadLeader, check } = await up('--nodes 3 --sync none --failover naive');
+    const { acknowledged, awaitWrites } = await loadLeader();
     await type(holdEntries);
-    await awaitWrites();
+    await awaitWrites('@leader', 25);
     await type('kill @leader', 'wait leader', 'load stop l1');
     const log = (await say('log @leader --after 0 --json')).stdout;
-    const gone = acknowledged().flatMap(({ at }) => (log.includes(`"${at}"`) ? [] : at));
+    const gone = acknowledged().filter((at) => !log.includes(`"${at}"`));
     const { lost, promise, stdout } = await check('l1', 'lost-writes');
-    expect(gone.length).toBeGreaterThan(10);
+    expect(gone.length).toBeGreaterThanOrEqual(25);
     expect(lost!.map(({ at }) => at)).toEqual(gone);
     expect(promise).toMatchObject({ state: 'allowed', why: expect.stringContaining('--sync none') });
     expect(stdout).toMatch(new RegExp(`LOST KEY.*\\n +l1/k\\d+ +\\S+ +u\\d+ +\\S+ +${gone[0]}\\n`));
@@ -78,8 +68,8 @@ describe('a leader is killed under load', () => {
 
 describe('linearizability', () => {
   test('holds with --preset consensus under a partition, a kill, a pause and a one-way cut', async () => {
-    const { type, startLoad, check, findLeader } = await up('--preset consensus --election-timeout 600ms');
-    const { awaitWrites } = await startLoad();
+    const { type, loadLeader, check, findLeader } = await up('--preset consensus --election-timeout 600ms');
+    const { awaitWrites } = await loadLeader();
     for (const [fault, end] of [
       ['isolate OLD', 'heal'],
       ['kill OLD', 'start all'],
@@ -88,8 +78,7 @@ describe('linearizability', () => {
     ] as const) {
       const old = await findLeader();
       await type(fault.replace('OLD', old));
-      await findLeader(old);
-      await awaitWrites();
+      await awaitWrites(await findLeader(old), 25);
       await type(end, 'wait caught-up');
     }
     await type('load stop l1', 'check l1 --as linearizable');

@@ -3,12 +3,7 @@ import { expect, test } from 'vitest';
 import { identify, killIdentity } from '../../src/cluster/control/process-identity.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
-
-interface Line {
-  readonly type: string;
-  readonly f: string;
-  readonly at?: string;
-}
+import { startLoad } from './running-load.ts';
 
 interface Listed {
   readonly at: { readonly text: string };
@@ -36,16 +31,12 @@ function linesOf<T>(ndjson: string): T[] {
 }
 
 test('a failover by force under load: all tell the number that the acknowledgements and the logs give', async () => {
-  const { ok, json, say } = await cluster('--nodes', '3');
-  const { history } = await json<{ history: string }>('load', 'register', '--background');
-  const written = (): readonly Line[] =>
-    linesOf<Line>(readFileSync(history, 'utf8').replace(/[^\n]*$/, '')).filter(({ f }) => f === 'write');
-  const acknowledged = (): readonly string[] =>
-    written().flatMap(({ type, at }) => (type === 'ok' ? at! : []));
+  const own = await cluster('--nodes', '3');
+  const { ok, json, say } = own;
+  const { written, acknowledged, awaitWrites } = await startLoad(own);
 
   await ok('isolate', 'n3');
-  const before = acknowledged().length;
-  await until('writes that n3 does not get', () => acknowledged().length > before + 30);
+  await awaitWrites('n1', 31);
   await ok('kill', '@leader');
   const promoted = await ok('promote', 'n3', '--force');
   expect(promoted).toMatch(/n2 has \d+ entries that n3 lacks, and will discard them when it follows n3/);
@@ -53,8 +44,7 @@ test('a failover by force under load: all tell the number that the acknowledgeme
   expect(healed).toMatch(/\d+ acknowledged writes are lost.*; there may be more on disk n1/);
   expect(await ok('start', 'n1')).toMatch(/\d+ acknowledged writes are lost/);
   // Later writes to the same keys, which hide from every read that those are gone.
-  const since = acknowledged().length;
-  await until('writes under the new leader', () => acknowledged().length > since + 100);
+  await awaitWrites('n3', 100);
   const report = await json<{ lostWrites: number; undecidedWrites: number }>('load', 'stop');
 
   const kept = new Set<string>();
