@@ -81,6 +81,15 @@ const fault: Fields<FaultView> = {
   untilMs: number,
   hit: objectShape(hit),
   lag: { kind: 'object', fields: { by: text, nodes: text }, isOptional: true },
+  trap: {
+    kind: 'object',
+    fields: {
+      passed: number,
+      fired: objectShape({ statement: text, tables: text, node: text }),
+      unread: objectShape({ reason: text, connections: number }),
+    },
+    isOptional: true,
+  },
 };
 
 const shard: Fields<ShardHealth> = {

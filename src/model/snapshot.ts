@@ -1,3 +1,4 @@
+import type { TrapView } from './commit.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { Agreement, HealthFinding, NodeState, ShardReport } from '../replication/observer.ts';
 import type { Place } from './place.ts';
@@ -149,6 +150,8 @@ export interface FaultView {
   readonly hit: HitView;
   /** Only for `lag`: whether nodes apply late or receive late, and the nodes that do so now. */
   readonly lag?: { readonly by: 'apply' | 'link'; readonly nodes: readonly NodeId[] };
+  /** Only for `trap`. */
+  readonly trap?: TrapView;
 }
 
 /** The effects of a fault since it began, on links and on its node. */

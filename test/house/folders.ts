@@ -9,7 +9,7 @@ interface Folder {
   readonly pure?: true;
 }
 
-const model = ['faults', 'model', 'replication', 'lib'];
+const model = ['wire', 'faults', 'model', 'replication', 'lib'];
 const kinds = ['modes', 'engines', 'cluster/servers'];
 const contracts = [
   'cluster/supervisor',
@@ -147,6 +147,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'verify/checkers': { from: ['verify/history', 'replication', 'lib'], pure: true },
   'verify/workloads': { from: ['verify/history', 'lib'], pure: true },
   'verify/history': { from: ['lib'], pure: true },
+  wire: { from: ['model', 'replication', 'lib'], pure: true },
   faults: { from: ['model', 'replication', 'lib'], pure: true },
   model: { from: ['replication', 'lib'], pure: true },
   replication: { from: ['lib'], packages: ['yjs'], pure: true },

@@ -3,6 +3,7 @@ import type { ModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
+import type { WireProtocol } from '../../wire/conversation.ts';
 import type { Lagging } from './lagging.ts';
 import type { UrlForms } from './url-forms.ts';
 import type { SettingTable } from './setting-table.ts';
@@ -43,6 +44,8 @@ export interface Engine {
   readonly faultMisfits: FaultMisfits;
   /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
   readonly speaksResp?: true;
+  /** The protocol of its clients, if the proxy can find commits in it. Traps and `sweep` need that. */
+  readonly wire?: WireProtocol;
   /** Its log consists of replab's entries, so replab can read the rows and the client of each write there. */
   readonly logsEntries?: true;
   /** A request can name the newest epoch that its client has seen, which fences an older leader. */

@@ -7,6 +7,7 @@ export const postgresEngine = defineServerEngine({
   name: 'postgres',
   aliases: ['postgresql', 'pg', 'psql'],
   title: 'PostgreSQL',
+  wire: 'postgres',
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
   attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },

@@ -20,6 +20,7 @@ export const replabEngine: EngineRow = {
   faultMisfits: {},
   namesSuspects: 'all',
   speaksResp: true,
+  wire: 'resp',
   variables: respVariables,
   logsEntries: true,
   checksClientEpochs: true,

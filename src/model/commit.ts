@@ -1,0 +1,52 @@
+import type { NodeId } from '../replication/node-id.ts';
+
+/** A transaction of a client that has written, or one command that writes. Long texts are cut. */
+export interface Commit {
+  /** The statement that stands for the commit: the first that has written, as far as the protocol tells. */
+  readonly statement: string;
+  /**
+   * `statement` with `*` in place of its values, so that it is the same for each use of the statement. It is also a pattern
+   * that `statement` matches.
+   */
+  readonly pattern: string;
+  /** Its different statements in their order, without those that begin or end a transaction. */
+  readonly statements: readonly string[];
+  /** The tables that it has written, if the server names them. Only those outside `public` have their schema. */
+  readonly tables: readonly string[];
+  readonly database?: string;
+  /** The server's id of the transaction. */
+  readonly transaction?: string;
+  /** The server may commit it in several steps, or it may write nothing: a procedure, or a script. */
+  readonly isOpaque?: true;
+}
+
+export interface SeenCommit extends Commit {
+  readonly node: NodeId;
+}
+
+/** Traffic that passed unchanged because the proxy could not read it. It may have contained commits. */
+export interface UnreadTraffic {
+  /** A clause, such as `a client speaks TLS`. */
+  readonly reason: string;
+  readonly connections: number;
+}
+
+/** The commits of users' programs while the proxy listed them. */
+export interface CommitList {
+  /** Those that succeeded, in the order of the servers' answers, also if a trap took the answer. */
+  readonly commits: readonly SeenCommit[];
+  /** The number of later commits, for which the list had no room. */
+  readonly unlisted: number;
+  readonly unread: readonly UnreadTraffic[];
+}
+
+export const trapEffects = ['lose-request', 'lose-reply', 'hang'] as const;
+export type TrapEffect = (typeof trapEffects)[number];
+
+export interface TrapView {
+  /** The number of matching commits that the trap has let pass. */
+  readonly passed: number;
+  /** Null while the trap is armed. If the trap has a pattern, `statement` is one that matches. */
+  readonly fired: Pick<SeenCommit, 'statement' | 'tables' | 'node'> | null;
+  readonly unread: readonly UnreadTraffic[];
+}

@@ -1,0 +1,50 @@
+import type { Commit } from '../model/commit.ts';
+
+/** The protocols in which the proxy can find commits. */
+export type WireProtocol = 'postgres' | 'resp';
+
+/**
+ * Follows one connection between a client and a server from its first byte, and finds its commits. It gets all bytes of both
+ * sides, split in any way, and passes them on through its host. It never throws, and its memory is bounded.
+ */
+export interface Conversation {
+  fromClient(bytes: Uint8Array): void;
+  fromServer(bytes: Uint8Array): void;
+  /** The server has closed its side. The client gets what it would have got directly, such as a last error. */
+  serverEnded(): void;
+  /** The bytes of the client that wait for an answer of the server. The host stops reading while they are many. */
+  readonly backlogBytes: number;
+  /** It has more to send to the server, so the client's FIN has to wait. */
+  readonly isBusy: boolean;
+}
+
+/** A host never calls its conversation from inside one of these functions. */
+export interface ConversationHost {
+  toServer(bytes: Uint8Array): void;
+  toClient(bytes: Uint8Array): void;
+  /**
+   * A trap or a check is on. This can change at any time. While it is false, a conversation finishes the commit that it is
+   * working on, and then passes all bytes at once and unchanged.
+   */
+  readonly wantsCommits: boolean;
+  /**
+   * Call this just before the request that commits goes to the server, when the client has the answers to all earlier
+   * commits. Send nothing behind that request until it is settled. Null: a trap takes the request, and the conversation is over.
+   */
+  beginCommit(commit: Commit): PendingCommit | null;
+  /** A commit may pass unseen. `reason` is a clause without data of the user, such as `a client speaks TLS`. */
+  noteUnread(reason: string): void;
+  /**
+   * The conversation has passed on all that it held, and the host passes all further bytes itself. The reason is as for
+   * `noteUnread`; null if no commit of the connection counts, as with replab's own connections.
+   */
+  stepAside(reason: string | null): void;
+}
+
+/** If the connection ends first, the host settles the commit itself. */
+export interface PendingCommit {
+  /** Call this before the client gets the answer. False: a trap takes the answer, and the conversation is over. */
+  succeed(): boolean;
+  /** The server has refused the commit, or says that it has written nothing. */
+  fail(): void;
+}
