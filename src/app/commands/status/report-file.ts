@@ -24,7 +24,7 @@ export function isSlideFile(file: string): boolean {
 
 /** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
 export function requireReportFile(
-  command: 'report' | 'lab' | 'run',
+  command: 'report' | 'lab' | 'run' | 'sweep',
   file: string | null,
   scene: number | null,
 ): void {

@@ -1,43 +1,35 @@
-import { randomBytes } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import {
   exitCodeOf,
   hasErrorCode,
   summarizeError,
   toReplabError,
-  usageError,
-  ReplabError,
+  type ReplabError,
 } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
-import { describeLimit } from '../../../../cluster/control/errors/facts.ts';
-import { clusterDir } from '../../../../cluster/control/state-dir.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
-import { count } from '../../../../lib/text.ts';
 import type { PageRun } from '../../../page/page-data.ts';
 import type { Context, DocumentResult } from '../../command.ts';
-import { labNames, ownLabs } from '../../shared/lab-names.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
 import { plain, type Style } from '../../style.ts';
 import { buildProgramEnv } from '../program-env.ts';
-import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '../start-cluster.ts';
-import type { StartValues } from '../up-options.ts';
 import {
-  awaitUserProgram,
-  refuseProgramInLab,
-  requireUserProgram,
-  startUserProgram,
-} from '../user-program.ts';
+  checkProgram,
+  nameNewCluster,
+  nameNodes,
+  startInTime,
+  writePage,
+  type ProgramValues,
+} from '../program-cluster.ts';
+import { endStarted, type StartedCluster } from '../start-cluster.ts';
+import { awaitUserProgram, startUserProgram } from '../user-program.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
 import type { Snapshot } from '../../../../model/snapshot.ts';
 
-interface RunValues extends StartValues {
-  readonly 'leave-up': boolean;
-  readonly report: string | null;
-  readonly timeout: number | null;
-}
+type RunValues = ProgramValues;
 
 interface Ended {
   readonly exit: number;
@@ -59,9 +51,8 @@ export async function runOnNewCluster(
   command: readonly string[],
   options: RunValues,
 ): Promise<DocumentResult> {
-  await checkRun(outer, command[0]!, options);
-  // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
-  const cluster = outer.typedCluster ?? `run-${randomBytes(3).toString('hex')}`;
+  await checkProgram(outer, 'run', command[0]!, options);
+  const cluster = nameNewCluster(outer, 'run');
   const context = { ...outer, cluster };
   const started = await startInTime(context, cluster, options);
   let leftUp = false;
@@ -87,45 +78,6 @@ export async function runOnNewCluster(
   } finally {
     if (leftUp) started.client.close();
     else await endStarted(context, started);
-  }
-}
-
-/** Finds mistakes before the cluster starts, which takes seconds. */
-async function checkRun(context: Context, program: string, options: RunValues): Promise<void> {
-  refuseProgramInLab(context, 'run', '`run`');
-  if (options.report !== null)
-    (await import('../../status/report-file.ts')).requireReportFile('run', options.report, null);
-  // The set-up may build the program.
-  if (options.setup !== null && program.includes('/')) return;
-  try {
-    requireUserProgram(program);
-  } catch (error) {
-    if (labNames(ownLabs()).includes(program))
-      throw usageError(
-        'run',
-        `${program} is a lab, and no program. Did you mean \`replab lab run ${program}\`?`,
-      );
-    throw error;
-  }
-}
-
-/** The user's files and set-up can hang too. Without them, a start has its own limits. */
-async function startInTime(context: Context, name: string, options: RunValues): Promise<StartedCluster> {
-  const { timeout } = options;
-  if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options, true);
-  const late = new AbortController();
-  const error = new ReplabError('timeout', { what: 'The set-up', ...describeLimit(timeout) });
-  const timer = setTimeout(() => late.abort(error), timeout);
-  try {
-    return await startCluster(
-      { ...context, signal: AbortSignal.any([context.signal, late.signal]) },
-      name,
-      options,
-    );
-  } catch (thrown) {
-    throw late.signal.aborted ? error : thrown;
-  } finally {
-    clearTimeout(timer);
   }
 }
 
@@ -180,7 +132,7 @@ async function reviewRun(
   );
   if (file === null) return { summary, problems, report: null, unwritten: null };
   try {
-    await writePage(context, file, {
+    await writePage(context, 'run', file, {
       ...heading,
       ...(summary && { summary: describeRun(summary, plain, true) }),
     });
@@ -190,26 +142,11 @@ async function reviewRun(
   }
 }
 
-async function writePage(context: Context, file: string, head: Partial<PageRun>): Promise<void> {
-  const { describeRecordedRun } = await import('../../status/report-page.ts');
-  const { writeReportFile } = await import('../../status/report-file.ts');
-  context.progress('writing the page');
-  const found = { dir: clusterDir(context.root, context.cluster!), load: null };
-  const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
-  // A suite resets before each test, and the page would open on the empty time before the first one.
-  const timelines = run.timelines.map((one) => ({ ...one, scenes: [] }));
-  await writeReportFile('run', file, [{ ...run, ...head, timelines }], null);
-}
-
 function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly tone: 'good' | 'bad' } {
   return {
     text: timedOut ? 'reached --timeout' : `ended with exit ${exit}`,
     tone: exit === 0 ? 'good' : 'bad',
   };
-}
-
-function nameNodes({ spec, kind }: StartedCluster): string {
-  return count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
 }
 
 function describeEnd(
