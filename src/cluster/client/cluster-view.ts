@@ -11,6 +11,8 @@ import { namesShard } from './selectors.ts';
 export interface ClientTarget {
   readonly node: NodeId;
   readonly address: string;
+  /** See `Endpoint.asApp`. */
+  readonly asApp?: boolean;
 }
 
 /** The address at which a client at `place` reaches the node. Null: the node has no address there. */

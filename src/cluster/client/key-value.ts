@@ -58,11 +58,17 @@ export class KeyValueClient {
   readonly #cluster: ClusterConnection;
   readonly #place: ClientPlace;
   readonly #rules: ClientRules;
+  readonly #asApp: boolean;
   /** The open connections, by address. */
   readonly #connections = new Map<string, NodeConnection>();
 
   /** `region`: where the client is, which decides the links that it uses; null: it is beside the nodes. */
-  constructor(cluster: ClusterConnection, region: string | null = null) {
+  constructor(
+    cluster: ClusterConnection,
+    region: string | null = null,
+    { asApp = false }: Pick<ClientTarget, 'asApp'> = {},
+  ) {
+    this.#asApp = asApp;
     this.#cluster = cluster;
     this.#place = placeIn(cluster, region);
     this.#rules = cluster.kind.rules;
@@ -199,7 +205,8 @@ export class KeyValueClient {
     const { address } = target;
     const end = performance.now() + withinMs;
     const kept = this.#connections.get(address);
-    const connection = kept ?? this.#cluster.kind.access.connect(this.#cluster, target);
+    const connection =
+      kept ?? this.#cluster.kind.access.connect(this.#cluster, { ...target, asApp: this.#asApp });
     this.#connections.set(address, connection);
     const exchange = await connection.ask(op, parts, withinMs);
     const hasEnded = exchange.type !== 'answer' && exchange.type !== 'late';

@@ -72,7 +72,7 @@ export class Session {
       throw unsupportedByEngine(cluster, 'Fencing by the epoch of a client');
     this.as = options.as;
     this.#cluster = cluster;
-    this.#client = new KeyValueClient(cluster, options.region ?? null);
+    this.#client = new KeyValueClient(cluster, options.region ?? null, options);
     this.#place = placeIn(cluster, options.region ?? null);
     this.#options = options;
     this.#chance = options.chance ?? createChance(0);

@@ -11,6 +11,8 @@ export interface Endpoint {
   /** Only servers that replab did not start have these two. */
   readonly tls?: TlsSettings | undefined;
   readonly postgres?: PgClientSettings;
+  /** The connection lacks the mark of replab's own connections, so traps count its commits. */
+  readonly asApp?: boolean;
 }
 
 /** As in node:tls. The types of the library reach this file, and must compile without those of Node.js. */

@@ -27,11 +27,11 @@ const loginShare = 1 / 3;
 export function findClientEndpoint(
   engine: ServerEngine,
   { name, dir }: ClusterConnection,
-  { node, address }: ClientTarget,
+  { node, address, asApp }: ClientTarget,
 ): Endpoint {
   const record = recordOrThrow(readRecord(dir), name, stateRoot());
   const server = record.attached?.servers[node];
-  if (server === undefined) return buildEndpoint(engine, record, address);
+  if (server === undefined) return { ...buildEndpoint(engine, record, address), ...(asApp && { asApp }) };
   if (address === formatServerAddress(server)) return server;
   return { ...server, host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
 }

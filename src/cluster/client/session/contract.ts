@@ -21,6 +21,8 @@ export interface SessionOptions {
   readonly showEpoch?: boolean;
   /** The region of the client. If left out, the client is beside the nodes. */
   readonly region?: string | null;
+  /** The session connects as a user's program does, so traps count its writes. */
+  readonly asApp?: boolean;
   /** These nodes count as the nearest ones. */
   readonly near?: readonly NodeId[] | undefined;
   /**
