@@ -1,3 +1,4 @@
+import type { TrapEffect } from '../model/commit.ts';
 import type { LinkId, Place } from '../model/place.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { Lane, MessageClass } from '../replication/message-class.ts';
@@ -77,7 +78,16 @@ type DiskParams = { readonly kind: 'disk'; readonly node: NodeId } & (
   | { readonly trouble: 'full' | 'lose-unsynced' }
 );
 
-export type FaultParams = FlowFaultParams | NodeFaultParams;
+interface TrapParams {
+  readonly kind: 'trap';
+  readonly effect: TrapEffect;
+  /** It fires at this one of the matching commits, counted from 1. */
+  readonly nth: number;
+  /** A pattern for `matchCommit`. Null: every commit matches. */
+  readonly match: string | null;
+}
+
+export type FaultParams = FlowFaultParams | NodeFaultParams | TrapParams;
 
 export type FaultKindName = FaultParams['kind'];
 export type FlowFaultName = FlowFaultParams['kind'];
@@ -103,7 +113,7 @@ interface FaultRow<P extends FaultParams> {
   readonly usage: string;
   /** Parses the words after the command's name. Returns a text with the reason if they are not valid. */
   parse(args: readonly string[], nodes: readonly NodeId[], regions: readonly string[]): P | string;
-  /** The fault as the user types it. Its words, split at spaces, parse back to the same parameters. */
+  /** The fault as the user types it. Its words, split as a shell does, parse back to the same parameters. */
   format(params: P): string;
   /** Whether a new fault `added` replaces `other`, a fault of the same kind that is in force. */
   replaces(added: P, other: P): boolean;
@@ -128,8 +138,13 @@ export interface NodeFaultKind<K extends NodeFaultName> extends FaultRow<ParamsO
   conditions(params: ParamsOf<K>, since: number): Partial<Conditions>;
 }
 
+/** A kind of fault on one commit of a client. Only the proxy applies it: the simulator runs no programs of users. */
+export interface CommitFaultKind extends FaultRow<TrapParams> {
+  readonly on: 'commit';
+}
+
 export type FaultKind<K extends FaultKindName> = K extends FlowFaultName
   ? FlowFaultKind<K>
   : K extends NodeFaultName
     ? NodeFaultKind<K>
-    : never;
+    : CommitFaultKind;

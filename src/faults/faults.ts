@@ -1,9 +1,11 @@
+import { splitWords } from '../lib/shell-words.ts';
 import { type NodeId, isNodeId } from '../replication/node-id.ts';
 import { mergeConditions, type NodeConditions } from './conditions.ts';
 import { cut } from './cut.ts';
 import { disk } from './disk.ts';
 import type {
   ActiveFault,
+  CommitFaultKind,
   FaultKind,
   FaultKindName,
   FaultParams,
@@ -20,6 +22,7 @@ import { link } from './link.ts';
 import { partition } from './partition.ts';
 import type { FlowShape, ShapePart } from './shape.ts';
 import { skew } from './skew.ts';
+import { trap } from './trap.ts';
 
 /** All kinds of faults. Commands, help, docs and the conformance tests use this table. */
 export const faultKinds: { readonly [K in FaultKindName]: FaultKind<K> } = {
@@ -28,6 +31,7 @@ export const faultKinds: { readonly [K in FaultKindName]: FaultKind<K> } = {
   isolate,
   link,
   lag,
+  trap,
   skew,
   limit,
   disk,
@@ -68,13 +72,13 @@ export function conditionsOf(faults: readonly ActiveFault[], node: NodeId): Node
   return mergeConditions(
     faults.flatMap(({ id, since, params }) => {
       const kind = kindOf(params);
-      if (kind.on === 'flow' || nodeOf(params) !== node) return [];
+      if (kind.on !== 'node' || nodeOf(params) !== node) return [];
       return [{ id, conditions: kind.conditions(params as never, since) }];
     }),
   );
 }
 
-/** The node that a fault acts on; null for a fault on links. */
+/** The node that a fault acts on; null for a fault that the proxy applies. */
 export function nodeOf(params: FaultParams): NodeId | null {
   return kindOf(params).on === 'node' ? (params as { readonly node: NodeId }).node : null;
 }
@@ -108,7 +112,9 @@ export function decodeFault(
   nodes: readonly NodeId[],
   regions: readonly string[] = [],
 ): FaultParams | string {
-  const [kind = '', ...args] = text.split(' ');
+  const split = splitWords(text);
+  if (split.type !== 'words') return 'It is not a list of words';
+  const [kind = '', ...args] = split.words.map((word) => word.text);
   return Object.hasOwn(faultKinds, kind)
     ? parseFault(kind as FaultKindName, args, nodes, regions)
     : 'There is no such kind';
@@ -120,6 +126,8 @@ export function decodeFault(
  */
 export function outlineFault(text: string): { readonly kind: string; readonly groups: readonly NodeId[][] } {
   const [[kind = '', ...first] = [], ...others] = text.split('/').map((group) => group.split(/[,:\s]/));
+  // `n1` in the pattern of a trap is no node.
+  if (kind === 'trap') return { kind, groups: [[]] };
   return { kind, groups: [first, ...others].map((words) => words.filter(isNodeId)) };
 }
 
@@ -134,10 +142,18 @@ export interface Added {
   readonly replaced: readonly ActiveFault[];
 }
 
-/** Adds a fault. It replaces the faults that its kind says, or none with `stack`. */
-export function addFault(active: readonly ActiveFault[], added: ActiveFault, stack = false): Added {
+/**
+ * Adds a fault. It replaces the faults that its kind says, or none with `stack`. `fired` has the ids of traps that have fired:
+ * they stay, and an equal trap is a new one.
+ */
+export function addFault(
+  active: readonly ActiveFault[],
+  added: ActiveFault,
+  stack = false,
+  fired: readonly string[] = [],
+): Added {
   const text = formatFault(added.params);
-  const equal = active.find((fault) => formatFault(fault.params) === text);
+  const equal = active.find((fault) => formatFault(fault.params) === text && !fired.includes(fault.id));
   const isExtended = equal !== undefined && equal.until !== added.until;
   const fault = equal === undefined ? added : isExtended ? withEnd(equal, added.until) : equal;
   const { kind } = fault.params;
@@ -166,6 +182,8 @@ function withEnd({ id, since, params }: ActiveFault, until: number | undefined):
 /**
  * The row for these parameters. Its functions accept only parameters of the same kind, which types cannot express here.
  */
-function kindOf(params: FaultParams): FlowFaultKind<FlowFaultName> | NodeFaultKind<NodeFaultName> {
+function kindOf(
+  params: FaultParams,
+): FlowFaultKind<FlowFaultName> | NodeFaultKind<NodeFaultName> | CommitFaultKind {
   return faultKinds[params.kind];
 }

@@ -54,6 +54,7 @@ function nameMisfit(params: FaultParams): keyof typeof engineMisfits | null {
     case 'cut':
     case 'isolate':
     case 'lag':
+    case 'trap':
       return null;
     case 'skew':
     case 'limit':

@@ -1,0 +1,40 @@
+import { quoteWord } from '../lib/shell-words.ts';
+import { trapEffects } from '../model/commit.ts';
+import type { ActiveFault, CommitFaultKind, ParamsOf } from './fault.ts';
+import { parseFaultWords } from './words.ts';
+
+export type ActiveTrap = ActiveFault & { readonly params: ParamsOf<'trap'> };
+
+export const maxTrapNth = 1_000_000_000;
+
+/** Fires once, at a commit of a user's program. The proxy finds the commits and counts them. */
+export const trap: CommitFaultKind = {
+  kind: 'trap',
+  on: 'commit',
+  summary: "Lose a program's next commit, or the reply to it.",
+  usage: 'trap lose-reply --nth 2 --match orders',
+  counts: () => ['fired'],
+  replaces: () => false,
+
+  parse(args) {
+    // A pattern may look like an option, because a comment in SQL begins with `--`.
+    const at = args.indexOf('--match');
+    const match = at === -1 ? null : (args[at + 1] ?? '').replaceAll(/\s+/g, ' ').trim();
+    if (match === '') return '--match needs a part of a statement, or the name of a table';
+    const words = parseFaultWords(at === -1 ? args : args.with(at + 1, ''), [], ['--nth', '--match']);
+    if (typeof words === 'string') return words;
+    const effect = trapEffects.find((one) => one === words.plain[0]);
+    if (effect === undefined || words.plain.length > 1) return `it needs one of ${trapEffects.join(', ')}`;
+    const nth = words.values.get('--nth') ?? '1';
+    if (!/^[1-9]\d*$/.test(nth) || Number(nth) > maxTrapNth)
+      return `--nth must be a whole number from 1 to ${maxTrapNth}`;
+    return { kind: 'trap', effect, nth: Number(nth), match };
+  },
+
+  format: ({ effect, nth, match }) =>
+    `trap ${effect}${nth === 1 ? '' : ` --nth ${nth}`}${match === null ? '' : ` --match ${quoteWord(match)}`}`,
+};
+
+export function isTrap(fault: ActiveFault): fault is ActiveTrap {
+  return fault.params.kind === 'trap';
+}
