@@ -32,7 +32,7 @@ export function snapshotsOf(medium: Medium, log: TurnLog): Snapshots {
     },
     receive: (header) => writerOf(medium, log, header),
     hasLeftovers: () => medium.copies.hasLeftovers(),
-    sweep: () => medium.copies.sweep(),
+    purgeLeftovers: () => medium.copies.purgeLeftovers(),
   };
 }
 

@@ -22,7 +22,7 @@ export interface Snapshots {
   /** Whether installs or interrupted copies have left data behind. */
   hasLeftovers(): boolean;
   /** Deletes a small part of the leftovers. */
-  sweep(): void;
+  purgeLeftovers(): void;
 }
 
 export interface SnapshotHeader {

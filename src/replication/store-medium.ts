@@ -116,7 +116,7 @@ export interface CopyTables {
   freeze(base: number, last: number): FrozenTables | null;
   stage(): StagedTables;
   hasLeftovers(): boolean;
-  sweep(): void;
+  purgeLeftovers(): void;
 }
 
 /** The tables as they were at one moment. */

@@ -4,7 +4,7 @@
  * line names a process: `+ {identity}` has started, `- {identity}` has ended.
  *
  * A real engine always needs it, because a killed server leaves processes and shared memory. The argument is then the
- * directory of the cluster. With `now` after it, the reaper sweeps although it has watched no process.
+ * directory of the cluster. With `now` after it, the reaper cleans up although it has watched no process.
  */
 import { createInterface } from 'node:readline';
 import { descendantsOf, killIdentity, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
@@ -26,14 +26,14 @@ lines.on('close', () => {
     dir === undefined ? one : [one, ...descendantsOf(one)],
   );
   for (const identity of doomed) killIdentity(identity, 'SIGKILL');
-  if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now')) void sweep(dir);
+  if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now')) void cleanUp(dir);
 });
 
-/** Most reapers never sweep, so they do not load this code. */
-async function sweep(dir: string): Promise<void> {
+/** Most reapers never clean up, so they do not load this code. */
+async function cleanUp(dir: string): Promise<void> {
   const read = (await import('../../cluster/control/cluster-record.ts')).readRecord(dir);
   if (read.type !== 'record') return;
   const { engine } = (await import('../../engines/engines.ts')).requireKind(read.record.spec);
-  const { sweepServers } = await import('../../cluster/supervisor/sweep-servers.ts');
-  await sweepServers(dir, read.record, await engine.loadHosting());
+  const { cleanUpServers } = await import('../../cluster/supervisor/clean-up-servers.ts');
+  await cleanUpServers(dir, read.record, await engine.loadHosting());
 }

@@ -24,7 +24,7 @@ export async function endProcesses(
   except: readonly number[] = [],
 ): Promise<EndedProcesses> {
   // The reaper needs the files of the servers to find their shared memory, so it must finish before they are removed.
-  if (record.reaper !== undefined) await waitGone([record.reaper], sweepMs);
+  if (record.reaper !== undefined) await waitGone([record.reaper], cleanUpMs);
   const seen = new Map<number, ProcessIdentity>();
   const end = performance.now() + endMs;
   for (;;) {
@@ -42,7 +42,7 @@ export async function endProcesses(
 }
 
 const endMs = 3000;
-const sweepMs = 10_000;
+const cleanUpMs = 10_000;
 
 /** The running processes of a cluster, without the caller's own. */
 export function processesOf(
@@ -68,7 +68,7 @@ export async function removeCluster(root: string, name: string): Promise<EndedPr
       return { ended: 0 };
     }
     const ended = await endProcesses(name, read.record);
-    await sweepAgain(dir, read.record);
+    await cleanUpAgain(dir, read.record);
     await removeClusterDir(dir, read.record.socket);
     return ended;
   });
@@ -80,7 +80,7 @@ export async function keepCluster(root: string, name: string): Promise<EndedProc
     const read = readRecord(dir);
     if (read.type !== 'record') return { ended: 0 };
     const ended = await endProcesses(name, read.record);
-    await sweepAgain(dir, read.record);
+    await cleanUpAgain(dir, read.record);
     try {
       if (read.record.phase !== 'kept') writeRecord(dir, { ...read.record, phase: 'kept', faults: [] });
     } catch {
@@ -94,14 +94,14 @@ export async function keepCluster(root: string, name: string): Promise<EndedProc
  * The reaper may have died with its supervisor, and then the shared memory of the servers is still there. Only an engine
  * knows how to free it, so a new reaper does that.
  */
-async function sweepAgain(dir: string, { reaper, phase }: ClusterRecord): Promise<void> {
+async function cleanUpAgain(dir: string, { reaper, phase }: ClusterRecord): Promise<void> {
   if (reaper === undefined || phase === 'kept') return;
   const args = [entryFile('reaper'), dir, 'now'];
   const execa = await loadExeca();
   // The data must be removable even if no process can start.
   await execa(process.execPath, args, {
     stdio: 'ignore',
-    timeout: sweepMs,
+    timeout: cleanUpMs,
     killSignal: 'SIGKILL',
     reject: false,
   });

@@ -113,7 +113,7 @@ export class ServerProcess implements NodeProcess {
     const node = await this.#describeNode(init);
     const prober = this.#prober!;
     if (node.source !== null) await this.#world.beforeFollowing?.(node.id);
-    if (readdirSync(init.dir).length > 0) await recipe.sweep?.(init.dir);
+    if (readdirSync(init.dir).length > 0) await recipe.cleanUp?.(init.dir);
     await user.adopt(init.dir);
     const commands = await recipe.prepare(node);
     await user.adopt(init.dir);
@@ -248,7 +248,7 @@ export class ServerProcess implements NodeProcess {
     this.#prober?.control.close();
     for (const one of this.#dying) killIdentity(one, 'SIGKILL');
     await waitGone(this.#dying, stopMs);
-    if (this.#running !== null) await this.#world.recipe.sweep?.(this.#running.dir).catch(console.error);
+    if (this.#running !== null) await this.#world.recipe.cleanUp?.(this.#running.dir).catch(console.error);
   }
 }
 

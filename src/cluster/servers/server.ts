@@ -31,7 +31,7 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
   /** Opens no connection yet. */
   control(node: ServerView): C;
   /** Removes what a killed server leaves outside its directory, such as shared memory. Another process may call it. */
-  sweep?(dir: string): Promise<void>;
+  cleanUp?(dir: string): Promise<void>;
 }
 
 export interface ServerCommands {

@@ -33,7 +33,7 @@ import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
 import { continueAxis } from './recording-axis.ts';
-import { sweepServers } from './sweep-servers.ts';
+import { cleanUpServers } from './clean-up-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
@@ -88,7 +88,7 @@ export async function claimCluster(
       existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
     const kind = await loadKind(existing?.spec ?? spec!);
     // The reaper may have died with the supervisor.
-    if (existing?.reaper !== undefined) await sweepServers(dir, existing, kind.hosting);
+    if (existing?.reaper !== undefined) await cleanUpServers(dir, existing, kind.hosting);
     const next =
       existing === null ? freshRecord(dir, kind, spec!, attached) : takenOver(dir, kind, existing, spec);
     // This comes before the first write, so that data which it refuses stay as they are.

@@ -6,9 +6,9 @@ import { parentDeathCommand } from '../servers/parent-death.ts';
 import type { RecordFile } from './record-file.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 
-/** Starts the reaper that the cluster's engine needs. Commands wait for one that sweeps, so the record names it. */
+/** Starts the reaper that the cluster's engine needs. Commands wait for one that cleans up, so the record names it. */
 export function startClusterReaper(dir: string, record: RecordFile, hosting: EngineHosting): Reaper {
-  if (hosting.sweep === undefined) return startReaper();
+  if (hosting.cleanUp === undefined) return startReaper();
   const reaper = startReaper(dir);
   const identity = reaper.pid === null ? null : identify(reaper.pid);
   if (identity !== null) record.tryChange({ reaper: identity });
@@ -25,14 +25,14 @@ export interface Reaper {
 }
 
 /**
- * Starts the reaper process, unless the kernel sends nodes a signal when their parent dies and that is enough. `sweptDir`
+ * Starts the reaper process, unless the kernel sends nodes a signal when their parent dies and that is enough. `serversDir`
  * is the directory of a cluster on a real engine.
  */
-function startReaper(sweptDir: string | null = null): Reaper {
-  if (sweptDir === null && parentDeathCommand() !== null) {
+function startReaper(serversDir: string | null = null): Reaper {
+  if (serversDir === null && parentDeathCommand() !== null) {
     return { pid: null, watch() {}, ended() {}, close: () => Promise.resolve() };
   }
-  const child = spawn(process.execPath, [entryFile('reaper'), ...(sweptDir === null ? [] : [sweptDir])], {
+  const child = spawn(process.execPath, [entryFile('reaper'), ...(serversDir === null ? [] : [serversDir])], {
     detached: true,
     stdio: ['pipe', 'inherit', 'inherit'],
   });

@@ -21,9 +21,9 @@ export function createServerHosting(engine: ServerEngine): EngineHosting {
       ...(await loadRunner(engine, record, installation, cluster)),
       onServing: () => record.change({ servedLife: record.now.life }),
     }),
-    async sweep(spec, dir) {
+    async cleanUp(spec, dir) {
       const recipe = await engine.modes[spec.mode as ModeName]!.loadRecipe(spec.options);
-      await recipe.sweep?.(dir);
+      await recipe.cleanUp?.(dir);
     },
   };
 }

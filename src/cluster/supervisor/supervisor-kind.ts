@@ -20,7 +20,7 @@ export interface EngineHosting {
     cluster: () => RunningCluster,
   ): Promise<NodeRunner>;
   /** For engines whose killed nodes leave something behind, such as shared memory. `dir` is the disk of a node. */
-  sweep?(spec: ClusterSpec, dir: string): Promise<void>;
+  cleanUp?(spec: ClusterSpec, dir: string): Promise<void>;
   /** For engines whose disks have a schema of replab. */
   readonly migration?: DiskMigration;
 }

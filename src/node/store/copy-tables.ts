@@ -29,9 +29,9 @@ const itemTable = {
 };
 const stagedTables = [...copiedTables, itemTable];
 
-/** One sweep deletes rows for this long. To drop a table with 1 GB at once would stop the node for seconds. */
-const sweepMs = 3;
-const sweepRows = 32;
+/** One call deletes rows for this long. To drop a table with 1 GB at once would stop the node for seconds. */
+const purgeMs = 3;
+const purgeRows = 32;
 
 interface CopiedParts extends DataParts {
   readonly capture: Capture;
@@ -100,15 +100,15 @@ export class SqliteCopyTables implements CopyTables {
     return this.#mayHaveLeftovers;
   }
 
-  sweep(): void {
+  purgeLeftovers(): void {
     if (!this.hasLeftovers()) return;
     const table = this.#findLeftover()!;
     this.#parts.transaction.write();
     const { key } = stagedTables.find(({ name }) => table.endsWith(name))!;
     const remove = this.#sql.prepare(
-      `delete from ${table} where (${key}) in (select ${key} from ${table} limit ${sweepRows})`,
+      `delete from ${table} where (${key}) in (select ${key} from ${table} limit ${purgeRows})`,
     );
-    const endMs = performance.now() + sweepMs;
+    const endMs = performance.now() + purgeMs;
     while (remove.run().changes > 0) if (performance.now() > endMs) return;
     this.#sql.exec(`drop table ${table}`);
   }

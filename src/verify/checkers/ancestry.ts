@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { isSiblings, valuesIn, type Value } from '../history/value.ts';
 import { byKey, isBlindWrite, type Subject, type TakenStep } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import type { ValueVersion, ValueVersions } from './versions.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { alike, ReadsByEnd, type RegisterRead, type SourceRule, type Trail } from './source-search.ts';
 import type { Subject } from './subject.ts';
-import { entry, lastBegunByEnd } from './sweep.ts';
+import { entry, lastBegunByEnd } from './walk.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 /** Null: the claim does not tell sessions apart. */

@@ -4,7 +4,7 @@ import { chainsOf, uniqueWriters, type ChainNode } from './chains.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { HappensBefore, readFromAll } from './happens-before.ts';
 import { elementsOf, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { describeOperation, ofKey } from './words.ts';
 
 /** A read of a set or list, and the writes of the elements that it shows, in its order. */

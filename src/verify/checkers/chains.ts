@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { byKey, type Subject, type TakenStep } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { withoutUnseen } from './unseen.ts';
 
 /** An operation, with its index in the order of its session. */

@@ -1,7 +1,7 @@
 import type { OutOfTime } from './checker.ts';
 import type { ForbiddenCycles } from './cycles.ts';
 import { Graph, pass } from './graph.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { realTime, rw, type TransactionGraph } from './txn-graph.ts';
 import type { KeyRuns, VersionRun } from './txn-keys.ts';
 

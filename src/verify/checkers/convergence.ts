@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, type Value } from '../history/value.ts';
 import { unknown, violated, type Checker } from './checker.ts';
 import { elementsOf, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { describeOperation, ofKey } from './words.ts';
 
 export const convergence: Checker = {

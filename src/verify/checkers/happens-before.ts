@@ -4,7 +4,7 @@ import { unknown, violated, type Finding, type Witness } from './checker.ts';
 import { Graph } from './graph.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import type { Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { shownBy } from './versions.ts';
 import { describeOperation } from './words.ts';
 

@@ -3,7 +3,7 @@ import type { OutOfTime } from './checker.ts';
 import type { RunOrder } from './commit-guess.ts';
 import { forbiddenGraph, operationsOn, type ForbiddenCycles } from './cycles.ts';
 import { pass, type Graph } from './graph.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import type { Assumed, TransactionGraph } from './txn-graph.ts';
 import type { VersionRun } from './txn-keys.ts';
 

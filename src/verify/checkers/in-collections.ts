@@ -4,7 +4,7 @@ import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './che
 import { checkRenamed } from './renaming.ts';
 import { elementsOf, type Subject } from './subject.ts';
 import { countBefore } from '../../lib/sorted.ts';
-import { entry, sweep } from './sweep.ts';
+import { entry, walkInTime } from './walk.ts';
 import { describeOperation } from './words.ts';
 
 /** An element, and the operation that added or appended it. */
@@ -93,7 +93,7 @@ function checkUnique(
   const byNode = Map.groupBy(views.keys(), (read) => read.node ?? read.id);
   for (const reads of byNode.values()) {
     const shown = new Shown();
-    const found = sweep(
+    const found = walkInTime(
       reads,
       (read) => {
         for (const view of views.get(read)!) shown.add(view);

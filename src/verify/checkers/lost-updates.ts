@@ -6,7 +6,7 @@ import { nameAlike, violated, type Checker, type Finding } from './checker.ts';
 import { findUnwrittenRead } from './provenance.ts';
 import { sumContradiction } from './sums.ts';
 import { byKey, elementsOf, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { shownBy, ValueVersions } from './versions.ts';
 import { keyIs, describeOperation, listed, ofKey } from './words.ts';
 

@@ -8,7 +8,7 @@ import { isCollection } from './provenance.ts';
 import { SessionReads } from './session-reads.ts';
 import { alike, searchSources, ReadsByEnd, type RegisterRead, type SourceRule } from './source-search.ts';
 import type { Subject } from './subject.ts';
-import { entry, sessionsOf, sweep } from './sweep.ts';
+import { entry, sessionsOf, walkInTime } from './walk.ts';
 import { isOlder, ValueVersions, type ValueVersion } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
@@ -28,7 +28,7 @@ export const monotonicReads: Checker = {
     const found: (() => Finding)[] = [];
     for (const session of sessionsOf(subject.operations)) {
       const rule = ruleFor(subject, versions, deletions, ancestry);
-      sweep(session, rule.read, (operation) => {
+      walkInTime(session, rule.read, (operation) => {
         seen += rule.expected(operation);
         const one = rule.wentBack(operation);
         if (one !== null) found.push(one);

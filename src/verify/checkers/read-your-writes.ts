@@ -6,7 +6,7 @@ import { countCopies, findAbsentCopy } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import type { Subject } from './subject.ts';
-import { entry, sessionsOf, sweep } from './sweep.ts';
+import { entry, sessionsOf, walkInTime } from './walk.ts';
 import { ValueVersions } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
@@ -28,7 +28,7 @@ export const readYourWrites: Checker = {
       const rule = isCollection(subject.kind)
         ? collectionRule(subject)
         : registerRule(subject, versions, deletions, ancestry);
-      sweep(session, rule.wrote, (operation) => {
+      walkInTime(session, rule.wrote, (operation) => {
         seen += rule.expected(operation);
         const one = rule.missed(operation);
         if (one !== null) found.push(one);

@@ -4,7 +4,7 @@ import { formatValue, isList, printValue, type Value } from '../history/value.ts
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
 import { elementsOf, withoutRead, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { listed } from './words.ts';
 
 /** One of several sources of a value, under a name of its own. The initial value has no write, and keeps its name. */

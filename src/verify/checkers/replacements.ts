@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, isSiblings, valuesIn } from '../history/value.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { byKey, isBlindWrite, type Subject, type TakenStep } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 
 /**
  * Says until when the values of a multi-value register have to stay. In a load, a write replaces the values that its

@@ -1,5 +1,5 @@
 import { ReadsByEnd, type RegisterRead, type Trail } from './source-search.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import type { ValueVersion } from './versions.ts';
 
 /** The reads of each session, for each register. */

@@ -1,7 +1,7 @@
 import type { Value } from '../history/value.ts';
 import type { ChainNode, Chains } from './chains.ts';
 import { violated, type Finding } from './checker.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { describeOperation, ofKey } from './words.ts';
 
 /** A session's knowledge of a counter: its last read, and the sum that the session itself has added since. */

@@ -6,7 +6,7 @@ import { copyName } from './copies.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
 import { dropChunks } from './shrink.ts';
 import { elementsOf, withoutRead, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { count } from '../../lib/text.ts';
 import { listed } from './words.ts';
 

@@ -4,7 +4,7 @@ import { listContradiction } from './appended.ts';
 import type { Witness } from './checker.ts';
 import { Pieces, stringIn } from './pieces.ts';
 import type { TakenStep } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { describeOperation, ofKey } from './words.ts';
 import { findOverlap, type ValueOperations } from './zones.ts';
 

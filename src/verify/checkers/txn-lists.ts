@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, type Value } from '../history/value.ts';
 import { violated, type Finding } from './checker.ts';
 import { elementsOf, type Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import type { TransactionKey, Transactions, TransactionVersion } from './txn-keys.ts';
 import { describeOperation, ofKey } from './words.ts';
 

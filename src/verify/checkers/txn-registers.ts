@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, type Value } from '../history/value.ts';
 import { violated, type Finding } from './checker.ts';
 import type { Subject } from './subject.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import type { Transactions } from './txn-keys.ts';
 import { keyIs, describeOperation, ofKey } from './words.ts';
 

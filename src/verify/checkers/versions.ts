@@ -3,7 +3,7 @@ import type { KeyStep } from '../history/steps.ts';
 import { formatValue, isSiblings, type Value } from '../history/value.ts';
 import type { Subject } from './subject.ts';
 import { countBefore } from '../../lib/sorted.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 
 /** A value of a key, its possible writes and their time. The initial value has the time -1. */
 export interface ValueVersion {

@@ -4,7 +4,7 @@ import { checkInCollections, type Demand, type KeyElements } from './in-collecti
 import { isCollection } from './provenance.ts';
 import { SessionReads } from './session-reads.ts';
 import { alike, searchSources, type Objection, type RegisterRead, type SourceRule } from './source-search.ts';
-import { entry } from './sweep.ts';
+import { entry } from './walk.ts';
 import { ValueVersions } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 

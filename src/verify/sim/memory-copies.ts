@@ -54,7 +54,7 @@ export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): Copy
     },
     // The garbage collector removes the leftovers.
     hasLeftovers: () => false,
-    sweep: () => undefined,
+    purgeLeftovers: () => undefined,
   };
 }
 

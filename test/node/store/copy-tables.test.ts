@@ -13,13 +13,13 @@ function listTables(dir: string): readonly unknown[] {
   return tables;
 }
 
-function sweepAll(store: HostStore): void {
+function purgeAll(store: HostStore): void {
   store.begin();
-  while (store.snapshots.hasLeftovers()) store.snapshots.sweep();
+  while (store.snapshots.hasLeftovers()) store.snapshots.purgeLeftovers();
   store.commit();
 }
 
-test('sweeps remove old tables and interrupted copies, but not the running copy; the audit finds nothing', () => {
+test('purges remove old tables and interrupted copies, but not the running copy; the audit finds nothing', () => {
   const { store, dir, restart, sqlite } = sqliteSubject();
   const tables = listTables(dir);
   const sender = fillSender(memorySubject().store);
@@ -27,11 +27,11 @@ test('sweeps remove old tables and interrupted copies, but not the running copy;
   restart();
   for (const base of [at(100), at(190)]) {
     const { install } = receiveSnapshot(store, sender.snapshots.take(base)!);
-    sweepAll(store);
+    purgeAll(store);
     turn(store, install);
   }
   expect(listTables(dir)).not.toEqual(tables);
-  sweepAll(store);
+  purgeAll(store);
   expect(listTables(dir)).toEqual(tables);
   expect(contents(store)).toEqual(contents(sender));
   const audit = sqlite().audit();

@@ -8,7 +8,7 @@ import { readYourWrites } from '../../../src/verify/checkers/read-your-writes.ts
 import { staleness } from '../../../src/verify/checkers/staleness.ts';
 import { subjectOf } from '../../../src/verify/checkers/subject.ts';
 import type { History } from '../../../src/verify/history/operation.ts';
-import { entry } from '../../../src/verify/checkers/sweep.ts';
+import { entry } from '../../../src/verify/checkers/walk.ts';
 import { registerValue, valuesIn, type Value } from '../../../src/verify/history/value.ts';
 import { writeHistory } from '../../../src/verify/history/write-history.ts';
 import { lanes } from './lanes.ts';

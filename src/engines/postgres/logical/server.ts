@@ -12,7 +12,7 @@ import {
 import { PgLine, quotePgText } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
 import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
-import { sweepPostgres } from '../sweep.ts';
+import { cleanUpPostgres } from '../clean-up.ts';
 import { formatLsn } from '../wal-point.ts';
 import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
 import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
@@ -41,7 +41,7 @@ export function defineLogicalRecipe<C extends ServerControl>(
     refusesRoot: true,
     stopSignal: 'SIGINT',
     async prepare(node) {
-      await sweepPostgres(node.dir);
+      await cleanUpPostgres(node.dir);
       writePgConfig(node, plan(node).settings);
       if (hasPgData(node.dir)) return { server: buildPgCommand(node) };
       if (!node.isFirstStart && node.readSetting().members.length > 1)
@@ -54,7 +54,7 @@ export function defineLogicalRecipe<C extends ServerControl>(
       return { server: buildPgCommand(node) };
     },
     control: (view) => control(new LogicalServer(view, plan)),
-    sweep: sweepPostgres,
+    cleanUp: cleanUpPostgres,
   };
 }
 

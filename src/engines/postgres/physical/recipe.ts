@@ -5,7 +5,7 @@ import type { ServerNode, ServerRecipe } from '../../../cluster/servers/server.t
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { writePgConfig } from '../config.ts';
 import { buildPgCommand, hasPgData, initPgData, locatePgFiles, writePgFile } from '../data-dir.ts';
-import { sweepPostgres } from '../sweep.ts';
+import { cleanUpPostgres } from '../clean-up.ts';
 import { PhysicalControl } from './control.ts';
 import { copyPgSource } from './copy.ts';
 import { rewindPgData } from './rewind.ts';
@@ -16,7 +16,7 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
   refusesRoot: true,
   stopSignal: 'SIGINT',
   async prepare(node) {
-    await sweepPostgres(node.dir);
+    await cleanUpPostgres(node.dir);
     const plan = readStandbyPlan(node.dir);
     const source = node.source ?? (node.leads ? null : plan.source);
     writePgConfig(node, listPhysicalSettings(node, source));
@@ -29,7 +29,7 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
     return { server: buildPgCommand(node) };
   },
   control: (node) => new PhysicalControl(node),
-  sweep: sweepPostgres,
+  cleanUp: cleanUpPostgres,
 };
 
 /** A node that cannot be mended now starts as it is. The supervisor sees if its log has forked, and restarts it later. */

@@ -24,7 +24,7 @@ export class Trimmer {
     const index = this.#findIndex(limit);
     const trims = index > log.base().index;
     if ((!trims && !snapshots.hasLeftovers()) || local.isFull()) return;
-    snapshots.sweep();
+    snapshots.purgeLeftovers();
     if (trims) log.trimTo({ epoch: epochAt(log.epochs(), index), index });
     if (snapshots.hasLeftovers() || this.#findIndex(limit) > log.base().index)
       this.#core.timer('trim', now + restMs);

@@ -6,7 +6,7 @@ import { countBefore } from '../../lib/sorted.ts';
  * `leave` for all that had ended by then, in the order in which they ended. Stops at the first result of `enter` that
  * is not null.
  */
-export function sweep<T>(
+export function walkInTime<T>(
   operations: readonly Operation[],
   leave: (operation: Operation) => void,
   enter: (operation: Operation) => T | null,

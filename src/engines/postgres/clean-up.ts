@@ -8,7 +8,7 @@ import { loadExeca } from '../../cluster/control/load-execa.ts';
  * Removes what a killed server leaves: its backends, its System V segment, and its lock file. The lock file would
  * block a start if its pid belongs to a zombie or to another process by then.
  */
-export async function sweepPostgres(dir: string): Promise<void> {
+export async function cleanUpPostgres(dir: string): Promise<void> {
   const { data } = locatePgFiles(dir);
   const lockFile = join(data, 'postmaster.pid');
   const lock = await readFile(lockFile, 'utf8').catch(() => null);

@@ -4,13 +4,13 @@ import { paths } from '../control/state-dir.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 
 /** Ends the processes of a cluster whose supervisor has died, and removes what its servers left, such as shared memory. */
-export async function sweepServers(
+export async function cleanUpServers(
   dir: string,
   { token, spec, nodes }: ClusterRecord,
   hosting: EngineHosting,
 ): Promise<void> {
   await endProcesses(spec.name, { token, nodes });
   await Promise.allSettled(
-    nodes.map(async ({ id, disk }) => await hosting.sweep?.(spec, paths.nodeData(dir, id, disk))),
+    nodes.map(async ({ id, disk }) => await hosting.cleanUp?.(spec, paths.nodeData(dir, id, disk))),
   );
 }
