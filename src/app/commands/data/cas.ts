@@ -4,7 +4,7 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
-import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { lookAt, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
 import { checkWord, keyArg } from './values.ts';
 import { flag, mayBeEmpty, several } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -29,7 +29,7 @@ export const casCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const { expected, value } = wordsOf(args.words, options);
-    const { json, receipt, answered } = await writeKeys(
+    const { json, receipt, note, answered } = await writeKeys(
       context,
       { kind: 'cas', key: args.key, expected, value },
       { f: 'cas', key: args.key, value: [historyValue(expected), historyValue(value)] },
@@ -40,7 +40,7 @@ export const casCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.cas/1', key: args.key, expected, swapped, value: now, ...json },
-      note: () => lostNote(json.lost),
+      note: () => note,
       exit: swapped ? exitCodes.ok : exitCodes.refused,
       text: (style) =>
         swapped

@@ -38,7 +38,7 @@ export const editCommand = defineCommand({
         'edit',
         `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
       );
-    const { json, receipt, answered } = await writeKeys(
+    const { json, receipt, note, answered } = await writeKeys(
       context,
       { kind: 'edit', key, edit },
       { f: 'edit', key, value: formatEdit(edit) },
@@ -49,6 +49,7 @@ export const editCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.edit/1', key, type: editVerbs[verb].type, value, ...json },
       text: (style) => `${escapeControls(value ?? '(empty)')}  ${style.dim(`at ${receipt}`)}`,
+      note: () => note,
     };
   },
 });

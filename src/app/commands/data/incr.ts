@@ -1,7 +1,7 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
-import { lookAt, lostNote, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
 import { UsageError } from '../params.ts';
 
@@ -31,7 +31,7 @@ export const incrCommand = defineCommand({
     { run: 'replab incr -- visits -5', does: 'subtract 5' },
   ],
   async run(context, { args, options }) {
-    const { json, receipt, answered } = await writeKeys(
+    const { json, receipt, note, answered } = await writeKeys(
       context,
       { kind: 'incr', key: args.key, by: args.by },
       { f: 'incr', key: args.key, value: historyValue(args.by) },
@@ -42,7 +42,7 @@ export const incrCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.incr/1', key: args.key, value, ...json },
       text: (style) => `${value}  ${style.dim(`at ${receipt}`)}`,
-      note: () => lostNote(json.lost),
+      note: () => note,
     };
   },
 });

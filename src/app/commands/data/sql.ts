@@ -18,6 +18,7 @@ import {
 } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
+import { asAppOption, writeAmongTraps } from '../shared/as-app.ts';
 import { completesRead, files } from '../shared/completes.ts';
 import { readInput, nameInput } from '../shared/input.ts';
 import {
@@ -59,6 +60,7 @@ const options = {
   at: nodeOption('send the statements only to this node'),
   region: regionOption,
   ...sessionOptions,
+  'as-app': asAppOption,
 };
 
 type Options = InputOf<typeof args, typeof options>['options'];
@@ -108,7 +110,7 @@ export const sqlCommand = defineCommand({
   },
 });
 
-const requestOptions = ['params', 'hold', 'background', 'read', 'as'] as const;
+const requestOptions = ['params', 'hold', 'background', 'read', 'as', 'as-app'] as const;
 
 async function sendRequest(
   context: Context,
@@ -247,7 +249,9 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   );
   endClientFact(cluster.dir, 'writes-are-recorded');
   const how = { at, withinMs: context.timeoutMs };
-  const done = await (given.background ? leaveOpen(user, op, how) : session.write(op, how));
+  const { done, trapNote } = await writeAmongTraps(cluster, given['as-app'], () =>
+    given.background ? leaveOpen(user, op, how) : session.write(op, how),
+  );
   if ('event' in done) {
     const json = { schema, cluster: cluster.name, kind: 'open', ...done, holdMs: given.hold };
     return {
@@ -286,7 +290,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
         writtenText(receipt, style),
         ...formatSqlWarnings(answer.warnings, style),
       ].join('\n'),
-    note: () => lostNote(lost),
+    note: () => lostNote(lost) || trapNote,
   };
 }
 

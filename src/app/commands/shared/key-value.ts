@@ -32,6 +32,7 @@ import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
+import { asAppOption, writeAmongTraps } from './as-app.ts';
 import { explainPosition } from './position-words.ts';
 
 /** `--region`, an option of all commands on keys. */
@@ -48,10 +49,12 @@ export const writeOptions = {
   at: nodeOption('send the write only to this node, and to no other if it refuses'),
   region: regionOption,
   ...sessionOptions,
+  'as-app': asAppOption,
 };
 
 export interface SessionInput extends SessionWords {
   readonly region: string | null;
+  readonly 'as-app'?: boolean;
 }
 
 /** The user of a command on keys: the session, and the cluster's history of single commands. */
@@ -89,6 +92,7 @@ export async function withUser<T>(
       as,
       guarantees: keptGuarantees(asked, cluster, input.guarantee === null),
       showEpoch,
+      asApp: input['as-app'] === true,
       region: input.region,
       waitMs: input.wait,
       state: held?.record?.state ?? null,
@@ -177,6 +181,8 @@ export interface Written {
   readonly receipt: string;
   /** A line that explains the position in the receipt to a new user. */
   readonly legend: string | null;
+  /** Tells of lost writes of the session, or else of a trap that let the write pass. It may be empty. */
+  readonly note: string;
   /** Whether a deletion left values that its user had not read; null in a mode where that cannot happen. */
   readonly hasOthers: boolean | null;
   /** The key keeps a newer value than this write, so the write is already lost. */
@@ -217,14 +223,16 @@ export async function writeKeys(
       session.write(op, { at, withinMs: context.timeoutMs, parts }).catch((error: unknown) => {
         throw withNeededMode(error, op, cluster);
       });
-    const answered = await history.record(recorded, write, (done) => ({
-      type: ended(done),
-      value: historyValues(siblingsIn(done)) ?? recorded.value,
-      node: done.node,
-      at: formatShardPosition(done.shard, done.at),
-      replicas: listParticipants(done),
-      result: done.result.kind === 'integer' ? done.result.value : undefined,
-    }));
+    const record = () =>
+      history.record(recorded, write, (done) => ({
+        type: ended(done),
+        value: historyValues(siblingsIn(done)) ?? recorded.value,
+        node: done.node,
+        at: formatShardPosition(done.shard, done.at),
+        replicas: listParticipants(done),
+        result: done.result.kind === 'integer' ? done.result.value : undefined,
+      }));
+    const { done: answered, trapNote } = await writeAmongTraps(cluster, input['as-app'] === true, record);
     const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
@@ -255,6 +263,7 @@ export async function writeKeys(
           ? 'nothing changed'
           : `${nameWrite(cluster, answered)}, ${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
       legend: explainPosition(cluster.kind, position),
+      note: lostNote(lost) || trapNote,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

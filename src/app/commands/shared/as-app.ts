@@ -1,0 +1,45 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import type { FaultView } from '../../../model/snapshot.ts';
+import { flag } from '../params.ts';
+
+export const asAppOption = flag('connect as your own program would, so that a trap can hit the write');
+
+/** Makes a write. Its error names a trap that has fired meanwhile, and `trapNote` says why an armed trap let it pass. */
+export async function writeAmongTraps<T>(
+  cluster: ClusterConnection,
+  asApp: boolean,
+  write: () => Promise<T>,
+): Promise<{ readonly done: T; readonly trapNote: string }> {
+  // This comes first, because a failed question must not turn an acknowledged write into an error.
+  const armed = (await cluster.recentSnapshot()).faults.filter(({ trap }) => trap?.fired === null);
+  if (armed.length === 0) return { done: await write(), trapNote: '' };
+  if (!asApp)
+    return {
+      done: await write(),
+      trapNote: 'a trap is armed, but it counts this command only with --as-app',
+    };
+  try {
+    return { done: await write(), trapNote: '' };
+  } catch (error) {
+    throw await addFiredTraps(error, cluster, armed);
+  }
+}
+
+/** The outcome stays unknown: a program could not know it, and another client may have fired the trap. */
+async function addFiredTraps(
+  error: unknown,
+  cluster: ClusterConnection,
+  armed: readonly FaultView[],
+): Promise<unknown> {
+  if (!hasErrorCode(error, 'connection-lost', 'no-answer')) return error;
+  // After a silence, the command has no time left for a new round of probes.
+  const asked = error.code === 'no-answer' ? cluster.recentSnapshot() : cluster.freshSnapshot();
+  const fired = ((await asked.catch(() => null))?.faults ?? [])
+    .filter(({ id, trap }) => trap?.fired?.node === error.given.node && armed.some((one) => one.id === id))
+    .map(({ id, text }) => `${id} (${text})`);
+  if (fired.length === 0) return error;
+  const because = `${joinWithAnd(fired)} fired. A client cannot tell whether its write was done`;
+  return new ReplabError(error.code, { ...error.given, because }, { cause: error });
+}
