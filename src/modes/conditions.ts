@@ -16,6 +16,7 @@ import { leaderlessConditions } from './leaderless/client/conditions.ts';
 import type { ClientKind } from '../cluster/client/client-rules.ts';
 import { leaderConditions } from './single-leader/client/conditions.ts';
 import { findHalt } from '../cluster/client/servers/halts.ts';
+import { trapCondition } from '../cluster/client/trap-condition.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {
@@ -29,6 +30,7 @@ export const conditions = {
     summary: 'every node that others cannot hear is suspected by them, and no other node is',
     create: (_nodes, kind) => inEveryShard(() => (snapshot) => suspects(snapshot, kind)),
   },
+  trapped: trapCondition,
   ...leaderlessConditions,
 } as const satisfies Record<string, ConditionRow>;
 

@@ -74,6 +74,7 @@ export const commands = {
   isolate: { group: 'network', load: async () => (await import('./faults/isolate.ts')).isolateCommand },
   link: { group: 'network', load: async () => (await import('./faults/link.ts')).linkCommand },
   lag: { group: 'network', load: async () => (await import('./faults/lag.ts')).lagCommand },
+  trap: { group: 'network', load: async () => (await import('./faults/trap.ts')).trapCommand },
   heal: { group: 'network', load: async () => (await import('./faults/heal.ts')).healCommand },
   faults: { group: 'network', load: async () => (await import('./faults/faults.ts')).faultsCommand },
   skew: { group: 'machine', load: async () => (await import('./faults/skew.ts')).skewCommand },

@@ -23,7 +23,7 @@ const reporting = new Set<string>([
 /** Their output repeats the command line or the picture. */
 const silent = new Set<string>([
   ...(['up', 'down', 'reset', 'set', 'cut', 'isolate', 'partition'] as const),
-  ...(['link', 'lag', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
+  ...(['link', 'lag', 'trap', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
 ] satisfies CommandName[]);
 
 /** The number of words before the command that `expect-exit` runs. */

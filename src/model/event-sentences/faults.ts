@@ -1,3 +1,5 @@
+import type { TrapEffect } from '../commit.ts';
+import { shortenStatement } from '../trap-words.ts';
 import { sayCount, sayIf, sayNames, sayTime, type EventSentences } from './sentence.ts';
 
 type Sentence = EventSentences[string];
@@ -36,6 +38,7 @@ const faultWords: Readonly<Record<string, FaultWords>> = {
       return time === '--pause' ? `paused replication at ${who}` : `made ${who} lag by ${time}`;
     },
   },
+  trap: { noun: 'trap', did: (effect, options) => `was armed: ${[effect, ...options].join(' ')}` },
   skew: { noun: 'fault', did: (node, options) => `skewed the clock of ${node}: ${sayOptions(options)}` },
   limit: { noun: 'fault', did: (node, [rate]) => `limited ${node} to a rate of ${rate}` },
   disk: {
@@ -65,7 +68,7 @@ function sayStart({ noun, did }: FaultWords): Sentence {
     return [
       `The ${noun} ${id} ${did(target, options)}`,
       sayIf(forMs, ` for ${sayTime(forMs)}`),
-      sayIf(options.includes('--reset'), ', and reset the connections'),
+      sayIf(noun !== 'trap' && options.includes('--reset'), ', and reset the connections'),
       sayIf(replaced, `; it replaced ${sayNames(replaced)}`),
     ].join('');
   };
@@ -76,6 +79,7 @@ function sayEnd(verb: string): Sentence {
     const start = log.find(({ name, fields }) => fields['id'] === ids && Object.hasOwn(faultWords, name));
     const kind = faultWords[start?.name ?? '']?.noun ?? 'fault';
     const [noun, it] = String(ids).includes(' ') ? ['faults', 'they'] : [kind, 'it'];
+    if (noun === 'trap') return `The trap ${ids} ${verb}${sayIf(unhit, '; it had not fired')}`;
     // The field also counts messages that a fault delayed or dropped.
     const holds = kind !== 'fault' && !String(start?.fields['text']).includes('--reset');
     return [
@@ -89,8 +93,17 @@ function sayEnd(verb: string): Sentence {
   };
 }
 
+const trapDeeds: Readonly<Record<TrapEffect, (node: string) => string>> = {
+  'lose-request': (node) => `kept a commit from ${node}`,
+  'lose-reply': (node) => `dropped ${node}'s reply to a commit`,
+  hang: (node) => `withheld ${node}'s reply to a commit`,
+};
+
 export const faultSentences: EventSentences = {
   ...Object.fromEntries(Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)])),
+  'trap-fired': (who, { id, effect, statement }) =>
+    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who)}: ${shortenStatement(String(statement))}`,
+  'unread-traffic': (_, { reason }) => `Commits may pass unseen, because ${reason}`,
   healed: sayEnd('ended'),
   expired: sayEnd('expired'),
 };

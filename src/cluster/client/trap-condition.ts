@@ -1,0 +1,35 @@
+import { advise } from '../../lib/advice.ts';
+import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
+import { unmet, type Condition, type ConditionRow } from './condition.ts';
+
+export const trapCondition: ConditionRow = {
+  summary: 'there is a trap, and every trap has fired',
+  create: createTrapped,
+  describe: ({ faults }) =>
+    faults
+      .flatMap(({ id, trap }) => (trap === undefined ? [] : `${id} ${describeTrapState(trap)}`))
+      .join('\n'),
+  remedy: ({ cluster }) => advise('faults', cluster),
+};
+
+function createTrapped(): Condition {
+  // If an armed trap expires, the traps that fired before it must not satisfy the wait.
+  const awaited = new Set<string>();
+  return ({ faults }) => {
+    const traps = new Map(
+      faults.flatMap(({ id, trap }) => (trap === undefined ? [] : [[id, trap] as const])),
+    );
+    for (const [id, { fired }] of traps) {
+      if (fired === null) awaited.add(id);
+      else awaited.delete(id);
+    }
+    const [id] = awaited;
+    if (id === undefined) return traps.size === 0 ? unmet(null, 'there is no trap') : null;
+    const trap = traps.get(id);
+    if (trap === undefined) return unmet(null, `the trap ${id} has ended`);
+    return unmet(
+      null,
+      [`the trap ${id} has ${describeTrapState(trap)}`, ...listTrapBlindSpots(trap)].join('; it '),
+    );
+  };
+}
