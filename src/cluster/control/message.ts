@@ -6,6 +6,7 @@ import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
+import type { CommitList, TrapView } from '../../model/commit.ts';
 
 /**
  * A request on the control socket: newline-delimited JSON over a unix socket that only the user can open. Each request
@@ -45,6 +46,8 @@ export interface EndedFault {
   readonly id: string;
   readonly text: string;
   readonly hit: HitView;
+  /** Only for `trap`. */
+  readonly trap?: TrapView;
 }
 
 interface NodesChanged extends Changed {
@@ -277,6 +280,10 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
+  /** Begins an empty list of the commits of users' programs. */
+  'commits-start': { params: Record<string, never>; result: Record<string, never>; item: never };
+  /** Ends the list. It is empty if none was begun. */
+  'commits-stop': { params: Record<string, never>; result: CommitList; item: never };
   /** The running loads. */
   loads: {
     params: Record<string, never>;

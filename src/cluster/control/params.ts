@@ -62,6 +62,8 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'load-start': { plan, withinMs: jsonInteger },
   'load-stop': { id: textOrNull },
   drops: {},
+  'commits-start': {},
+  'commits-stop': {},
   loads: {},
   down: { keep: v.boolean() },
 };

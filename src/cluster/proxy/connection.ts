@@ -7,6 +7,10 @@ import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
+import type { Tap } from './tap.ts';
+
+/** After a trap, a client has this long to read its last answers. Then its writes fail, even if it never reads the FIN. */
+const lingerMs = 2000;
 
 /** The part of a link that its connections use. */
 export interface ConnectionLink extends PipeLink {
@@ -17,6 +21,8 @@ export interface ConnectionLink extends PipeLink {
   /** The port on which the dialled node listens now; null while it is down. */
   upstreamPort(service: string | null): number | null;
   upstreamHost(): string;
+  /** Null if the proxy does not read the connection. */
+  tap(dialled: Socket, service: string | null): Tap | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -28,7 +34,8 @@ export interface ConnectionLink extends PipeLink {
  *            <──         <───── back ──────         <──
  *
  * `dialler` is the socket accepted from the node or client at the start of the link. `dialled` is the connection to the
- * node at its end. The proxy opens it as soon as the forward flow passes, which may be at the heal.
+ * node at its end. The proxy opens it as soon as the forward flow passes, which may be at the heal. On a link of
+ * clients, a `Tap` may stand between the pipes and `dialled`.
  */
 export class ProxyConnection implements Guest {
   readonly #link: ConnectionLink;
@@ -49,7 +56,7 @@ export class ProxyConnection implements Guest {
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
     this.#forward.readFrom(dialler);
-    this.#back.writeTo(dialler);
+    this.#back.writeTo(dialler, () => resetSocket(dialler));
     if (this.#resetIfCut()) return;
     if (link.forward.state === 'hold') this.#forward.countHit();
     this.#dial();
@@ -59,7 +66,7 @@ export class ProxyConnection implements Guest {
     return Math.max(this.#forward.heardAt, this.#back.heardAt);
   }
 
-  /** Always false: the proxy does not parse requests, so it cannot tell whether a client waits for an answer. */
+  /** Always false: a new client always gets a slot, even if all others wait for answers. */
   get waits(): boolean {
     return false;
   }
@@ -90,10 +97,7 @@ export class ProxyConnection implements Guest {
       .filter((pipe) => senderOf(pipe.flow) === node)
       .map((pipe) => pipe.waiting);
     this.reset();
-    return {
-      frames: lost.reduce((sum, each) => sum + each.frames, 0),
-      bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
-    };
+    return sumLosses(lost);
   }
 
   reset(): void {
@@ -129,10 +133,18 @@ export class ProxyConnection implements Guest {
     if (this.#link.forward.state !== 'pass') return;
     const port = this.#link.upstreamPort(this.#service);
     if (port === null) return this.#refuse();
-    this.#dialled = connect({ host: this.#link.upstreamHost(), port, ...socketOptions });
-    this.#watch(this.#dialled, this.#back, this.#forward);
-    this.#back.readFrom(this.#dialled);
-    this.#forward.writeTo(this.#dialled);
+    const dialled = connect({ host: this.#link.upstreamHost(), port, ...socketOptions });
+    this.#dialled = dialled;
+    // The tap listens first, so that its last bytes come before a reset.
+    const tap = this.#link.tap(dialled, this.#service);
+    tap?.once('broken', () => this.#linger());
+    this.#watch(dialled, this.#back, this.#forward, tap);
+    this.#back.readFrom(tap ?? dialled);
+    this.#forward.writeTo(tap ?? dialled, () => (tap === null ? resetSocket(dialled) : tap.passReset()));
+  }
+
+  #linger(): void {
+    this.#dialler.once('finish', () => setTimeout(() => this.#dialler.destroy(), lingerMs).unref());
   }
 
   /** Answers with RST on the back flow, as the kernel of a host does for a port without a listener. */
@@ -146,14 +158,23 @@ export class ProxyConnection implements Guest {
    * Waits until the socket closes. If it did not send and receive FIN, its owner has reset the connection. Then the
    * pipe that reads from the socket passes the reset on. Nothing can be written to the socket any more.
    */
-  #watch(socket: Socket, fromSocket: Pipe, toSocket: Pipe): void {
+  #watch(socket: Socket, fromSocket: Pipe, toSocket: Pipe, tap: Tap | null = null): void {
     // 'close' always follows, and handles the failure. Without a listener here, the error would end the proxy.
     socket.on('error', () => {});
     socket.on('close', (failed) => {
-      if (failed || !fromSocket.ended) fromSocket.passReset();
-      toSocket.stop();
+      if (tap?.isCutOff !== true) {
+        if (failed || !fromSocket.ended) fromSocket.passReset();
+        toSocket.stop();
+      }
       if (this.#dialler.destroyed && (this.#dialled === null || this.#dialled.destroyed))
         this.#link.forget(this);
     });
   }
+}
+
+export function sumLosses(lost: readonly LostInFlight[]): LostInFlight {
+  return {
+    frames: lost.reduce((sum, each) => sum + each.frames, 0),
+    bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
+  };
 }

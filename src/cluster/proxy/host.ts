@@ -3,6 +3,8 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { CommitList } from '../../model/commit.ts';
+import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type {
   EntranceRoute,
   FaultsSet,
@@ -62,6 +64,11 @@ export interface Proxy {
   /** Closes all links from and to a node that was removed, and frees their ports. */
   closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
+  /** Begins an empty list of the commits of users' programs. */
+  startCommits(): Promise<void>;
+  stopCommits(): Promise<CommitList>;
+  /** A notice comes before the answer to any request that shows its effect. */
+  onNotice(listener: (notice: CommitNotice) => void): void;
   /** Resets all connections, frees the ports and ends the worker. A second call does nothing more. */
   close(): Promise<void>;
   /** Resolves when the worker and its links have ended: to null after `close`, else to the reason. */
@@ -124,6 +131,11 @@ export async function startProxy({
     discard: (node) => ask('discard', node),
     closeLinks: async (node) => void (await ask('closeLinks', node)),
     counters: () => ask('counters', null),
+    startCommits: async () => void (await ask('startCommits', null)),
+    stopCommits: () => ask('stopCommits', null),
+    onNotice(listener) {
+      worker.on('message', (message: FromProxy) => message.type === 'notice' && listener(message.notice));
+    },
     close() {
       closing ??= end(() => ask('close', null), worker);
       return closing;
@@ -140,6 +152,7 @@ async function end(close: () => Promise<null>, worker: Worker): Promise<void> {
 
 function settle(message: FromProxy, pending: Map<number, Pending>, ready: (value: null) => void): void {
   if (message.type === 'ready') return ready(null);
+  if (message.type === 'notice') return;
   const request = pending.get(message.id);
   pending.delete(message.id);
   switch (message.type) {

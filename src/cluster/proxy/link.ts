@@ -6,7 +6,9 @@ import type { Judgement } from '../../faults/faults.ts';
 import { distanceShape, longestDelayMs } from '../../faults/shape.ts';
 import type { Crowd, Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { ProxyConnection, type ConnectionLink } from './connection.ts';
+import type { CommitWatch } from '../../wire/commit-watch.ts';
+import { protocols } from '../../wire/protocols.ts';
+import { ProxyConnection, sumLosses, type ConnectionLink } from './connection.ts';
 import { FrameScanner } from './frame-scanner.ts';
 import type { TimerQueue } from './timer-queue.ts';
 import { Shaping, type FlowState } from './flow-state.ts';
@@ -15,6 +17,7 @@ import { KeptPort } from './kept-port.ts';
 import type { LostInFlight, OpenLink, UpstreamPorts } from './message.ts';
 import { roomFor, wholeRoom } from './room.ts';
 import { chunkScanner, frameScanner, type Scanner } from './scanner.ts';
+import { Tap } from './tap.ts';
 import { Passed } from './traffic.ts';
 
 /**
@@ -40,12 +43,13 @@ export interface Link {
 export interface LinkDependencies {
   readonly timers: TimerQueue;
   readonly clients: Crowd<Guest>;
+  readonly commits: CommitWatch;
   upstreamOf(node: NodeId): UpstreamPorts | null;
 }
 
 export function createLink(
-  { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false }: OpenLink,
-  { timers, clients, upstreamOf }: LinkDependencies,
+  { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false, wire }: OpenLink,
+  { timers, clients, commits, upstreamOf }: LinkDependencies,
 ): Link {
   const clear = { state: 'pass', hits: [], shaping: null } as const;
   const id: LinkId = { from, to };
@@ -65,6 +69,10 @@ export function createLink(
     scanners: () => scannersOf(forward.flow),
     upstreamPort: (service) => choosePort(id, upstreamOf(to), service),
     upstreamHost: () => upstreamOf(to)?.host ?? '127.0.0.1',
+    tap: (dialled, service) =>
+      wire !== undefined && protocols[wire] !== undefined && carriesData(service)
+        ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
+        : null,
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);
@@ -95,18 +103,17 @@ export function createLink(
       bytes: passed.bytes,
       frames: passed.frames,
     }),
-    discard(node) {
-      const lost = [...connections].map((connection) => connection.discard(node));
-      return {
-        frames: lost.reduce((sum, each) => sum + each.frames, 0),
-        bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
-      };
-    },
+    discard: (node) => sumLosses([...connections].map((connection) => connection.discard(node))),
     close() {
       port.close();
       for (const connection of connections) connection.reset();
     },
   };
+}
+
+/** The other services of a node, such as its Sentinel, take no writes. */
+function carriesData(service: string | null): boolean {
+  return service === null || service === 'server';
 }
 
 /** A refusal is an answer too, so a node that is down stays silent behind a link that is held. */

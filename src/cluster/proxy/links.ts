@@ -2,9 +2,12 @@ import { isClientPlace, linkName, type LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { countsOf, judgeFlow } from '../../faults/faults.ts';
+import { isTrap } from '../../faults/trap.ts';
 import { assert } from '../../lib/assert.ts';
 import { Crowd, type Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { CommitWatch } from '../../wire/commit-watch.ts';
+import { sumLosses } from './connection.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
@@ -38,7 +41,7 @@ export interface Links {
   close(): void;
 }
 
-export function createLinks(): Links {
+export function createLinks(commits: CommitWatch): Links {
   const links = new Map<string, Link>();
   const entrances: Entrance[] = [];
   const hubs = new Hubs(links);
@@ -56,7 +59,7 @@ export function createLinks(): Links {
     async open({ links: ids, mostClients, recording }) {
       recorder ??= recording && new LinkRecorder(recording);
       clients ??= new Crowd(mostClients);
-      const shared = { timers, clients, upstreamOf };
+      const shared = { timers, clients, commits, upstreamOf };
       assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
@@ -79,7 +82,7 @@ export function createLinks(): Links {
 
     openHubs(params) {
       assert(clients !== null, 'hubs are opened after the links');
-      return hubs.open(params, { timers, clients, upstreamOf });
+      return hubs.open(params, { timers, clients, commits, upstreamOf });
     },
 
     identify: (node, pids) => hubs.identify(node, pids),
@@ -99,10 +102,11 @@ export function createLinks(): Links {
       faults = next;
       recorder?.noteFaults(next);
       hits = continueHits(next, before, recorder);
+      const traps = setTraps(commits, next);
       const touched = [...links.values()].filter(judgeLink);
       updatePorts(touched, hubs);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
-      return { ...applyFaults(touched), reach, hits: viewsOf(new Map([...before, ...hits])) };
+      return { ...applyFaults(touched), reach, traps, hits: viewsOf(new Map([...before, ...hits])) };
     },
 
     /** Resets every connection from and to a node whose machine died. */
@@ -110,7 +114,7 @@ export function createLinks(): Links {
 
     closeLinks: (node) => closeLinksAt(node, links, hubs),
 
-    counters: () => readCounters(links, hits, entrances),
+    counters: () => ({ ...readCounters(links, hits, entrances), traps: commits.viewTraps() }),
 
     close() {
       timers.close();
@@ -137,8 +141,15 @@ function readCounters(
   links: ReadonlyMap<string, Link>,
   hits: ReadonlyMap<string, Hit>,
   entrances: readonly Entrance[],
-): ProxyCounters {
+): Omit<ProxyCounters, 'traps'> {
   return { links: viewLinks(links), hits: viewsOf(hits), addressConnections: sumEntrances(entrances) };
+}
+
+/** Returns the traps as they were before. */
+function setTraps(commits: CommitWatch, faults: readonly ActiveFault[]): FaultsSet['traps'] {
+  const before = commits.viewTraps();
+  commits.setTraps(faults.filter(isTrap).map(({ id, params }) => ({ id, ...params })));
+  return before;
 }
 
 function updatePorts(links: readonly Link[], hubs: Hubs): void {
@@ -199,13 +210,6 @@ function applyFaults(links: readonly Link[]): Reach {
     for (const connection of link.connections) connection.applyFaults();
   }
   return { links: links.length, connections: links.reduce((sum, link) => sum + link.connections.size, 0) };
-}
-
-function sumLosses(lost: readonly LostInFlight[]): LostInFlight {
-  return {
-    frames: lost.reduce((sum, each) => sum + each.frames, 0),
-    bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
-  };
 }
 
 function reachOf(fault: string, links: readonly Link[]): Reach {

@@ -4,12 +4,17 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { AddressBehaviour, AddressConnections } from '../../model/address.ts';
+import type { CommitList, TrapView } from '../../model/commit.ts';
+import type { CommitNotice } from '../../wire/commit-watch.ts';
+import type { WireProtocol } from '../../wire/conversation.ts';
 
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
 export interface OpenLink extends LinkId {
   readonly latencyMs?: { readonly forward: number; readonly back: number };
   /** The nodes are those of a real engine: both flows carry bytes of a protocol that the proxy does not know. */
   readonly isStream?: boolean;
+  /** On a link of clients: the protocol in which the proxy finds commits. Without it, the proxy reads nothing. */
+  readonly wire?: WireProtocol | undefined;
 }
 
 /** The ports of a running node, on 127.0.0.1. */
@@ -61,6 +66,8 @@ export interface FaultsSet {
   readonly connections: number;
   /** The reach of each fault in force now, by id. */
   readonly reach: Readonly<Record<string, Reach>>;
+  /** The traps in force before the change, by id. */
+  readonly traps: Readonly<Record<string, TrapView>>;
   /**
    * The hits of each fault in force before or after the change, by id. The counts are final for the faults that ended.
    */
@@ -79,6 +86,7 @@ export interface LostInFlight {
 export interface ProxyCounters {
   readonly addressConnections: AddressConnections;
   readonly links: readonly LinkView[];
+  readonly traps: Readonly<Record<string, TrapView>>;
   /** The hits of each fault in force, by id. */
   readonly hits: Readonly<Record<string, HitView>>;
 }
@@ -119,6 +127,8 @@ export interface ProxyMethods {
   discard: { params: NodeId; result: LostInFlight };
   closeLinks: { params: NodeId; result: null };
   counters: { params: null; result: ProxyCounters };
+  startCommits: { params: null; result: null };
+  stopCommits: { params: null; result: CommitList };
   close: { params: null; result: null };
 }
 
@@ -130,5 +140,6 @@ export type ToProxy = {
 
 export type FromProxy =
   | { readonly type: 'ready' }
+  | { readonly type: 'notice'; readonly notice: CommitNotice }
   | { readonly type: 'result'; readonly id: number; readonly result: ProxyMethods[ProxyMethod]['result'] }
   | { readonly type: 'error'; readonly id: number; readonly message: string };

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { Flow } from '../../faults/fault.ts';
 import type { Timed, TimerQueue } from './timer-queue.ts';
 import type { FlowState } from './flow-state.ts';
@@ -6,7 +5,7 @@ import { HoldQueue } from './hold-queue.ts';
 import type { Scanner } from './scanner.ts';
 import { ShapedStream, type ShapedStreamHost } from './shaped-stream.ts';
 import type { Room } from './room.ts';
-import { isBlocked, readBytes, resetSocket } from './socket.ts';
+import { isBlocked, readBytes, type Sink, type Source } from './socket.ts';
 import type { Passed } from './traffic.ts';
 
 /** Counts the chunks of all connections. A connection's latest number shows how long it has been quiet. */
@@ -63,8 +62,9 @@ export class Pipe implements Timed, ShapedStreamHost {
   #shaped: ShapedStream | null = null;
   /** The source's FIN or RST is in `#shaped` too. */
   #endEntered = false;
-  #source: Socket | null = null;
-  #sink: Socket | null = null;
+  #source: Source | null = null;
+  #sink: Sink | null = null;
+  #resetSink: (() => void) | null = null;
   #reading = false;
   #end: End = 'open';
   /** The number of the latest chunk (see `arrivals`); 0 before the first. */
@@ -106,14 +106,15 @@ export class Pipe implements Timed, ShapedStreamHost {
     return this.#end === 'ended' || this.#end === 'passed';
   }
 
-  readFrom(source: Socket): void {
+  readFrom(source: Source): void {
     this.#source = source;
     this.#reading = true;
     source.on('data', (chunk: Buffer) => this.#receive(chunk));
     source.on('end', () => this.#onSourceEnd());
   }
 
-  writeTo(sink: Socket): void {
+  writeTo(sink: Sink, reset: () => void): void {
+    this.#resetSink = reset;
     this.#sink = sink;
     sink.on('drain', () => this.release());
     this.release();
@@ -212,7 +213,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     return this.#shaped;
   }
 
-  #releaseShaped(sink: Socket, now: number): void {
+  #releaseShaped(sink: Sink, now: number): void {
     const shaped = this.#ensureShaped();
     this.#fillShaped(shaped, now);
     const { shaping } = this.#flow;
@@ -243,9 +244,9 @@ export class Pipe implements Timed, ShapedStreamHost {
     shaped.finish(this.#end === 'ended' ? 'fin' : 'reset', now);
   }
 
-  #writeDue(shaped: ShapedStream, sink: Socket, now: number): void {
+  #writeDue(shaped: ShapedStream, sink: Sink, now: number): void {
     while (!isBlocked(sink)) {
-      sink.cork();
+      sink.cork?.();
       let written = 0;
       let segment = shaped.next(now);
       while (segment !== null && segment.end === null) {
@@ -253,16 +254,16 @@ export class Pipe implements Timed, ShapedStreamHost {
         written += segment.bytes.length;
         segment = written < batchBytes ? shaped.next(now) : null;
       }
-      sink.uncork();
+      sink.uncork?.();
       if (segment !== null && segment.end !== null) this.#sendEnd(segment.end, sink);
       if (written < batchBytes) return;
     }
   }
 
-  #sendEnd(end: 'fin' | 'reset', sink: Socket): void {
+  #sendEnd(end: 'fin' | 'reset', sink: Sink): void {
     if (end === 'reset') {
       this.stop();
-      return resetSocket(sink);
+      return this.#resetSink?.();
     }
     this.#end = 'passed';
     sink.end();

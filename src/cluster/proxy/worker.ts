@@ -1,5 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
+import { CommitWatch } from '../../wire/commit-watch.ts';
+import { CommitLister } from './commit-lister.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { messageOf } from '../../lib/text.ts';
@@ -10,7 +12,9 @@ import { messageOf } from '../../lib/text.ts';
  */
 assert(parentPort !== null, 'the proxy runs in a worker thread');
 const host = parentPort;
-const links = createLinks();
+const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
+const lister = new CommitLister(commits);
+const links = createLinks(commits);
 
 type Handlers = {
   readonly [M in ProxyMethod]: (
@@ -41,6 +45,11 @@ const handlers: Handlers = {
     return null;
   },
   counters: links.counters,
+  startCommits() {
+    lister.start();
+    return null;
+  },
+  stopCommits: () => lister.stop(),
   close() {
     links.close();
     return null;

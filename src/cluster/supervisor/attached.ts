@@ -49,6 +49,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
   return {
     ...{ hello, ready, snapshot, watch, events, heal, address, loads, down },
     fault(params, call) {
+      if (params.fault.kind === 'trap') refuseTraps(cluster);
       if (!isOnClientLinks(params.fault)) refuseFault(cluster);
       return handlers.fault(params, call);
     },
@@ -63,6 +64,8 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     drops: handlers.drops,
     'load-end': handlers['load-end'],
     'load-stop': handlers['load-stop'],
+    'commits-start': () => refuseTraps(cluster),
+    'commits-stop': () => refuseTraps(cluster),
     node: refuse('end, pause or start its servers'),
     disk: refuse('reach the disks of its servers'),
     promote: refuse('choose which server takes the writes'),
@@ -88,6 +91,14 @@ function refuseFault(cluster: string): never {
     cluster,
     detail: `the cluster ${cluster} is attached: its servers run elsewhere, and the traffic between them does not pass replab`,
     advice: `Put a fault on the links of clients: \`replab cut -c ${cluster} client:n1\`.`,
+  });
+}
+
+function refuseTraps(cluster: string): never {
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `the cluster ${cluster} is attached, so it has no traps: replab passes its traffic on without reading it`,
+    advice: `Hold back all answers of a node instead: \`replab cut -c ${cluster} n1:client\`.`,
   });
 }
 

@@ -11,6 +11,7 @@ import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
 import { ClusterAddresses } from './cluster-addresses.ts';
+import { logCommitNotice } from './commits.ts';
 import { FaultControl } from './fault-control.ts';
 import type { ClusterOperator } from './operator.ts';
 import { Loads } from './loads.ts';
@@ -74,12 +75,9 @@ export async function createCluster(
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
   const recorder = new ClusterRecorder(dir, record, isRecorded, engine);
-  const opened = await proxy.open(
-    listLinks(record.now.spec, engine),
-    mostClients,
-    recorder.targetOf('proxy'),
-  );
+  const opened = await proxy.open(listLinks(record.now, engine), mostClients, recorder.targetOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
+  proxy.onNotice((notice) => logCommitNotice(events, notice));
   const reaper = startClusterReaper(dir, record, hosting);
   const hits = new NodeHits();
   const world = {

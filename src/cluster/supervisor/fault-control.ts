@@ -17,6 +17,7 @@ import { findEngineMisfit } from '../../faults/on-engines.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Pacer } from './pacer.ts';
 import type { FaultsSet } from '../proxy/message.ts';
+import { requireWire } from './commits.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import type { ManagedNode } from './node.ts';
 import type { NodeHits } from './node-hits.ts';
@@ -27,7 +28,7 @@ import { connectivityAmong } from '../../faults/connectivity.ts';
 import { findLag } from '../../faults/lag.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 
-export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'events' | 'nowMs'> {
+export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'proxy' | 'events' | 'nowMs'> {
   readonly cluster: string;
   readonly engine: Engine;
   readonly regions: readonly string[];
@@ -105,14 +106,14 @@ export class FaultControl {
     return this.#turns.close();
   }
 
-  views(hits: Readonly<Record<string, HitView>>): readonly FaultView[] {
+  views(counted: Counted): readonly FaultView[] {
     return this.#world.record.now.faults.map((fault) => ({
       id: fault.id,
       kind: fault.params.kind,
       text: formatFault(fault.params),
       sinceMs: Math.round(this.#since.get(fault.id) ?? 0),
       untilMs: this.#endings.of(fault.id),
-      hit: hitOf(fault, hits, this.#world.hits),
+      ...viewEffects(fault, counted, this.#world.hits),
       ...(fault.params.kind === 'lag' && { lag: this.pacer.viewLag(fault.id) }),
     }));
   }
@@ -120,7 +121,7 @@ export class FaultControl {
   /** Which nodes reach each other, in both directions, under the faults in force. Nodes notice a cut only after a timeout. */
   readCuts(): (a: NodeId, b: NodeId) => boolean {
     const { regions, engine } = this.#world;
-    const { cutBy } = connectivityAmong(this.#ids, regions, this.views({}), engine.name);
+    const { cutBy } = connectivityAmong(this.#ids, regions, this.views(nothingCounted), engine.name);
     return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
   }
 
@@ -136,10 +137,11 @@ export class FaultControl {
     const { record, events, nowMs, regions } = this.#world;
     const params = fitLag(this.#world, checked(fault, this.#ids, regions));
     refuseEngineMisfit(this.#world, params);
+    const fired = params.kind === 'trap' ? await listFiredTraps(this.#world) : [];
     const { faults, nextFault } = record.now;
     const since = Date.now();
     const until = forMs === undefined ? {} : { until: since + forMs };
-    const added = addFault(faults, { id: `f${nextFault}`, since, ...until, params }, add);
+    const added = addFault(faults, { id: `f${nextFault}`, since, ...until, params }, add, fired);
     const { id } = added.fault;
     const text = formatFault(params);
     if (!added.changed) {
@@ -148,13 +150,13 @@ export class FaultControl {
     record.change({ faults: added.faults, nextFault: id === `f${nextFault}` ? nextFault + 1 : nextFault });
     if (!this.#since.has(id)) this.#since.set(id, nowMs());
     this.#endings.set(id, forMs === undefined ? null : nowMs() + forMs);
-    const { reach, nodes, hits } = await carryOut(this.#world, faults, added.faults);
-    const replaced = this.#lastWords(added.replaced, hits);
+    const { reach, nodes, ...counted } = await carryOut(this.#world, faults, added.faults);
+    const replaced = this.#lastWords(added.replaced, counted);
     const { links, connections } = reach[id] ?? nowhere;
     const event = events.append(null, params.kind, {
       id,
       text,
-      ...(nodeOf(params) === null ? { links, connections } : {}),
+      ...(faultKinds[params.kind].on === 'flow' ? { links, connections } : {}),
       ...(forMs === undefined ? {} : { forMs }),
       ...(replaced.length === 0
         ? {}
@@ -181,8 +183,8 @@ export class FaultControl {
     if (ending.length === 0) return { changed: false, event: events.last, healed: [] };
     const left = faults.filter((fault) => !ending.includes(fault));
     record.change({ faults: left });
-    const { hits } = await carryOut(this.#world, faults, left);
-    const healed = this.#lastWords(ending, hits);
+    const counted = await carryOut(this.#world, faults, left);
+    const healed = this.#lastWords(ending, counted);
     const event = events.append(null, name, {
       ids: ending.map(({ id }) => id).join(' '),
       ...sum(healed.map(({ hit }) => hit)),
@@ -191,15 +193,12 @@ export class FaultControl {
     return { changed: true, event, healed };
   }
 
-  /**
-   * Returns the final hits of faults that have ended, and deletes what is stored about these faults. `hits` are the
-   * hits on links.
-   */
-  #lastWords(over: readonly ActiveFault[], hits: Readonly<Record<string, HitView>>): readonly EndedFault[] {
+  /** Returns the final hits of faults that have ended, and deletes what is stored about these faults. */
+  #lastWords(over: readonly ActiveFault[], counted: Counted): readonly EndedFault[] {
     const { hits: nodeHits } = this.#world;
     return over.map((fault) => {
       const { id, params } = fault;
-      const words = { id, text: formatFault(params), hit: hitOf(fault, hits, nodeHits) };
+      const words = { id, text: formatFault(params), ...viewEffects(fault, counted, nodeHits) };
       nodeHits.forget(id);
       this.#endings.set(id, null);
       this.#since.delete(id);
@@ -212,12 +211,15 @@ const nowhere = { links: 0, connections: 0 } as const;
 /** A node has this long to confirm new conditions. The command does not wait for a paused node. */
 const conditionMs = 1000;
 
-interface CarriedOut {
-  /** The number of links and connections that each fault affects; empty if no fault on links changed. */
+/** The counts of the proxy, by fault. */
+type Counted = Pick<FaultsSet, 'hits' | 'traps'>;
+const nothingCounted: Counted = { hits: {}, traps: {} };
+
+/** All but `nodes` is empty if no fault of the proxy changed. */
+interface CarriedOut extends Counted {
+  /** The number of links and connections that each fault affects. */
   readonly reach: FaultsSet['reach'];
   readonly nodes: readonly NodeId[];
-  /** The hits on links, by fault; empty if no fault on links changed. */
-  readonly hits: Readonly<Record<string, HitView>>;
 }
 
 /** Applies new faults. The proxy and each node get a message only if something changes for them. */
@@ -237,19 +239,29 @@ async function carryOut(
   });
   const flows = onFlows(after);
   const isSame = flows.length === onFlows(before).length && flows.every((fault) => before.includes(fault));
-  const [{ reach, hits }] = await Promise.all([
-    isSame ? { reach: {}, hits: {} } : pacer.setFaults(flows),
+  const [{ reach, hits, traps }] = await Promise.all([
+    isSame ? { reach: {}, ...nothingCounted } : pacer.setFaults(flows),
     ...told,
   ]);
-  return { reach, hits, nodes: touched.map(({ id }) => id) };
+  return { reach, hits, traps, nodes: touched.map(({ id }) => id) };
 }
 
-function hitOf(
+function viewEffects(
   { id, params }: ActiveFault,
-  links: Readonly<Record<string, HitView>>,
+  { hits, traps }: Counted,
   nodes: NodeHits,
-): HitView {
-  return (nodeOf(params) === null ? links[id] : undefined) ?? nodes.of(id, countsOf(params));
+): Pick<FaultView, 'hit' | 'trap'> {
+  const hit = (nodeOf(params) === null ? hits[id] : undefined) ?? nodes.of(id, countsOf(params));
+  if (params.kind !== 'trap') return { hit };
+  const trap = traps[id] ?? { passed: 0, fired: null, unread: [] };
+  const fired = trap.fired === null ? 0 : 1;
+  return { hit: { ...hit, connections: fired, counts: { fired } }, trap };
+}
+
+/** Asks the proxy, because a client can notice a trap and arm the next one before the supervisor has the notice. */
+async function listFiredTraps({ proxy }: FaultDependencies): Promise<readonly string[]> {
+  const { traps } = await proxy.counters();
+  return Object.keys(traps).filter((id) => traps[id]!.fired !== null);
 }
 
 /**
@@ -272,6 +284,7 @@ function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly
 }
 
 function refuseEngineMisfit({ cluster, engine }: FaultDependencies, params: FaultParams): void {
+  if (params.kind === 'trap') requireWire(engine, cluster);
   const misfit = findEngineMisfit(params);
   if (misfit === null || !(misfit.name in engine.faultMisfits)) return;
   throw new ReplabError('unsupported', {

@@ -13,6 +13,7 @@ import { resetCluster } from './reset.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { watchCluster } from './watch.ts';
 import { saveBaseline } from './baseline.ts';
+import { requireWire } from './commits.ts';
 
 /** The part of the supervisor that the methods need. */
 export interface Life {
@@ -87,6 +88,13 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     },
     'load-stop': ({ id }) => loads.stop(id),
     drops: async () => ({ unsaved: (await cluster.operator.settleDrops?.()) ?? [] }),
+    async 'commits-start'() {
+      await whileUp();
+      requireWire(cluster.kind.engine, cluster.spec.name);
+      await cluster.proxy.startCommits();
+      return {};
+    },
+    'commits-stop': () => whileUp().then(() => cluster.proxy.stopCommits()),
     loads: () => Promise.resolve({ loads: loads.running() }),
     down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
   };

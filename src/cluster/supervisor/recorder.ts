@@ -112,6 +112,7 @@ export class ClusterRecorder {
     const snapshot = buildWithCounters(world, world.sampler.latest, {
       links: [],
       hits: {},
+      traps: {},
       addressConnections: noAddressConnections,
     });
     return gistOf(snapshot) !== this.#gistWithoutLinks;

@@ -1,4 +1,11 @@
-import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
+import {
+  clientAt,
+  clientPlace,
+  isClientPlace,
+  linkName,
+  linksOf,
+  type ClientPlace,
+} from '../../model/place.ts';
 import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { MemberAddresses } from '../../node/process/ipc.ts';
@@ -10,6 +17,7 @@ import type { ManagedNode } from './node.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Engine } from '../servers/kind.ts';
+import type { ClusterRecord } from '../control/cluster-record.ts';
 import type { RunningCluster } from './cluster.ts';
 
 export interface RosterDependencies extends Pick<RunningCluster, 'record' | 'runner' | 'ports'> {
@@ -93,7 +101,7 @@ export class Roster {
     const spec = withNodes(this.spec, [...this.spec.nodes, id], region);
     try {
       const ports = await proxy.open(
-        listLinks(spec, engine).filter(({ from, to }) => from === id || to === id),
+        listLinks({ ...record.now, spec }, engine).filter(({ from, to }) => from === id || to === id),
       );
       await this.openHubs(id);
       record.change({ spec, nodes: [...record.now.nodes, { id, disk: diskOf(id), process: null }] });
@@ -136,11 +144,13 @@ export class Roster {
 }
 
 /** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
-export function listLinks({ nodes, regions }: ClusterSpec, engine: Engine): readonly OpenLink[] {
+export function listLinks({ spec, attached }: ClusterRecord, engine: Engine): readonly OpenLink[] {
+  const { nodes, regions } = spec;
   return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
     from,
     to,
     ...(!engine.sendsFrames && { isStream: true }),
+    ...(isClientPlace(from) && attached === undefined && { wire: engine.wire }),
     latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
   }));
 }

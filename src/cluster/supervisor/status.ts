@@ -49,7 +49,7 @@ export function buildWithCounters(
     fields: world.kind.face.fields,
     entrances: { ...world.addresses.view(), addressConnections: counters.addressConnections },
     links: counters.links,
-    faults: world.faults.views(counters.hits),
+    faults: world.faults.views(counters),
   });
 }
 

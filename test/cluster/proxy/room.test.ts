@@ -44,7 +44,7 @@ test.for([readBytes, 29_696, 1000])(
       highWaterMark: 1,
       write: (_chunk, _encoding, done) => void unsent.push(done),
     });
-    pipe.writeTo(sink as Socket);
+    pipe.writeTo(sink as Socket, () => {});
     pipe.readFrom(source as Socket);
     const change = async (texts: readonly string[]): Promise<void> => {
       const faults = faultsOf(['n1', 'n2'], ...texts).map(({ since, params }, i) => ({

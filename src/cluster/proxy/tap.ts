@@ -1,0 +1,227 @@
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import type { Commit } from '../../model/commit.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
+import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
+import type { StartConversation } from '../../wire/protocols.ts';
+import type { Room } from './room.ts';
+import { isBlocked, resetSocket, type Sink, type Source } from './socket.ts';
+
+/** The part of a link that its taps use. */
+export interface TapLink {
+  readonly node: NodeId;
+  readonly commits: CommitWatch;
+  readonly startConversation: StartConversation;
+  room(): Room;
+}
+
+const readerFailed = 'the reader of the protocol has failed, which is a bug in replab';
+
+/**
+ * Runs the conversation of one connection. For the pipes it takes the place of the dialled socket:
+ *
+ *     forward pipe ──> tap ──> conversation ──> server
+ *        back pipe <──     <──              <──
+ *
+ * It gathers what the conversation sends, and writes it after the call. So the pieces of a chunk leave together, and no
+ * pipe calls back into a conversation that is still at work. It emits `broken` when it ends the client's stream itself.
+ */
+export class Tap extends EventEmitter implements Source, Sink, ConversationHost, WatchedConnection {
+  readonly #server: Socket;
+  readonly #link: TapLink;
+  /** Null when it has stepped aside or is over. */
+  #conversation: Conversation | null;
+  #state: 'open' | 'hung' | 'breaking' | 'broken' = 'open';
+  /** Why the conversation has stepped aside. */
+  #unreadReason: string | null = null;
+  readonly #pending = new Set<PendingCommit>();
+  readonly #toServer: Uint8Array[] = [];
+  readonly #toClient: Uint8Array[] = [];
+  #willFlush = false;
+  #owesDrain = false;
+  #hasClientEnded = false;
+  /** Only a conversation that was asked for commits holds bytes back or adds its own. */
+  #mayHaveChangedBytes = false;
+
+  constructor(server: Socket, link: TapLink) {
+    super();
+    this.#server = server;
+    this.#link = link;
+    this.#conversation = link.startConversation(this);
+    server.on('data', (chunk: Buffer) => this.#feed('fromServer', chunk, this.#toClient));
+    server.on('drain', () => this.#flush());
+    server.on('close', () => this.#endConversation());
+    server.on('end', () => {
+      this.#endConversation();
+      if (this.isCutOff) server.destroy();
+      else this.emit('end');
+    });
+  }
+
+  get node(): NodeId {
+    return this.#link.node;
+  }
+
+  /** The client learns nothing more about the server's side, not even its end. */
+  get isCutOff(): boolean {
+    return this.#state !== 'open';
+  }
+
+  get writableLength(): number {
+    return this.isCutOff ? 0 : this.#server.writableLength + (this.#conversation?.backlogBytes ?? 0);
+  }
+
+  get writableNeedDrain(): boolean {
+    const backlog = this.#conversation?.backlogBytes ?? 0;
+    return (
+      !this.isCutOff && (isBlocked(this.#server) || (backlog > 0 && backlog >= this.#link.room().waiting))
+    );
+  }
+
+  write(chunk: Buffer): void {
+    if (this.#unreadReason !== null) this.noteUnread(this.#unreadReason);
+    this.#feed('fromClient', chunk, this.#toServer);
+  }
+
+  end(): void {
+    this.#hasClientEnded = true;
+    this.#flush();
+  }
+
+  /** The client has reset. Without a tap, the server would already have the requests that wait here, so it still gets them. */
+  passReset(): void {
+    if (this.#conversation?.isBusy === true) this.end();
+    else resetSocket(this.#server);
+  }
+
+  pause(): void {
+    this.#server.pause();
+  }
+
+  resume(): void {
+    this.#server.resume();
+  }
+
+  toServer(bytes: Uint8Array): void {
+    this.#gather(this.#toServer, bytes);
+  }
+
+  toClient(bytes: Uint8Array): void {
+    this.#gather(this.#toClient, bytes);
+  }
+
+  get wantsCommits(): boolean {
+    return this.#link.commits.wantsCommits;
+  }
+
+  beginCommit(commit: Commit): PendingCommit | null {
+    const pending = this.#link.commits.begin(this, commit);
+    if (pending === null) return null;
+    this.#pending.add(pending);
+    return {
+      succeed: () => this.#pending.delete(pending) && pending.succeed(),
+      fail: () => void (this.#pending.delete(pending) && pending.fail()),
+    };
+  }
+
+  noteUnread(reason: string): void {
+    if (this.wantsCommits) this.#link.commits.noteUnread(this, reason);
+  }
+
+  stepAside(reason: string | null): void {
+    this.#dropConversation();
+    this.#unreadReason = reason;
+    if (reason !== null) this.noteUnread(reason);
+  }
+
+  /** The session at the server stays, with its locks, as when a network loses all packets. */
+  hang(): void {
+    this.#state = 'hung';
+    this.#dropConversation();
+  }
+
+  breakOff(): void {
+    if (this.#state === 'broken') return;
+    this.#state = 'breaking';
+    this.#dropConversation();
+  }
+
+  #feed(side: 'fromClient' | 'fromServer', chunk: Buffer, onward: Uint8Array[]): void {
+    if (this.isCutOff) return;
+    this.#willFlush = true;
+    this.#mayHaveChangedBytes ||= this.wantsCommits;
+    try {
+      if (this.#conversation === null) onward.push(chunk);
+      else this.#conversation[side](chunk);
+    } catch (error) {
+      this.#giveUp(error);
+      if (!this.isCutOff) onward.splice(0, onward.length, chunk);
+    }
+    this.#flush();
+  }
+
+  #endConversation(): void {
+    this.#willFlush = true;
+    try {
+      this.#conversation?.serverEnded();
+    } catch (error) {
+      this.#giveUp(error);
+    }
+    this.#dropConversation();
+    this.#flush();
+  }
+
+  /** Bytes may be stuck in the conversation. The connection then has to end, or the client could get a wrong answer. */
+  #giveUp(error: unknown): void {
+    console.error(error);
+    this.stepAside(readerFailed);
+    if (this.#mayHaveChangedBytes) this.breakOff();
+  }
+
+  #dropConversation(): void {
+    this.#conversation = null;
+    for (const pending of this.#pending) pending.fail();
+    this.#pending.clear();
+    this.#flushSoon();
+  }
+
+  #gather(pieces: Uint8Array[], bytes: Uint8Array): void {
+    if (!this.isCutOff && bytes.length > 0) pieces.push(bytes);
+    this.#flushSoon();
+  }
+
+  #flushSoon(): void {
+    if (this.#willFlush) return;
+    this.#willFlush = true;
+    queueMicrotask(() => this.#flush());
+  }
+
+  #flush(): void {
+    const server = this.#server;
+    this.#willFlush = false;
+    if (!server.writable) this.#toServer.length = 0;
+    if (this.#toServer.length > 0) server.write(takeJoined(this.#toServer));
+    if (this.#toClient.length > 0) this.emit('data', takeJoined(this.#toClient));
+    if (this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded)) this.#break();
+    else if (this.#hasClientEnded && server.writable && this.#conversation?.isBusy !== true) server.end();
+    const owedDrain = this.#owesDrain;
+    this.#owesDrain = this.writableNeedDrain;
+    if (owedDrain && !this.#owesDrain) queueMicrotask(() => this.emit('drain'));
+  }
+
+  /** The client gets FIN, because RST would drop the answers to its earlier requests. */
+  #break(): void {
+    this.#state = 'broken';
+    resetSocket(this.#server);
+    this.emit('broken');
+    this.emit('end');
+  }
+}
+
+/** Empties `pieces`. A single piece is not copied. */
+function takeJoined(pieces: Uint8Array[]): Buffer {
+  if (pieces.length > 1) return Buffer.concat(pieces.splice(0));
+  const only = pieces.pop()!;
+  return Buffer.isBuffer(only) ? only : Buffer.from(only.buffer, only.byteOffset, only.length);
+}

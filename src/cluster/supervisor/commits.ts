@@ -1,0 +1,23 @@
+import type { CommitNotice } from '../../wire/commit-watch.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import type { Engine } from '../servers/kind.ts';
+import type { EventLog } from './event-log.ts';
+
+/** Throws unless the proxy can find the commits of the engine's clients. */
+export function requireWire(engine: Engine, cluster: string): void {
+  if (engine.wire !== undefined) return;
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `Traps do not work on ${engine.name}: replab finds commits only in the protocols of PostgreSQL, Redis and the built-in nodes`,
+    advice: `Hold back all answers of a node instead: \`replab cut -c ${cluster} n1:client\`.`,
+  });
+}
+
+export function logCommitNotice(events: EventLog, notice: CommitNotice): void {
+  if (notice.name === 'unread-traffic')
+    events.append(notice.node, 'unread-traffic', { reason: notice.reason });
+  else {
+    const { node, id, effect, statement, tables } = notice;
+    events.append(node, 'trap-fired', { id, effect, statement, tables: tables.join(', ') });
+  }
+}

@@ -1,0 +1,150 @@
+import type { Commit, SeenCommit, TrapEffect, TrapView } from '../model/commit.ts';
+import { matchCommit } from '../model/statement-pattern.ts';
+import type { NodeId } from '../replication/node-id.ts';
+import type { PendingCommit } from './conversation.ts';
+import { UnreadTally } from './unread-tally.ts';
+
+export interface TrapRule {
+  /** The id of the fault. */
+  readonly id: string;
+  readonly effect: TrapEffect;
+  readonly nth: number;
+  readonly match: string | null;
+}
+
+type Fired = NonNullable<TrapView['fired']>;
+
+export type CommitNotice =
+  | ({ readonly name: 'trap-fired' } & Pick<TrapRule, 'id' | 'effect'> & Fired)
+  | { readonly name: 'unread-traffic'; readonly node: NodeId; readonly reason: string };
+
+export interface CommitListener {
+  readonly unread: UnreadTally;
+  /** The commit has succeeded, and its client does not have the answer yet. */
+  noteCommit(commit: SeenCommit): void;
+}
+
+/** A connection of a client, as traps act on it. */
+export interface WatchedConnection {
+  readonly node: NodeId;
+  hang(): void;
+  breakOff(): void;
+}
+
+interface Trap extends TrapRule {
+  passed: number;
+  inFlight: number;
+  fired: Fired | null;
+  hung: WatchedConnection | null;
+  readonly unread: UnreadTally;
+}
+
+interface Match {
+  readonly trap: Trap;
+  readonly statement: string;
+}
+
+/** Sees the commits of all connections of a cluster. It decides which commit a trap takes, and tells the listeners. */
+export class CommitWatch {
+  readonly #notify: (notice: CommitNotice) => void;
+  readonly #traps = new Map<string, Trap>();
+  /** The oldest first. */
+  readonly #armed = new Set<Trap>();
+  readonly #listeners = new Set<CommitListener>();
+
+  constructor(notify: (notice: CommitNotice) => void) {
+    this.#notify = notify;
+  }
+
+  get wantsCommits(): boolean {
+    return this.#armed.size > 0 || this.#listeners.size > 0;
+  }
+
+  add(listener: CommitListener): void {
+    this.#listeners.add(listener);
+  }
+
+  remove(listener: CommitListener): void {
+    this.#listeners.delete(listener);
+  }
+
+  /** A trap that stays keeps its state. One that ends breaks the connection that it has hung. */
+  setTraps(rules: readonly TrapRule[]): void {
+    for (const trap of this.#traps.values()) {
+      if (rules.some(({ id }) => id === trap.id)) continue;
+      this.#traps.delete(trap.id);
+      this.#armed.delete(trap);
+      trap.hung?.breakOff();
+    }
+    for (const rule of rules) {
+      if (this.#traps.has(rule.id)) continue;
+      const trap = { ...rule, passed: 0, inFlight: 0, fired: null, hung: null, unread: new UnreadTally() };
+      this.#traps.set(rule.id, trap);
+      this.#armed.add(trap);
+    }
+  }
+
+  viewTraps(): Readonly<Record<string, TrapView>> {
+    return Object.fromEntries(
+      [...this.#traps].map(([id, { passed, fired, unread }]) => [
+        id,
+        { passed, fired, unread: unread.view() },
+      ]),
+    );
+  }
+
+  /** As `ConversationHost.beginCommit`. Settle the commit exactly once. */
+  begin(connection: WatchedConnection, commit: Commit): PendingCommit | null {
+    const matches = [...this.#armed].flatMap((trap) => {
+      const statement = trap.match === null ? commit.statement : matchCommit(trap.match, commit);
+      return statement === null ? [] : [{ trap, statement }];
+    });
+    // Without the commits in flight, concurrent clients could all pass before the first of them has counted.
+    const due = matches.find(
+      ({ trap }) => trap.effect === 'lose-request' && trap.passed + trap.inFlight + 1 >= trap.nth,
+    );
+    if (due !== undefined) {
+      this.#fire(due, connection, commit);
+      return null;
+    }
+    for (const { trap } of matches) trap.inFlight += 1;
+    const land = (): void => {
+      for (const { trap } of matches) trap.inFlight -= 1;
+    };
+    return {
+      fail: land,
+      succeed: () => {
+        land();
+        return this.#succeed(matches, connection, commit);
+      },
+    };
+  }
+
+  noteUnread(connection: WatchedConnection, reason: string): void {
+    const news = [...this.#armed, ...this.#listeners].map(({ unread }) => unread.add(connection, reason));
+    if (news.includes(true)) this.#notify({ name: 'unread-traffic', node: connection.node, reason });
+  }
+
+  /** If several traps are due, the oldest fires, and the others wait for the next commit. */
+  #succeed(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
+    for (const listener of this.#listeners) listener.noteCommit({ ...commit, node: connection.node });
+    const due = matches.find(
+      ({ trap }) => this.#armed.has(trap) && trap.effect !== 'lose-request' && trap.passed + 1 >= trap.nth,
+    );
+    if (due !== undefined) this.#fire(due, connection, commit);
+    // A lost request has counted the commits that were in flight before it.
+    for (const { trap } of matches)
+      if (trap.fired === null || trap.effect === 'lose-request') trap.passed += 1;
+    return due === undefined;
+  }
+
+  #fire({ trap, statement }: Match, connection: WatchedConnection, { tables }: Commit): void {
+    const { id, effect } = trap;
+    trap.fired = { statement, tables, node: connection.node };
+    this.#armed.delete(trap);
+    this.#notify({ name: 'trap-fired', id, effect, ...trap.fired });
+    if (effect !== 'hang') return connection.breakOff();
+    trap.hung = connection;
+    connection.hang();
+  }
+}
