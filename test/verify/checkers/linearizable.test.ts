@@ -93,7 +93,7 @@ describe('twins', () => {
   });
 });
 
-describe('traps', () => {
+describe('pitfalls', () => {
   test.for([
     [
       'nil is a value like any other, no wildcard',
