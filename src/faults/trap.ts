@@ -38,3 +38,8 @@ export const trap: CommitFaultKind = {
 export function isTrap(fault: ActiveFault): fault is ActiveTrap {
   return fault.params.kind === 'trap';
 }
+
+/** Traps affect neither the nodes nor replab's own clients. Every other fault can. */
+export function hasFaultBesidesTraps(faults: readonly { readonly kind: string }[]): boolean {
+  return faults.some(({ kind }) => kind !== 'trap');
+}

@@ -230,7 +230,7 @@ export class LabRun {
       line,
       text,
       verdict: 'inconclusive',
-      said: `${id} (${text}) hit nothing with data in it: what was seen proves nothing.`,
+      said: `${id} (${text}) ${text.startsWith('trap ') ? 'never fired' : 'hit nothing with data in it'}: what was seen proves nothing.`,
     }));
   }
 

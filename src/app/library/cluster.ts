@@ -27,9 +27,13 @@ import type {
   UrlOptions,
   ClusterOptions,
   ProgramOptions,
+  Trap,
+  TrapOptions,
   UpOptions,
 } from './options.ts';
 import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
+import type { TrapEffect } from '../../model/commit.ts';
+import { findTrapHits } from '../../model/trap-outcomes.ts';
 
 /**
  * A cluster of real processes, for test suites: `await using cluster = await Cluster.up({ nodes: 3 })`. It ends with
@@ -263,6 +267,21 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     return typeof by === 'string'
       ? this.#fault(['lag', nodes, by], options)
       : this.#fault(['lag', nodes], { ...by, ...options });
+  }
+
+  /**
+   * Loses the next commit of your program, or the reply to it: `trap('lose-reply', { match: 'insert into orders' })`. The
+   * writes of `client()` do not count. `wait('trapped')` waits until it has fired.
+   */
+  async trap(effect: TrapEffect, options: TrapOptions = {}): Promise<Trap> {
+    const { events } = await this.#connection.recentSnapshot();
+    const fault = await this.#fault(['trap', effect], options);
+    const hit: Trap['hit'] = async () => {
+      // A client can see its connection break before the supervisor hears of it. A fresh snapshot asks the proxy.
+      await this.#connection.freshSnapshot();
+      return findTrapHits(await this.events(events)).get(fault.id) ?? null;
+    };
+    return { ...fault, hit };
   }
 
   /** Starts any other fault by its command line: `fault('limit n1 100/s')`, `fault('disk n2 full')`. */

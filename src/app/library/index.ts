@@ -37,6 +37,8 @@ export type {
   Fault,
   FaultOptions,
   ProgramOptions,
+  Trap,
+  TrapOptions,
   UpOptions,
   UrlOptions,
 } from './options.ts';
@@ -47,3 +49,5 @@ export type { DefaultSnapshot as Snapshot, LeaderlessSnapshot, MultiLeaderSnapsh
 export type { ClusterEvent } from '../../model/event.ts';
 export type { DroppedRow, FailoverDrop } from '../../model/dropped-rows.ts';
 export type { LostReport, LostChange } from '../../model/lost-report.ts';
+export type { TrapEffect } from '../../model/commit.ts';
+export type { TrapHit } from '../../model/trap-outcomes.ts';

@@ -1,5 +1,6 @@
 import type { HitView } from '../../model/snapshot.ts';
 import type { ListSettings, Settings } from './command-line.ts';
+import type { TrapHit } from '../../model/trap-outcomes.ts';
 
 /** The options of `replab up`, in camel case: `{ nodes: 3, sync: 1, writeTimeout: '2s' }`. */
 export interface UpOptions extends Settings, ClusterFields {}
@@ -93,4 +94,16 @@ export interface Fault {
   /** The fault as users type it. */
   readonly text: string;
   heal(): Promise<HitView | null>;
+}
+
+export interface TrapOptions extends FaultOptions {
+  /** Fire at this one of the matching commits. The default is 1. */
+  readonly nth?: number;
+  /** A part of a statement, in which `*` stands for any text, or on PostgreSQL the name of a table. */
+  readonly match?: string;
+}
+
+export interface Trap extends Fault {
+  /** The commit at which the trap has fired, also after `heal`; null if it has not. This does not wait. */
+  hit(): Promise<TrapHit | null>;
 }

@@ -3,15 +3,17 @@ import { faultKinds } from '../../faults/faults.ts';
 import { describeEvent } from '../../model/event-sentences/describe-event.ts';
 import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
+import type { TrapEffect } from '../../model/commit.ts';
+import { shortenStatement } from '../../model/trap-words.ts';
 
 const namesByKind: Readonly<Record<Exclude<PageEvent['kind'], 'detail'>, readonly string[]>> = {
   election: ['promoted', 'stepped-down', 'failover-detected'],
   crash: [...Object.keys(processEndings), 'shut-down', 'halted', 'wiped'],
-  loss: ['discarded', 'hints-expired', 'conflict'],
+  loss: ['discarded', 'hints-expired', 'conflict', 'trap-fired'],
   command: [
     ...Object.keys(faultKinds),
     ...['healed', 'expired', 'reset', 'set', 'paused', 'resumed', 'repair', 'node-added', 'node-removed'],
-    ...['load-started', 'load-stopped', 'disk-restored'],
+    ...['load-started', 'load-stopped', 'disk-restored', 'unread-traffic'],
   ],
 };
 
@@ -37,6 +39,20 @@ const labels: Readonly<Record<string, (fields: ClusterEvent['fields']) => string
   'load-stopped': ({ id }) => `load ${id} ends`,
 };
 
+const trapLosses: Readonly<Record<TrapEffect, string>> = {
+  'lose-request': 'request lost',
+  'lose-reply': 'reply lost',
+  hang: 'no reply',
+};
+
+/** The flag of a loss says what was lost. */
+const lossLabels: typeof labels = {
+  discarded: labels['discarded']!,
+  conflict: ({ key }) => `conflict on ${key}`,
+  'trap-fired': ({ effect, statement }) =>
+    `${trapLosses[effect as TrapEffect]}: ${shortenStatement(String(statement))}`,
+};
+
 /** The words on a flag, for names that are no plain English even without their hyphens. */
 const titles = new Map(
   Object.entries({
@@ -53,6 +69,7 @@ const titles = new Map(
     'stamp-ignored': 'distrusts a clock',
     subscribed: 'follower connected',
     suspected: 'suspects a node',
+    trap: 'trap armed',
     unsuspected: 'hears a node again',
     'write-unknown': 'outcome unknown',
   }),
@@ -70,7 +87,7 @@ export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> 
     name,
     title,
     text: typeof text === 'string' ? text : label,
-    short: name === 'conflict' ? `conflict on ${key}` : name === 'discarded' ? label : title,
+    short: Object.hasOwn(lossLabels, name) ? lossLabels[name]!(fields) : title,
     key: typeof key === 'string' ? key : null,
   };
 }

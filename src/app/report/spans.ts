@@ -53,6 +53,8 @@ export function listFaultRanges({
     if (['reset', 'down', 'up'].includes(name)) ranges.end(tMs, () => true);
     const ended = String(fields['ids'] ?? fields['replaced'] ?? '').split(' ');
     ranges.end(tMs, (_, id) => ended.includes(id));
+    // A trap that has fired does nothing more, unless it keeps a connection silent.
+    if (name === 'trap-fired' && fields['effect'] !== 'hang') ranges.end(tMs, (_, id) => id === fields['id']);
     if (Object.hasOwn(faultKinds, name))
       ranges.begin(String(fields['id']), tMs, { text: String(fields['text']) });
   }

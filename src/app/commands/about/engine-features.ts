@@ -37,6 +37,11 @@ export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] 
       ? [offer('lag --pause of a majority', undefined, 'the leader would step down')]
       : []),
     offer(
+      'trap and sweep',
+      engine.wire && 'lose a commit of your program, or the reply to it',
+      'replab cannot find the commits in its protocol',
+    ),
+    offer(
       'dropped rows',
       engine.drops && `after a failover, \`run\` and \`lost\` name ${engine.drops}`,
       'replab cannot read its log',

@@ -6,6 +6,8 @@ import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from './table.ts';
 import { outlineFault } from '../../../faults/faults.ts';
+import type { TrapView } from '../../../model/commit.ts';
+import { describeTrapState, listTrapBlindSpots } from '../../../model/trap-words.ts';
 
 /**
  * `54 messages, 14 with data, 2 lost`: the messages that a fault held back or slowed, and its other effects. If none of
@@ -78,10 +80,25 @@ export function faultTable(faults: readonly FaultView[], tMs: number, style: Sty
     fault.text,
     formatDuration(tMs - fault.sinceMs),
     ...(isEnding ? [fault.untilMs === null ? '-' : formatDuration(Math.max(0, fault.untilMs - tMs))] : []),
-    { text: hitText(fault.hit), paint: fault.hit.payload > 0 ? 'caution' : 'dim' },
+    describeAffected(fault),
   ]);
   const head = ['FAULT', 'WHAT', 'AGE', ...(isEnding ? ['ENDS IN'] : []), 'AFFECTED'];
-  return table(head, rows, style);
+  const notes = faults.flatMap(({ id, trap }) => (trap === undefined ? [] : listTrapNotes(id, trap, style)));
+  return [table(head, rows, style), ...notes].join('\n');
+}
+
+function describeAffected({ hit, trap }: FaultView): TableCell {
+  if (trap === undefined) return { text: hitText(hit), paint: hit.payload > 0 ? 'caution' : 'dim' };
+  if (trap.fired !== null) return { text: '1 commit', paint: 'caution' };
+  return { text: `nothing yet${trap.passed > 0 ? `, ${trap.passed} passed` : ''}`, paint: 'dim' };
+}
+
+/** A statement is too long for a cell of the table. */
+function listTrapNotes(id: string, trap: TrapView, style: Style): readonly string[] {
+  return [
+    ...(trap.fired === null ? [] : [`${style.bold(id)} ${describeTrapState(trap)}`]),
+    ...listTrapBlindSpots(trap).map((clause) => style.caution(`${id} ${clause}`)),
+  ];
 }
 
 /** The links that faults make slow, with their delays, which include the distance; null if there are none. */

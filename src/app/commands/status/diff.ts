@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
 import { integerOr } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
+import { hasFaultBesidesTraps } from '../../../faults/trap.ts';
 
 export const diffCommand = defineCommand({
   name: 'diff',
@@ -31,7 +32,8 @@ export const diffCommand = defineCommand({
       );
       const state = worstState(diffs.flatMap(({ nodes }) => nodes));
       // A repair needs all nodes, and the links between them.
-      const isWhole = snapshot.faults.length === 0 && snapshot.nodes.every(({ role }) => role !== null);
+      const isWhole =
+        !hasFaultBesidesTraps(snapshot.faults) && snapshot.nodes.every(({ role }) => role !== null);
       const needsRepair = state === 'behind' && isWhole && cluster.kind.rules.needsRepair !== undefined;
       return {
         kind: 'document',

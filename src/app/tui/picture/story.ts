@@ -1,7 +1,7 @@
 import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import type { NodeView, ShardHealth } from '../../../model/snapshot.ts';
+import type { FaultView, NodeView, ShardHealth } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/mode-picture.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
@@ -33,6 +33,9 @@ export interface PictureStory extends Observation {
   readonly formerLeader: NodeId | null;
   /** The single commands that have begun or ended since the observation before; without one, the last command. */
   readonly news: readonly SeenOperation[];
+  /** The traps that have fired since the observation before; without one, all that have fired. */
+  readonly firedTraps: readonly FaultView[];
+  readonly hasBefore: boolean;
   readonly repairs: readonly SeenRepair[];
   readonly wires: Connectivity;
   readonly selected: NodeId | null;
@@ -87,6 +90,8 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     nodes,
     keys,
     news,
+    firedTraps: listFiredTraps(seen).filter(({ id }) => !listFiredTraps(before).some((old) => old.id === id)),
+    hasBefore: before !== undefined,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
     wires: connectivity,
     shards: seen.snapshot.health.shards,
@@ -95,6 +100,10 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     ascii,
     glyphs: ascii ? asciiGlyphs : unicodeGlyphs,
   };
+}
+
+function listFiredTraps(seen: Observation | undefined): readonly FaultView[] {
+  return seen?.snapshot.faults.filter(({ trap }) => Boolean(trap?.fired)) ?? [];
 }
 
 /** The nodes of a region stand together. Without regions, the sides of a partition do, unless one side is a single node. */

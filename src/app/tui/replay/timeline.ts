@@ -83,7 +83,11 @@ export class ReplayTimeline {
 }
 
 function findMark({ name, tMs }: ClusterEvent): readonly TimelineMark[] {
-  if (Object.hasOwn(faultKinds, name) || Object.hasOwn(processEndings, name) || name === 'paused')
+  if (
+    Object.hasOwn(faultKinds, name) ||
+    Object.hasOwn(processEndings, name) ||
+    ['paused', 'trap-fired'].includes(name)
+  )
     return [{ tMs, kind: 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
   return ['healed', 'expired', 'resumed'].includes(name) ? [{ tMs, kind: 'repair' }] : [];

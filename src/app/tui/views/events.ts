@@ -73,8 +73,9 @@ export function isNamedIn(faultText: string, id: string): boolean {
 function signOf({ name }: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
   if (name === 'promoted' || name === 'ready') return ['good', glyphs.leader];
   if (name === 'killed' || name === 'stopped' || name === 'exited') return ['bad', glyphs.down];
-  if ([...Object.keys(faultKinds), 'discarded', 'stepped-down'].includes(name)) return ['bad', glyphs.cut];
-  if (name === 'suspected') return ['caution', glyphs.unknown];
+  if ([...Object.keys(faultKinds), 'trap-fired', 'discarded', 'stepped-down'].includes(name))
+    return ['bad', glyphs.cut];
+  if (name === 'suspected' || name === 'unread-traffic') return ['caution', glyphs.unknown];
   if (name === 'paused') return ['caution', glyphs.paused];
   if (name === 'started' || name === 'resumed' || name === 'healed') return ['good', glyphs.event];
   return ['bold', glyphs.event];

@@ -1,18 +1,24 @@
 import type { FaultView } from '../../../model/snapshot.ts';
 import { hitText } from '../../commands/shared/fault-text.ts';
-import { widthOfLine, type Line, type Span } from '../line.ts';
+import { safe, widthOfLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene } from '../scene.ts';
+import { describeTrapState, listTrapBlindSpots } from '../../../model/trap-words.ts';
 
 /** The active faults, each in one or two lines: its text, its time and its effects so far. */
-export function faultLines({ snapshot: { faults }, glyphs }: Scene, width: number): readonly Line[] {
+export function faultLines({ snapshot: { faults }, glyphs, ascii }: Scene, width: number): readonly Line[] {
   return faults.flatMap((fault): Line[] => {
     const { id, text } = fault;
-    const head: Line = [['bad', `${glyphs.cut} ${id}`], ' ', ['bold', text]];
-    const rest: Span = ['dim', `${timesOf(fault)}, affected ${hitText(fault.hit)}`];
+    const head: Line = [['bad', `${glyphs.cut} ${id}`], ' ', ['bold', safe(text, ascii)]];
+    const rest: Span = ['dim', `${timesOf(fault)}, ${safe(describeEffects(fault, width), ascii)}`];
     const whole: Line = [...head, '  ', rest];
     return widthOfLine(whole) <= width ? [whole] : [head, ['     ', rest]];
   });
+}
+
+function describeEffects({ hit, trap }: FaultView, width: number): string {
+  if (trap === undefined) return `affected ${hitText(hit)}`;
+  return [describeTrapState(trap, width), ...listTrapBlindSpots(trap)].join('; ');
 }
 
 function timesOf({ sinceMs, untilMs }: FaultView): string {

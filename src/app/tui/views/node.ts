@@ -24,7 +24,8 @@ export const nodeView: View = (scene, { columns, rows }) => {
     of === node.id || (of === null && typeof text === 'string' && isNamedIn(text, node.id));
   const own = { ...scene, events: events.filter(isOwn) };
   const faults = snapshot.faults.filter(
-    ({ id, text }) => isNamedIn(text, node.id) || meets(snapshot, id, node.id),
+    ({ id, text, trap }) =>
+      isNamedIn(text, node.id) || trap?.fired?.node === node.id || meets(snapshot, id, node.id),
   );
   const inForce = faultLines({ ...scene, snapshot: { ...snapshot, faults } }, columns);
   const hasLag = scene.kind.face.leaderPer === 'shard';

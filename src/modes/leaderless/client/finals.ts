@@ -12,6 +12,7 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { FinalPlan, LoadRules } from '../../../cluster/client/load-rules.ts';
 import { ReplicaProbe } from './replica-probe.ts';
+import { hasFaultBesidesTraps } from '../../../faults/trap.ts';
 
 export const leaderlessLoads: LoadRules = {
   planFinals,
@@ -45,7 +46,7 @@ function planFinals(snapshot: Snapshot): FinalPlan {
       doubt: `nodes still hold ${count(hints, 'hint')}, with writes that no replica may have`,
     };
   const doubt = health.shards[0]!.difference || null;
-  const isOver = faults.length === 0 && silent.length === 0;
+  const isOver = !hasFaultBesidesTraps(faults) && silent.length === 0;
   const shown = doubt === null || isOver ? answering.map(({ id }) => id) : [null];
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
     const all = await Promise.all(answering.map((view) => readVersions(view, cluster, prefix)));
@@ -98,7 +99,7 @@ async function repairAtEnd(
   if (mustEnd()) return false;
   try {
     const { skipped } = await cluster.request('repair', { nodes: [] });
-    return missing === null && snapshot.faults.length === 0 && skipped.length === 0;
+    return missing === null && !hasFaultBesidesTraps(snapshot.faults) && skipped.length === 0;
   } catch (error) {
     if (error instanceof ReplabError && error.code !== 'internal') return false;
     throw error;

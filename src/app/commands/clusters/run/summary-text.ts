@@ -5,6 +5,7 @@ import { describeDrops } from '../../status/lost/drops-text.ts';
 import type { Style } from '../../style.ts';
 import type { FaultCount } from './count-faults.ts';
 import type { ProgramSummary } from './summary.ts';
+import { describeTraps } from './traps-text.ts';
 
 const labelWidth = 15;
 const width = 80 - labelWidth;
@@ -22,6 +23,7 @@ export function describeRun(summary: ProgramSummary, style: Style, isForPage = f
       ...listFaults(faults),
       ...(resets > 0 ? [`with ${count(resets, 'reset')} of the data`] : []),
     ]),
+    traps: describeTraps(summary, room, style),
     writes: [
       ...((faults.length > 0 && lateWritesMs === 0) || noWrites.times > 0
         ? describeStops(noWrites, style)

@@ -13,11 +13,15 @@ import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
 import type { Snapshot } from '../../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
+import { listTrapOutcomes, type TrapOutcome } from '../../../../model/trap-outcomes.ts';
 
 /** The faults that a program went through, and their effects. */
 export interface ProgramSummary {
   /** In the order in which each first happened. */
   readonly faults: readonly FaultCount[];
+  readonly traps: readonly TrapOutcome[];
+  /** The reasons why the proxy could not look for commits in some traffic. */
+  readonly unreadTraffic: readonly string[];
   readonly resets: number;
   /** The time in which no write could be acknowledged. */
   readonly noWrites: {
@@ -58,6 +62,12 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
   });
   return {
     faults,
+    traps: listTrapOutcomes(before.faults, own),
+    unreadTraffic: [
+      ...new Set(
+        own.flatMap(({ name, fields }) => (name === 'unread-traffic' ? String(fields['reason']) : [])),
+      ),
+    ],
     resets: own.filter(({ name }) => name === 'reset').length,
     noWrites: sumStops(stops),
     staleAddressMs,

@@ -18,6 +18,7 @@ import {
   tellStaleRead,
   tellUnsteadyRead,
 } from './of-operations.ts';
+import { tellTrap, tellTrappedCommand } from './of-traps.ts';
 import { tellDifference, tellDivergence, tellSiblings } from './of-values.ts';
 import type { Remark } from './phrases.ts';
 
@@ -32,6 +33,7 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellUnsteadyRead,
   tellConflict,
   tellLostWrite,
+  tellTrappedCommand,
   tellFailure,
   tellTakeover,
   tellHint,
@@ -45,6 +47,7 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellSiblings,
   tellDownOrCut,
   (story) => tellFinding(story, 'caution'),
+  tellTrap,
   (story) => tellDifference(story, story.keys),
 ];
 

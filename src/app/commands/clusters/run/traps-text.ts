@@ -1,0 +1,33 @@
+import { fold } from '../../../../lib/fold.ts';
+import { count } from '../../../../lib/text.ts';
+import { shortenStatement } from '../../../../model/trap-words.ts';
+import type { Style } from '../../style.ts';
+import type { ProgramSummary } from './summary.ts';
+
+/** Traps that never fired come first, because a test that passed with them proves nothing. */
+export function describeTraps(
+  { traps, unreadTraffic, gaps }: ProgramSummary,
+  room: { readonly rows: number; readonly width: number },
+  style: Style,
+): readonly string[] {
+  if (traps.length === 0) return [];
+  const miss = gaps.length === 0 ? 'never fired' : 'may not have fired';
+  const lines = traps
+    .toSorted((a, b) => Number(a.hit !== null) - Number(b.hit !== null))
+    .slice(0, room.rows)
+    .flatMap(({ id, text, hit }) => {
+      const [, effect, ...options] = text.split(' ');
+      return hit === null
+        ? fold(`${id} ${miss}: ${[effect, ...options].join(' ')}`, room.width).map((line) =>
+            style.caution(line),
+          )
+        : fold(`${id} ${effect} fired at ${hit.node}: ${shortenStatement(hit.statement)}`, room.width);
+    });
+  return [
+    ...lines,
+    ...(traps.length > room.rows ? [`and ${count(traps.length - room.rows, 'more trap')}`] : []),
+    ...unreadTraffic
+      .flatMap((reason) => fold(`commits may have passed unseen, because ${reason}`, room.width))
+      .map((line) => style.caution(line)),
+  ];
+}

@@ -1,0 +1,38 @@
+import type { NodeId } from '../replication/node-id.ts';
+import type { ClusterEvent } from './event.ts';
+import type { FaultView } from './snapshot.ts';
+
+/** The commit at which a trap fired. */
+export interface TrapHit {
+  readonly node: NodeId;
+  readonly statement: string;
+}
+
+export interface TrapOutcome extends Pick<FaultView, 'id' | 'text'> {
+  /** Null: it did not fire. */
+  readonly hit: TrapHit | null;
+}
+
+/** The traps that were armed before or during these events. Unlike a snapshot, events also tell of traps that have ended. */
+export function listTrapOutcomes(
+  before: readonly FaultView[],
+  events: readonly ClusterEvent[],
+): readonly TrapOutcome[] {
+  const texts = new Map(before.filter(({ trap }) => trap?.fired === null).map(({ id, text }) => [id, text]));
+  for (const { name, fields } of events)
+    if (name === 'trap') texts.set(String(fields['id']), String(fields['text']));
+  const hits = findTrapHits(events);
+  return [...texts].map(([id, text]) => ({ id, text, hit: hits.get(id) ?? null }));
+}
+
+/** By the id of the trap. */
+export function findTrapHits(events: readonly ClusterEvent[]): ReadonlyMap<string, TrapHit> {
+  return new Map(
+    events
+      .filter(({ name }) => name === 'trap-fired')
+      .map(({ node, fields }) => [
+        String(fields['id']),
+        { node: node!, statement: String(fields['statement']) },
+      ]),
+  );
+}
