@@ -1,3 +1,4 @@
+import { escapeXml } from '../../lib/xml.ts';
 import { labelOfLab } from './lab.ts';
 import { valueText } from './placeholders.ts';
 import type { LabResult } from './run-lab.ts';
@@ -25,10 +26,10 @@ function suiteOf({ lab, steps, ms, seed, again, dir, measures }: LabResult): str
     ...Object.fromEntries(measures.map(({ name, value }) => [`measure: ${name}`, valueText(value)])),
   };
   return [
-    `  <testsuite name="${escaped(labelOfLab(lab))}" file="${escaped(lab.file)}"${counts(steps)} time="${seconds(ms)}">`,
+    `  <testsuite name="${escapeXml(labelOfLab(lab))}" file="${escapeXml(lab.file)}"${counts(steps)} time="${seconds(ms)}">`,
     '    <properties>',
     ...Object.entries(properties).map(
-      ([name, value]) => `      <property name="${escaped(name)}" value="${escaped(value)}"/>`,
+      ([name, value]) => `      <property name="${escapeXml(name)}" value="${escapeXml(value)}"/>`,
     ),
     '    </properties>',
     ...steps.map((step) => caseOf(labelOfLab(lab), lab.file, step)),
@@ -38,12 +39,12 @@ function suiteOf({ lab, steps, ms, seed, again, dir, measures }: LabResult): str
 
 function caseOf(lab: string, file: string, step: LabStep): string {
   const { line, text, ms, verdict } = step;
-  const head = `    <testcase classname="${escaped(lab)}" name="${escaped(`${line}: ${text}`)}" file="${escaped(file)}" line="${line}" time="${seconds(ms)}"`;
+  const head = `    <testcase classname="${escapeXml(lab)}" name="${escapeXml(`${line}: ${text}`)}" file="${escapeXml(file)}" line="${line}" time="${seconds(ms)}"`;
   if (verdict === 'passed') return `${head}/>`;
   const said = saidWithBusy(step);
   const [first = ''] = said.split('\n');
   const element = isError(verdict) ? 'error' : 'failure';
-  return `${head}>\n      <${element} type="${verdict}" message="${escaped(first)}">${escaped(said)}</${element}>\n    </testcase>`;
+  return `${head}>\n      <${element} type="${verdict}" message="${escapeXml(first)}">${escapeXml(said)}</${element}>\n    </testcase>`;
 }
 
 /** JUnit knows only failures and errors. An inconclusive step is an error, because it refutes nothing. */
@@ -63,17 +64,4 @@ function sum(results: readonly LabResult[]): number {
 
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(3);
-}
-
-function escaped(text: string): string {
-  return (
-    text
-      .replaceAll('&', '&amp;')
-      .replaceAll('<', '&lt;')
-      .replaceAll('>', '&gt;')
-      .replaceAll('"', '&quot;')
-      .replaceAll('\n', '&#10;')
-      // XML 1.0 cannot contain these characters.
-      .replaceAll(/[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu, '\u{FFFD}')
-  );
 }
