@@ -71,6 +71,7 @@ class Line {
   private command: Command | null = null;
   /** Empty until they are parsed, and for a command that passes them on. */
   private words: readonly string[] = [];
+  private given: ParsedCommand['given'] = {};
   private running: RunningLine | null = null;
   private readonly host: Host;
 
@@ -137,6 +138,7 @@ class Line {
     const [command, { parseWords }] = await Promise.all([commands[name].load(), import('./parse.ts')]);
     this.command = command;
     const parsed = parseWords(command, typed);
+    this.given = parsed.given;
     const file = await this.readOptionsFile(command, parsed);
     const { input, words, globals } = file?.parsed ?? parsed;
     const passesOn =
@@ -198,6 +200,7 @@ class Line {
           return clusterOf(globals);
         },
         typedCluster: globals.cluster ?? null,
+        typed: { calledAs: () => this.called(), options: this.given },
         root: this.root(),
         timeoutMs: waitMs,
         chance,

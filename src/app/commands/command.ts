@@ -108,6 +108,8 @@ export interface Context {
   readonly cluster: string | null;
   /** The value of `-c` alone. */
   readonly typedCluster: string | null;
+  /** For a command that suggests its own line again: how this user starts replab, and the options that no file gave. */
+  readonly typed?: { calledAs(): string; readonly options: Readonly<Record<string, readonly string[]>> };
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;
   /** The global `--timeout` in ms. It limits every wait. */

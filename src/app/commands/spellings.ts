@@ -82,7 +82,7 @@ function each(keys: string, spelling: Spelling): readonly (readonly [string, Spe
  */
 const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each(
-    'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN COMMAND cas.words',
+    'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN TABLE[.COLUMN] COMMAND cas.words',
     asTyped,
   ),
   ...each('N K K,… BY DURATION TIME SIZE RATE PERCENT SHARE', ownWords),
@@ -120,8 +120,10 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
 
 /** Null: the table lacks a row for it, which a test reports. */
 export function findSpelling(command: string, name: string, of: Valued): Spelling | null {
-  // `run` has the options of `up`.
-  const own = spellings.get(`${command === 'run' ? 'up' : command}.${name}`) ?? spellings.get(`*.${name}`);
+  // `run` and `sweep` have the options of `up`.
+  const own =
+    spellings.get(`${command === 'run' || command === 'sweep' ? 'up' : command}.${name}`) ??
+    spellings.get(`*.${name}`);
   if (own !== undefined) return own;
   const isChoice = of.completes?.kind === 'words' && of.completes.fixed !== undefined;
   if (isChoice || wordsOfPlaceholder(of.placeholder).length > 0) return ownWords;

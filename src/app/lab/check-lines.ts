@@ -45,8 +45,12 @@ export function lineRefusal(words: readonly string[]): string | null {
   if (name === 'expect-exit') return lineRefusal(innerOf(words));
   if (name === 'up' && words.includes('--foreground'))
     return '`up --foreground` never ends; `up` alone ends with the lab.';
-  if (name === 'run' || (name === 'up' && words.some((word) => /^--setup(?:=|$)/.test(word))))
-    return `A lab cannot use \`${name === 'run' ? name : '--setup'}\`, because it starts a program.`;
+  if (
+    name === 'run' ||
+    name === 'sweep' ||
+    (name === 'up' && words.some((word) => /^--setup(?:=|$)/.test(word)))
+  )
+    return `A lab cannot use \`${name === 'up' ? '--setup' : name}\`, because it starts a program.`;
   if (words.includes('--follow')) return '`--follow` never ends.';
   return refusedCommands.includes(name) ? `A lab cannot run \`${name}\`.` : null;
 }
