@@ -13,7 +13,7 @@ import {
   skipComments,
 } from '../../cluster/client/dumps/scan.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
-import { unquoteInline } from '../../node/process/resp-parser.ts';
+import { unquoteInline } from '../../wire/resp/inline.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 
 interface FileCommand extends DumpStatement {

@@ -17,7 +17,7 @@ import type { NodeInit } from './ipc.ts';
 import type { RequestQueue } from './request-queue.ts';
 import type { Transport } from './transport.ts';
 import { TurnLoop } from './turn-loop.ts';
-import { Fifo } from './fifo.ts';
+import { Fifo } from '../../lib/fifo.ts';
 import type { Source, TakenInput } from './source.ts';
 import { messageOf } from '../../lib/text.ts';
 

@@ -1,7 +1,7 @@
 import type { Outcome, Request, RequestId } from '../../replication/request.ts';
 import type { Clock } from '../../replication/turn.ts';
 import type { Counters } from './counters.ts';
-import { Fifo } from './fifo.ts';
+import { Fifo } from '../../lib/fifo.ts';
 import type { Source, TakenInput } from './source.ts';
 
 /** A client whose requests wait in the queue. */

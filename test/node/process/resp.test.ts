@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import {
-  RespParser,
-  respBounds,
-  splitInline,
-  type ParsedResp,
-} from '../../../src/node/process/resp-parser.ts';
+import { RespParser, respBounds, type ParsedResp } from '../../../src/node/process/resp-parser.ts';
+import { splitInline } from '../../../src/wire/resp/inline.ts';
 import { RespReplyDecoder, type DecodedReply } from '../../../src/node/process/resp-reply.ts';
 import { decodeText, decodeTexts } from '../../../src/node/process/resp-text.ts';
 import type { RespValue } from '../../../src/node/process/resp-value.ts';

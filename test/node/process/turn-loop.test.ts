@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { NodeClock } from '../../../src/node/process/clock.ts';
-import { Fifo } from '../../../src/node/process/fifo.ts';
+import { Fifo } from '../../../src/lib/fifo.ts';
 import type { Source, TakenInput } from '../../../src/node/process/source.ts';
 import { TurnLoop } from '../../../src/node/process/turn-loop.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
