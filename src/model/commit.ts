@@ -18,6 +18,8 @@ export interface Commit {
   readonly transaction?: string;
   /** The server may commit it in several steps, or it may write nothing: a procedure, or a script. */
   readonly isOpaque?: true;
+  /** The request waits for data, and writes only if some comes, as `BLPOP` does. */
+  readonly isBlocking?: true;
 }
 
 export interface SeenCommit extends Commit {

@@ -2,6 +2,7 @@ import { createConnection, type Socket } from 'node:net';
 import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
+import { markAsOwn } from '../../wire/resp/own-mark.ts';
 import { type Unanswered, connectionEndings } from './unanswered.ts';
 
 export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
@@ -33,10 +34,10 @@ interface Open {
  * `address`: such as `127.0.0.1:41001`. Connects at once. Commands that come earlier are sent when the connection is
  * open.
  */
-export function openResp(address: string): RespConnection {
+export function openResp(address: string, asApp = false): RespConnection {
   const split = address.lastIndexOf(':');
   const port = Number(address.slice(split + 1));
-  return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }));
+  return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }), { asApp });
 }
 
 /** The options for servers that keep any bytes, and that may need TLS. */
@@ -45,17 +46,20 @@ interface RespWire {
   readonly stream?: Socket;
   /** Arguments and bulks have one character for each byte. */
   readonly isBinary?: boolean;
+  /** Leaves out the mark of replab's own connections, so that traps can hit this one. */
+  readonly asApp?: boolean;
 }
 
 /** `socket` must still be connecting. */
 export function speakResp(
   socket: Socket,
-  { stream = socket, isBinary = false }: RespWire = {},
+  { stream = socket, isBinary = false, asApp = false }: RespWire = {},
 ): RespConnection {
   const encoding = isBinary ? 'latin1' : 'utf8';
   const decoder = new RespReplyDecoder(encoding);
   const open: Open[] = [];
   let connected = false;
+  let needsMark = !asApp;
   let ended: string | null = null;
 
   const end = (how: 'silent' | 'lost', detail: string): void => {
@@ -104,7 +108,10 @@ export function speakResp(
         // Whichever timer fires, the node is silent about the oldest open command.
         const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
         open.push({ prefaces: prefaces.length, settle: resolve, timer });
-        stream.write([...prefaces, args].map((words) => encodeCommand(words, encoding)).join(''), encoding);
+        const commands = [...prefaces, args];
+        if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
+        needsMark = false;
+        stream.write(commands.map((words) => encodeCommand(words, encoding)).join(''), encoding);
       }),
     close: () => end('lost', connectionEndings.byRespClient),
   };

@@ -20,10 +20,10 @@ export class RedisConnection {
   readonly #stream: Socket;
   readonly #resp: RespConnection;
 
-  private constructor({ host, port, tls }: Endpoint) {
+  private constructor({ host, port, tls, asApp = false }: Endpoint) {
     const socket = createConnection({ host, port, noDelay: true });
     this.#stream = tls === undefined ? socket : connectTls({ socket, ...buildTlsOptions(tls) });
-    this.#resp = speakResp(socket, { stream: this.#stream, isBinary: true });
+    this.#resp = speakResp(socket, { stream: this.#stream, isBinary: true, asApp });
   }
 
   /** Connects and logs in. */
