@@ -19,6 +19,7 @@ import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { runCost } from './run.ts';
 import { stores } from './stores.ts';
+import { tapCost } from './taps.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
 
@@ -38,6 +39,7 @@ export const parts = {
   resp,
   writes,
   hop,
+  taps: tapCost,
   cut,
   delay,
   watch,
