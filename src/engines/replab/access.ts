@@ -6,7 +6,7 @@ import { openNodeReader, tryReading } from './node-reader.ts';
 const pageKeys = 1000;
 
 export const replabAccess: EngineAccess = {
-  connect: (_cluster, { address }) => openReplabConnection(address),
+  connect: (_cluster, { address, asApp }) => openReplabConnection(address, asApp),
   readLog: async (...asked) => (await import('./read-log.ts')).readNodeLog(...asked),
   checkpoint: ({ name }, view) => tryReading(view, name, (reader) => reader.checkpoint()),
   needsPassword: false,

@@ -13,15 +13,16 @@ import { withPasted } from '../../../lib/pasted.ts';
  */
 
 const user = 'at region as guarantee wait show-epoch';
+const writer = `${user} as-app`;
 
 /** The commands that can be part of an answer, each with its options. */
 const acting: Readonly<Record<string, string>> = {
-  put: `${user} w`,
+  put: `${writer} w`,
   get: `${user} read r replicas all`,
-  del: `${user} w`,
-  incr: user,
-  cas: `${user} absent delete`,
-  edit: user,
+  del: `${writer} w`,
+  incr: writer,
+  cas: `${writer} absent delete`,
+  edit: writer,
   load: 'clients rate ops keys reads read w r repair region guarantee wait within settle',
   repair: '',
   node: 'region bandwidth force',
