@@ -3,6 +3,7 @@ import { matchCommit } from '../model/statement-pattern.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { PendingCommit } from './conversation.ts';
 import { UnreadTally } from './unread-tally.ts';
+import type { ReadCheck } from './reads/read-check.ts';
 
 export interface TrapRule {
   /** The id of the fault. */
@@ -21,7 +22,7 @@ export type CommitNotice =
 export interface CommitListener {
   readonly unread: UnreadTally;
   /** The commit has succeeded, and its client does not have the answer yet. */
-  noteCommit(commit: SeenCommit): void;
+  noteCommit?(commit: SeenCommit): void;
 }
 
 /** A connection of a client, as traps act on it. */
@@ -46,6 +47,8 @@ interface Match {
 
 /** Sees the commits of all connections of a cluster. It decides which commit a trap takes, and tells the listeners. */
 export class CommitWatch {
+  /** The check for stale reads, while it is on. */
+  reads: ReadCheck | null = null;
   readonly #notify: (notice: CommitNotice) => void;
   readonly #traps = new Map<string, Trap>();
   /** The oldest first. */
@@ -108,13 +111,15 @@ export class CommitWatch {
       return null;
     }
     for (const { trap } of matches) trap.inFlight += 1;
-    const land = (): void => {
+    const endInLedger = this.reads?.ledger.begin(commit);
+    const land = (hasSucceeded: boolean): void => {
+      endInLedger?.(hasSucceeded);
       for (const { trap } of matches) trap.inFlight -= 1;
     };
     return {
-      fail: land,
+      fail: () => land(false),
       succeed: () => {
-        land();
+        land(true);
         return this.#succeed(matches, connection, commit);
       },
     };
@@ -127,7 +132,7 @@ export class CommitWatch {
 
   /** If several traps are due, the oldest fires, and the others wait for the next commit. */
   #succeed(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
-    for (const listener of this.#listeners) listener.noteCommit({ ...commit, node: connection.node });
+    for (const listener of this.#listeners) listener.noteCommit?.({ ...commit, node: connection.node });
     const due = matches.find(
       ({ trap }) => this.#armed.has(trap) && trap.effect !== 'lose-request' && trap.passed + 1 >= trap.nth,
     );

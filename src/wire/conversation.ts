@@ -1,4 +1,5 @@
 import type { Commit } from '../model/commit.ts';
+import type { ReadWatch } from './reads/read.ts';
 
 /** The protocols in which the proxy can find commits. */
 export type WireProtocol = 'postgres' | 'resp';
@@ -27,6 +28,8 @@ export interface ConversationHost {
    * working on, and then passes all bytes at once and unchanged.
    */
   readonly wantsCommits: boolean;
+  /** Present while the check for stale reads is on. `wantsCommits` is true then. */
+  readonly reads?: ReadWatch | undefined;
   /**
    * Call this just before the request that commits goes to the server, when the client has the answers to all earlier
    * commits. Send nothing behind that request until it is settled. Null: a trap takes the request, and the conversation is over.

@@ -7,6 +7,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { CommitList, TrapView } from '../../model/commit.ts';
+import type { ReadReport } from '../../model/read-report.ts';
 
 /**
  * A request on the control socket: newline-delimited JSON over a unix socket that only the user can open. Each request
@@ -284,6 +285,13 @@ export interface Methods {
   'commits-start': { params: Record<string, never>; result: Record<string, never>; item: never };
   /** Ends the list. It is empty if none was begun. */
   'commits-stop': { params: Record<string, never>; result: CommitList; item: never };
+  /** Begins the check for stale reads. Statements that match a pattern of `allow` may be stale. */
+  'reads-start': {
+    params: { readonly allow: readonly string[] };
+    result: Record<string, never>;
+    item: never;
+  };
+  'reads-stop': { params: Record<string, never>; result: ReadReport; item: never };
   /** The running loads. */
   loads: {
     params: Record<string, never>;

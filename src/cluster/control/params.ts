@@ -64,6 +64,8 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   drops: {},
   'commits-start': {},
   'commits-stop': {},
+  'reads-start': { allow: v.array(v.string()) },
+  'reads-stop': {},
   loads: {},
   down: { keep: v.boolean() },
 };

@@ -17,6 +17,7 @@ import type {
   ProxyMethods,
   UpstreamPorts,
 } from './message.ts';
+import { createProxyReads, type ProxyReads } from './read-check-host.ts';
 
 /**
  * The supervisor's handle on the proxy. The worker handles requests in the order in which they are made. After it has
@@ -67,6 +68,7 @@ export interface Proxy {
   /** Begins an empty list of the commits of users' programs. */
   startCommits(): Promise<void>;
   stopCommits(): Promise<CommitList>;
+  readonly reads: ProxyReads;
   /** A notice comes before the answer to any request that shows its effect. */
   onNotice(listener: (notice: CommitNotice) => void): void;
   /** Resets all connections, frees the ports and ends the worker. A second call does nothing more. */
@@ -133,6 +135,7 @@ export async function startProxy({
     counters: () => ask('counters', null),
     startCommits: async () => void (await ask('startCommits', null)),
     stopCommits: () => ask('stopCommits', null),
+    reads: createProxyReads(worker, ask),
     onNotice(listener) {
       worker.on('message', (message: FromProxy) => message.type === 'notice' && listener(message.notice));
     },
@@ -152,7 +155,7 @@ async function end(close: () => Promise<null>, worker: Worker): Promise<void> {
 
 function settle(message: FromProxy, pending: Map<number, Pending>, ready: (value: null) => void): void {
   if (message.type === 'ready') return ready(null);
-  if (message.type === 'notice') return;
+  if (message.type === 'notice' || message.type === 'suspect') return;
   const request = pending.get(message.id);
   pending.delete(message.id);
   switch (message.type) {

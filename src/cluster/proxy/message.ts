@@ -7,6 +7,8 @@ import type { AddressBehaviour, AddressConnections } from '../../model/address.t
 import type { CommitList, TrapView } from '../../model/commit.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';
+import type { ReadReport } from '../../model/read-report.ts';
+import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
 export interface OpenLink extends LinkId {
@@ -129,6 +131,10 @@ export interface ProxyMethods {
   counters: { params: null; result: ProxyCounters };
   startCommits: { params: null; result: null };
   stopCommits: { params: null; result: CommitList };
+  startReads: { params: readonly string[]; result: null };
+  stopReads: { params: null; result: ReadReport };
+  forgetWrites: { params: null; result: null };
+  settleRead: { params: { readonly suspect: number; readonly repeated: Repeated }; result: null };
   close: { params: null; result: null };
 }
 
@@ -141,5 +147,6 @@ export type ToProxy = {
 export type FromProxy =
   | { readonly type: 'ready' }
   | { readonly type: 'notice'; readonly notice: CommitNotice }
+  | { readonly type: 'suspect'; readonly suspect: number; readonly read: SuspectRead }
   | { readonly type: 'result'; readonly id: number; readonly result: ProxyMethods[ProxyMethod]['result'] }
   | { readonly type: 'error'; readonly id: number; readonly message: string };

@@ -7,6 +7,7 @@ import type { Conversation, ConversationHost, PendingCommit } from '../../wire/c
 import type { StartConversation } from '../../wire/protocols.ts';
 import type { Room } from './room.ts';
 import { isBlocked, resetSocket, type Sink, type Source } from './socket.ts';
+import type { ReadWatch } from '../../wire/reads/read.ts';
 
 /** The part of a link that its taps use. */
 export interface TapLink {
@@ -113,6 +114,17 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
 
   get wantsCommits(): boolean {
     return this.#link.commits.wantsCommits;
+  }
+
+  get reads(): ReadWatch | undefined {
+    return this.#link.commits.reads?.watchAt(this.node, (resume) => {
+      try {
+        if (this.#conversation !== null) resume();
+      } catch (error) {
+        this.#giveUp(error);
+      }
+      this.#flushSoon();
+    });
   }
 
   beginCommit(commit: Commit): PendingCommit | null {

@@ -5,6 +5,7 @@ import { CommitLister } from './commit-lister.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { messageOf } from '../../lib/text.ts';
+import { ReadChecker } from './read-checker.ts';
 
 /**
  * The entry of the proxy's worker thread, which has all the links. An uncaught error ends the thread, and `host.ts`
@@ -14,6 +15,7 @@ assert(parentPort !== null, 'the proxy runs in a worker thread');
 const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
 const lister = new CommitLister(commits);
+const reads = new ReadChecker(commits, send);
 const links = createLinks(commits);
 
 type Handlers = {
@@ -50,6 +52,10 @@ const handlers: Handlers = {
     return null;
   },
   stopCommits: () => lister.stop(),
+  startReads: (allow) => reads.start(allow),
+  stopReads: () => reads.stop(),
+  forgetWrites: () => reads.forgetWrites(),
+  settleRead: ({ suspect, repeated }) => reads.settle(suspect, repeated),
   close() {
     links.close();
     return null;

@@ -5,6 +5,7 @@ import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
 import type { BaselineControl } from './baseline-control.ts';
 import type { ServerPace } from './lagging.ts';
+import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 
 /** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */
 export interface ServerRecipe<C extends ServerControl = ServerControl> {
@@ -117,6 +118,8 @@ export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
   /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options, the members or the pace. */
   configure(): Promise<void>;
   readonly baseline?: BaselineControl;
+  /** At a leader: repeats a read of a replica, and compares the rows. It writes nothing, and keeps no lock. */
+  repeatRead?(read: SuspectRead): Promise<Repeated>;
   /** A hash of all data of the users that does not depend on their order on disk, and the number of keys. */
   digest(): Promise<{ readonly value: string; readonly keys: number }>;
   close(): void;

@@ -66,6 +66,8 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     'load-stop': handlers['load-stop'],
     'commits-start': () => refuseTraps(cluster),
     'commits-stop': () => refuseTraps(cluster),
+    'reads-start': refuse('check the reads of its clients'),
+    'reads-stop': refuse('check the reads of its clients'),
     node: refuse('end, pause or start its servers'),
     disk: refuse('reach the disks of its servers'),
     promote: refuse('choose which server takes the writes'),

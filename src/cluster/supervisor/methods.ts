@@ -14,6 +14,7 @@ import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { watchCluster } from './watch.ts';
 import { saveBaseline } from './baseline.ts';
 import { requireWire } from './commits.ts';
+import { createReadCheckHandlers } from './read-check.ts';
 
 /** The part of the supervisor that the methods need. */
 export interface Life {
@@ -95,6 +96,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       return {};
     },
     'commits-stop': () => whileUp().then(() => cluster.proxy.stopCommits()),
+    ...createReadCheckHandlers(cluster, whileUp),
     loads: () => Promise.resolve({ loads: loads.running() }),
     down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
   };

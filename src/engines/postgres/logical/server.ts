@@ -79,7 +79,7 @@ export class LogicalServer {
   }
 
   /** The methods that are the same in all modes. */
-  get common(): Required<Omit<ServerControl, 'status'>> {
+  get common(): Required<Omit<ServerControl, 'status' | 'repeatRead'>> {
     return {
       begin: async (node) => {
         this.#started = node;

@@ -1,0 +1,42 @@
+import type { NodeId } from '../replication/node-id.ts';
+import type { Commit, UnreadTraffic } from './commit.ts';
+
+/** The reads of one statement with the same verdict. */
+export interface ReadGroup {
+  /** The text of the first of these reads. */
+  readonly statement: string;
+  /** `statement` with `*` in place of its values. */
+  readonly pattern: string;
+  readonly times: number;
+  readonly nodes: readonly NodeId[];
+  /** For the first of these reads: the difference, the error, or the reason why there is no verdict. */
+  readonly detail: string;
+  /** The program's writes to the tables of the read that the replica lacked. The most frequent is first, then the newest. */
+  readonly missed: readonly MissedWrite[];
+}
+
+export interface MissedWrite extends Pick<Commit, 'statement' | 'tables'> {
+  /** The number of reads that missed it. */
+  readonly times: number;
+}
+
+/** The result of `run --check stale-reads`. */
+export interface ReadReport {
+  /** The program's acknowledged commits. */
+  readonly commits: number;
+  /** Its reads at replicas. */
+  readonly reads: number;
+  /** The reads that came while their replica lacked one of these commits. */
+  readonly readsWhileLate: number;
+  readonly stale: readonly ReadGroup[];
+  /** Reads that failed at a replica, and succeeded at the leader. */
+  readonly failed: readonly ReadGroup[];
+  readonly unjudged: readonly ReadGroup[];
+  /** Reads that would be in one of the three lists without `--allow`. */
+  readonly allowed: readonly ReadGroup[];
+  /** The number of further reads, for which their list had no room. */
+  readonly unlisted: number;
+  /** The patterns of `--allow` that matched no read at a replica. */
+  readonly unusedPatterns: readonly string[];
+  readonly unread: readonly UnreadTraffic[];
+}

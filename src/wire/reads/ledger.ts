@@ -1,0 +1,76 @@
+import type { Commit } from '../../model/commit.ts';
+import type { ReadMoment } from './read.ts';
+
+interface Entry {
+  readonly commit: Commit;
+  /** The number of commits that were acknowledged before this one began. They are all before it in the log. */
+  readonly after: number;
+}
+
+/** The program's commits, in the order of their acknowledgements. */
+export class CommitLedger {
+  readonly #room: number;
+  readonly #inFlight = new Set<Entry>();
+  #entries: Entry[] = [];
+  /** The number of commits before `#entries`. */
+  #first = 0;
+  /** The number of commits before the last reset. */
+  #undone = 0;
+
+  constructor(room = 50_000) {
+    this.#room = room;
+  }
+
+  get acknowledged(): number {
+    return this.#first + this.#entries.length;
+  }
+
+  /** Returns the function that ends the commit. */
+  begin(commit: Commit): (isAcknowledged: boolean) => void {
+    const entry = { commit, after: this.acknowledged };
+    this.#inFlight.add(entry);
+    return (isAcknowledged) => {
+      if (!this.#inFlight.delete(entry) || !isAcknowledged) return;
+      if (this.#entries.push(entry) > this.#room)
+        this.#first += this.#entries.splice(0, this.#room >> 1).length;
+    };
+  }
+
+  /** After a reset, the writes are gone, and the server may use their ids again. */
+  forget(): void {
+    this.#undone = this.#first = this.acknowledged;
+    this.#entries = [];
+    this.#inFlight.clear();
+  }
+
+  /**
+   * The commits that the replica lacked, the newest first. A commit without an id counts until the replica has a later one.
+   * A last null stands for commits that the ledger no longer has.
+   */
+  *listLacking({ acknowledged, database, replay }: ReadMoment): Generator<Commit | null> {
+    let replayed = this.#undone;
+    for (let at = acknowledged - 1; at >= replayed; at -= 1) {
+      if (at < this.#first) return yield null;
+      const { commit, after } = this.#entries[at - this.#first]!;
+      const id = Number(commit.transaction ?? Infinity);
+      if (id < replay.next && !replay.open.includes(id)) replayed = Math.max(replayed, after);
+      else if (commit.database === database) yield commit;
+    }
+  }
+
+  /** Whether the leader may have a write to these tables that the program had not heard of at that moment. */
+  hasLaterWrite({ acknowledged, database }: ReadMoment, tables: readonly string[]): boolean {
+    return (
+      acknowledged < this.#first ||
+      [...this.#entries.slice(acknowledged - this.#first), ...this.#inFlight].some(
+        ({ commit }) => commit.database === database && mayHaveWritten(commit, tables),
+      )
+    );
+  }
+}
+
+/** Null stands for all tables. */
+export function mayHaveWritten(commit: Commit, tables: readonly string[] | null): boolean {
+  const isUnknown = commit.isOpaque === true || commit.tables.length === 0;
+  return tables?.some((table) => isUnknown || commit.tables.includes(table)) ?? true;
+}

@@ -1,0 +1,131 @@
+import type { Commit } from '../../model/commit.ts';
+import type { ReadReport } from '../../model/read-report.ts';
+import { matchesStatement } from '../../model/statement-pattern.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { CommitLedger, mayHaveWritten } from './ledger.ts';
+import { ReadGroups, type Finding } from './read-groups.ts';
+import type { ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
+
+interface Verdict extends Pick<Finding, 'detail' | 'missed'> {
+  readonly list: 'stale' | 'failed' | 'unjudged';
+}
+
+/**
+ * Judges the reads at replicas. A read is stale if its replica lacked an acknowledged write of the program to one of its
+ * tables, and the leader gives other rows. Each half alone gives many false alarms.
+ */
+export class ReadCheck {
+  readonly ledger: CommitLedger;
+  readonly #allow: readonly string[];
+  readonly #repeat: (read: SuspectRead) => Promise<Repeated>;
+  readonly #unused: Set<string>;
+  readonly #repeating = new Set<Promise<void>>();
+  readonly #lists = {
+    stale: new ReadGroups(),
+    failed: new ReadGroups(),
+    unjudged: new ReadGroups(),
+    allowed: new ReadGroups(),
+  };
+  #reads = 0;
+  #readsWhileLate = 0;
+
+  /** `repeat` never rejects. */
+  constructor(
+    allow: readonly string[],
+    repeat: (read: SuspectRead) => Promise<Repeated>,
+    ledger = new CommitLedger(),
+  ) {
+    this.ledger = ledger;
+    this.#allow = allow;
+    this.#repeat = repeat;
+    this.#unused = new Set(allow);
+  }
+
+  /** `wake` lets the conversation go on, unless its connection has ended. */
+  watchAt(node: NodeId, wake: (resume: () => void) => void): ReadWatch {
+    return {
+      countAcknowledged: () => this.ledger.acknowledged,
+      isLate: (moment) => this.ledger.listLacking(moment).next().done !== true,
+      judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume)) !== undefined,
+    };
+  }
+
+  /** Null if the verdict needs no repeat at the leader. */
+  #judge(node: NodeId, read: ReplicaRead): Promise<void> | null {
+    const { name, moment, tables, error, repeat } = read;
+    const allowing = this.#allow.filter((pattern) => matchesStatement(pattern, name.text));
+    for (const pattern of allowing) this.#unused.delete(pattern);
+    const lacking = moment === null ? [null] : [...this.ledger.listLacking(moment)];
+    this.#reads += 1;
+    if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
+    if (error === null && keepWriters(lacking, tables).length === 0) return null;
+    const note = (repeated: Repeated): void => {
+      const verdict = this.#decide(read, lacking, repeated);
+      if (verdict !== null)
+        this.#lists[allowing.length > 0 ? 'allowed' : verdict.list].add({ ...verdict, name, node });
+    };
+    if (typeof repeat === 'string') {
+      note({ kind: 'unknown', reason: repeat });
+      return null;
+    }
+    const done: Promise<void> = this.#repeat(repeat)
+      .then(note)
+      .finally(() => this.#repeating.delete(done));
+    this.#repeating.add(done);
+    return done;
+  }
+
+  async report(): Promise<Omit<ReadReport, 'unread'>> {
+    await Promise.all(this.#repeating);
+    const { stale, failed, unjudged, allowed } = this.#lists;
+    return {
+      commits: this.ledger.acknowledged,
+      reads: this.#reads,
+      readsWhileLate: this.#readsWhileLate,
+      stale: stale.list(),
+      failed: failed.list(),
+      unjudged: unjudged.list(),
+      allowed: allowed.list(),
+      unlisted: stale.unlisted + failed.unlisted + unjudged.unlisted + allowed.unlisted,
+      unusedPatterns: [...this.#unused],
+    };
+  }
+
+  /** Null: the read is right. */
+  #decide(read: ReplicaRead, lacking: readonly (Commit | null)[], repeated: Repeated): Verdict | null {
+    const { moment, error, doubt } = read;
+    // At the replica, a transaction also holds the locks of its earlier statements.
+    const tables = repeated.kind === 'unknown' ? read.tables : repeated.tables;
+    const writers = keepWriters(lacking, tables);
+    const missed = writers.filter((one) => one !== null).map((one) => nameWriteTo(one, tables ?? []));
+    const leaveOpen = (detail: string): Verdict => ({ list: 'unjudged', detail, missed });
+    if (repeated.kind === 'unknown') return leaveOpen(repeated.reason);
+    if (error !== null) return repeated.kind === 'same' ? null : { list: 'failed', detail: error, missed };
+    if (writers.length === 0 || (repeated.kind === 'same' && !repeated.hasVaried)) return null;
+    if (moment === null || missed.length === 0)
+      return leaveOpen('the replica lacked more commits than replab remembers');
+    if (this.ledger.hasLaterWrite(moment, repeated.tables))
+      return leaveOpen('the leader gave other rows, but a write during the read may be the cause');
+    if (repeated.kind === 'same') return null;
+    return doubt === null ? { list: 'stale', detail: repeated.detail, missed } : leaveOpen(doubt);
+  }
+}
+
+function keepWriters(
+  commits: readonly (Commit | null)[],
+  tables: readonly string[] | null,
+): readonly (Commit | null)[] {
+  return tables?.length === 0 ? [] : commits.filter((one) => one === null || mayHaveWritten(one, tables));
+}
+
+/** A transaction goes by its first write, but a later one may be the one to these tables. */
+function nameWriteTo(commit: Commit, tables: readonly string[]): Commit {
+  if (commit.tables.length < 2) return commit;
+  const names = new Set(tables.map((table) => table.split('.').at(-1)!.replaceAll('"', '').toLowerCase()));
+  const statement = commit.statements.find((text) =>
+    [...text.matchAll(writeTarget)].some(([, name]) => names.has(name!.toLowerCase())),
+  );
+  return { ...commit, statement: statement ?? commit.statement };
+}
+
+const writeTarget = /\b(?:into|update|delete\s+from)\s+(?:"?\w+"?\.)?"?(\w+)/gi;

@@ -1,0 +1,66 @@
+import type { Commit } from '../../model/commit.ts';
+
+/** A larger answer is not compared. */
+export const mostAnswerBytes = 16 << 20;
+
+/** The transactions that a replica lacked just before a read. */
+export interface ReplayPoint {
+  /** It lacked this id and all higher ones. */
+  readonly next: number;
+  /** The lower ids that it lacked. */
+  readonly open: readonly number[];
+}
+
+/** The moment of a read's snapshot. */
+export interface ReadMoment {
+  /** `ReadWatch.countAcknowledged` at that moment. */
+  readonly acknowledged: number;
+  readonly database: string;
+  readonly replay: ReplayPoint;
+}
+
+export interface ReadName extends Pick<Commit, 'statement' | 'pattern'> {
+  /** `statement` before it was cut. */
+  readonly text: string;
+}
+
+/** All that the leader needs to repeat a read. */
+export interface SuspectRead {
+  readonly database: string;
+  /** The user and the settings of the session, in the order in which to set them. */
+  readonly settings: readonly (readonly [string, string])[];
+  /** The messages that run the one statement. */
+  readonly request: Uint8Array;
+  /** The replica's rows in the form of the protocol; null if the read failed there. */
+  readonly rows: readonly Uint8Array[] | null;
+}
+
+/** The result of the repeat at the leader. `tables`: those that the statement read there. */
+export type Repeated =
+  | { readonly kind: 'same'; readonly tables: readonly string[]; readonly hasVaried: boolean }
+  | { readonly kind: 'differs'; readonly tables: readonly string[]; readonly detail: string }
+  | { readonly kind: 'unknown'; readonly reason: string };
+
+export interface ReplicaRead {
+  readonly name: ReadName;
+  /** Null if the server did not tell it. */
+  readonly moment: ReadMoment | null;
+  /** It read no other tables than these. Null: it may have read any. */
+  readonly tables: readonly string[] | null;
+  /** The message of an error that a late replica can cause. */
+  readonly error: string | null;
+  /** The way to repeat it, or a clause that says why there is none. */
+  readonly repeat: SuspectRead | string;
+  /** A clause that says why other rows at the leader would prove nothing. */
+  readonly doubt: string | null;
+}
+
+/** The check for stale reads, as a conversation sees it. */
+export interface ReadWatch {
+  /** The number of commits that clients have heard of so far. */
+  countAcknowledged(): number;
+  /** Whether the replica lacked a commit of the program. If not, the tables of a read do not matter. */
+  isLate(moment: ReadMoment): boolean;
+  /** True: the leader repeats the read. The client must then wait until `resume`, or its next write could change the rows. */
+  judge(read: ReplicaRead, resume: () => void): boolean;
+}
