@@ -31,6 +31,11 @@ const synonyms: Readonly<Record<string, string>> = {
   consensus: 'up --preset consensus',
   slow: 'link',
   delay: 'link',
+  'lose-request': 'trap lose-request',
+  'lose-reply': 'trap lose-reply',
+  hang: 'trap hang',
+  arm: 'trap',
+  disarm: 'heal',
   solve: 'lab solve',
   grade: 'lab grade',
   replay: 'watch --replay',
@@ -107,6 +112,8 @@ export function meantByExtra(command: Command, given: readonly string[]): string
     return option === undefined ? null : `--${option} ${extra}`;
   }
   if (isOne && Object.hasOwn(options, 'offset') && parseDuration(extra) !== null) return `--offset ${extra}`;
+  if (isOne && Object.hasOwn(options, 'nth'))
+    return /^\d+$/.test(extra) ? `--nth ${extra}` : `--match ${quoteWord(extra)}`;
   if (last === 'VALUE') return quoteWord(given.slice(takes.length - 1).join(' '));
   if (!isOne || takes.length > 0) return null;
   const named = findOptionFor(command, extra.toLowerCase());

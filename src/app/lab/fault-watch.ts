@@ -87,6 +87,7 @@ export function findDetour(document: object | null): Detour | null {
 }
 
 function hadEffect(hit: HitView): boolean {
+  if (hit.counts['fired'] === 1) return true;
   const onLinks = Object.keys(hit.byClass).length > 0 || hit.bytes > 0 || hit.connections > 0;
   // A poll begins an election, so a fault that hit one has kept a node out of that election.
   const hitElection = (hit.byClass['poll'] ?? 0) > 0;

@@ -8,7 +8,7 @@ export const faultsCommand = defineCommand({
   notes: [
     'As long as a fault has affected no message with data, a test with this fault proves nothing.',
     'ONE WAY is the delay in the direction that is named, ROUND TRIP the delay there and back.',
-    'A fault on a node, such as a slow disk, counts what it did on this node.',
+    'A fault on a node, such as a slow disk, counts what it did on this node. A trap names the statement that it hit.',
   ],
   args: {},
   options: {},

@@ -11,7 +11,10 @@ import { withCompletion, several } from '../params.ts';
 export const healCommand = defineCommand({
   name: 'heal',
   summary: 'end one fault or all faults; messages that were held back arrive now',
-  notes: ['After `heal`, followers still need time to catch up: `replab wait caught-up` waits for that.'],
+  notes: [
+    'After `heal`, followers still need time to catch up: `replab wait caught-up` waits for that.',
+    'It also removes traps, and breaks a connection that `trap hang` keeps silent.',
+  ],
   args: {
     faults: withCompletion(
       faultWords,
@@ -38,8 +41,8 @@ export const healCommand = defineCommand({
         kind: 'document',
         json: { schema: 'replab.heal/1', cluster: cluster.name, ...answer, lost: losses.lost },
         text: (style, columns = Infinity) => {
-          const lines = answer.healed.flatMap(({ id, text, hit }) =>
-            fold(`healed ${id} (${text}): ${effectText(hit, text)}`, columns),
+          const lines = answer.healed.flatMap((fault) =>
+            fold(`healed ${fault.id} (${fault.text}): ${effectText(fault)}`, columns),
           );
           return [
             ...(lines.length === 0 ? ['There were no faults to heal.'] : lines),
