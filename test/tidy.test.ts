@@ -152,7 +152,7 @@ describe('the checks of folders catch', () => {
 describe('registries', () => {
   test.for(Object.keys(faultKinds))('fault %s: a file, a test that runs it, a line of docs', (kind) => {
     expect(source.has(`src/faults/${kind}.ts`)).toBe(true);
-    const files = ['flow-examples', 'node-conformance.test'];
+    const files = ['flow-examples', 'node-conformance.test', 'trap.test'];
     const runs = files.map((name) => tests.get(`test/faults/${name}.ts`));
     expect(runs.join('\n')).toContain(`'${kind} `);
     expect(read('src/faults/README.md')).toMatch(new RegExp(`^[|*-] *\`${kind}\\b`, 'm'));

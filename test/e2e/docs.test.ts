@@ -24,6 +24,7 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/fault-kinds.md': /^f1 +link n1:n2[^]*^f2 +isolate n3/m,
   'docs/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
   'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
+  'docs/traps.md': /^the client saw an error$[^]*^1$[^]*^f1 fired at n1: .*visits/m,
   'docs/own-database.md': /^ann$/m,
   'docs/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
   'docs/shards.md': /^2$[^]*^1$/m,

@@ -50,6 +50,7 @@ const asking = {
   link: 'n1:n2 --delay 5ms',
   heal: '',
   faults: '',
+  trap: 'hang',
   skew: 'n1 --offset 1s',
   limit: 'n1 10/s',
   disk: 'n1 full',

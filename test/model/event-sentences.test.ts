@@ -20,6 +20,11 @@ test.for([
   ['n2 discarded entry 4', 'discarded', { at: '1@n2/4', key: null, acknowledged: null }],
   ['n2 began to stream from n1 after a full resync', 'subscribed', { from: 'n1', resync: 'full' }],
   ['n2 rewound its log to match n1, with pg_rewind', 'rewound', { from: 'n1', by: 'pg_rewind', ms: 9 }],
+  [
+    String.raw`The trap f1 dropped n2's reply to a commit: select pay(\u001b)`,
+    'trap-fired',
+    { id: 'f1', effect: 'lose-reply', statement: 'select\n  pay(\u001B)' },
+  ],
   ['n2 reported grew size=3', 'grew', { size: 3 }],
   ['n2 reported repaired from=n1', 'repaired', { from: 'n1' }],
 ] as const)('%s', ([sentence, name, fields]) => {
@@ -34,6 +39,7 @@ test.for([
     'link n1:n2 --both --delay 1s --loss 5%',
     'The fault f1 put delay 1s, loss 5% on the link from n1 to n2 and back',
   ],
+  ['trap hang --match --reset', 'The trap f1 was armed: hang --match --reset'],
   ['skew n1 --offset -2s', 'The fault f1 skewed the clock of n1: offset -2s'],
   ['disk n1 slow 5ms', 'The fault f1 slowed the disk of n1 by 5ms'],
 ] as const)('the fault `%s`', ([text, sentence]) => {

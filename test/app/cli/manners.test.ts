@@ -81,6 +81,7 @@ const sensible: Readonly<Record<string, string>> = {
   'show|clear|export|import': 'show',
   VERB: 'add',
   CONDITION: 'leader',
+  EFFECT: 'hang',
   SHELL: 'bash',
   CODE: 'no-leader',
   MODE: 'single-leader',

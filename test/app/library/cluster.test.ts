@@ -236,6 +236,18 @@ describe('Cluster', () => {
     }
   });
 
+  test('a trap says which commit it hit, also after its end', async () => {
+    const cluster = await up({ nodes: 1 });
+    const trap = await cluster.trap('lose-reply', { match: 'seat' });
+    await cluster.client().put('seat', 'own');
+    expect(await trap.hit()).toBeNull();
+    await expect(cluster.run('put seat alice --as-app')).rejects.toMatchObject({ definite: false });
+    const hit = await trap.hit();
+    expect(hit?.statement).toContain('alice');
+    await trap.heal();
+    expect(await trap.hit()).toEqual(hit);
+  });
+
   test('it ends with its process, however that ends', async () => {
     const fixture = fileURLToPath(new URL('fixtures/holds-cluster.ts', import.meta.url));
     const child = spawn(process.execPath, [fixture], { stdio: ['ignore', 'pipe', 'inherit'] });
