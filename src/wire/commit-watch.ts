@@ -98,18 +98,8 @@ export class CommitWatch {
 
   /** As `ConversationHost.beginCommit`. Settle the commit exactly once. */
   begin(connection: WatchedConnection, commit: Commit): PendingCommit | null {
-    const matches = [...this.#armed].flatMap((trap) => {
-      const statement = trap.match === null ? commit.statement : matchCommit(trap.match, commit);
-      return statement === null ? [] : [{ trap, statement }];
-    });
-    // Without the commits in flight, concurrent clients could all pass before the first of them has counted.
-    const due = matches.find(
-      ({ trap }) => trap.effect === 'lose-request' && trap.passed + trap.inFlight + 1 >= trap.nth,
-    );
-    if (due !== undefined) {
-      this.#fire(due, connection, commit);
-      return null;
-    }
+    const matches = this.#match(commit);
+    if (!this.#passRequest(matches, connection, commit)) return null;
     for (const { trap } of matches) trap.inFlight += 1;
     const endInLedger = this.reads?.ledger.begin(commit);
     const land = (hasSucceeded: boolean): void => {
@@ -125,9 +115,34 @@ export class CommitWatch {
     };
   }
 
+  /** As `ConversationHost.passBlocking`. Such a commit is never in flight, because it may wait for ever. */
+  passBlocking(connection: WatchedConnection, commit: Commit, part: 'request' | 'reply'): boolean {
+    const matches = this.#match(commit);
+    if (part === 'reply') return this.#succeed(matches, connection, commit);
+    // Otherwise the next poll of an idle worker would use up each trap.
+    const aimed = matches.filter(({ trap }) => trap.match !== null);
+    return this.#passRequest(aimed, connection, commit);
+  }
+
   noteUnread(connection: WatchedConnection, reason: string): void {
     const news = [...this.#armed, ...this.#listeners].map(({ unread }) => unread.add(connection, reason));
     if (news.includes(true)) this.#notify({ name: 'unread-traffic', node: connection.node, reason });
+  }
+
+  #match(commit: Commit): readonly Match[] {
+    return [...this.#armed].flatMap((trap) => {
+      const statement = trap.match === null ? commit.statement : matchCommit(trap.match, commit);
+      return statement === null ? [] : [{ trap, statement }];
+    });
+  }
+
+  #passRequest(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
+    // Without the commits in flight, concurrent clients could all pass before the first of them has counted.
+    const due = matches.find(
+      ({ trap }) => trap.effect === 'lose-request' && trap.passed + trap.inFlight + 1 >= trap.nth,
+    );
+    if (due !== undefined) this.#fire(due, connection, commit);
+    return due === undefined;
   }
 
   /** If several traps are due, the oldest fires, and the others wait for the next commit. */

@@ -35,6 +35,11 @@ export interface ConversationHost {
    * commits. Send nothing behind that request until it is settled. Null: a trap takes the request, and the conversation is over.
    */
   beginCommit(commit: Commit): PendingCommit | null;
+  /**
+   * Takes the place of `beginCommit` for a commit that `isBlocking`. Call it before the request passes, and before a reply
+   * passes that shows a write, also if the request is older than the trap. False: a trap takes it, and the conversation is over.
+   */
+  passBlocking(commit: Commit, part: 'request' | 'reply'): boolean;
   /** A commit may pass unseen. `reason` is a clause without data of the user, such as `a client speaks TLS`. */
   noteUnread(reason: string): void;
   /**

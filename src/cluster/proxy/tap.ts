@@ -137,6 +137,10 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
     };
   }
 
+  passBlocking(commit: Commit, part: 'request' | 'reply'): boolean {
+    return this.#link.commits.passBlocking(this, commit, part);
+  }
+
   noteUnread(reason: string): void {
     if (this.wantsCommits) this.#link.commits.noteUnread(this, reason);
   }

@@ -1,0 +1,173 @@
+import type { ConversationHost } from '../conversation.ts';
+import { commandKinds, refineKind, type CommandKind } from './command-kinds.ts';
+import { writeLatin1 } from './latin1.ts';
+import { hasOwnMark } from './own-mark.ts';
+import type { ReplyScanner } from './reply-scanner.ts';
+import type { RequestScanner } from './request-scanner.ts';
+import type { ScriptNames } from './script-names.ts';
+import type { RespSession } from './session.ts';
+import type { WriteCommand } from './statement.ts';
+
+const mostLearnedNames = 1000;
+
+/** `wait`: ask again after the next reply. `trapped`: a trap has taken the command. `leave`: see `stepAside`. */
+export type RequestVerdict = 'pass' | 'wait' | 'trapped' | { readonly leave: string | null };
+
+/** Decides whether the client's current command may go to the server, and tells the session which reply it will get. */
+export class RequestJudge {
+  readonly #host: ConversationHost;
+  readonly #request: RequestScanner;
+  readonly #session: RespSession;
+  readonly #scripts: ScriptNames;
+  /** What the server has said about commands that are not in the table, such as those of modules. */
+  readonly #learned = new Map<string, CommandKind>();
+  #isFirst = true;
+  /** The last command applies to the next one, so no question may come between them. */
+  #isAfterPrefix = false;
+
+  constructor(host: ConversationHost, request: RequestScanner, session: RespSession, scripts: ScriptNames) {
+    this.#host = host;
+    this.#request = request;
+    this.#session = session;
+    this.#scripts = scripts;
+  }
+
+  /** `isUnsent`: the server has no byte of the command yet. */
+  judgeName(isUnsent: boolean): RequestVerdict {
+    const { name } = this.#request;
+    const session = this.#session;
+    if (this.#isFirst && hasOwnMark(this.#request.word(0))) return { leave: null };
+    this.#isFirst = false;
+    if (session.isDeciding) return 'wait';
+    if (!this.#host.wantsCommits) return 'pass';
+    if (session.isBlocked) return 'wait';
+    if (this.#findKind() !== undefined || !isUnsent || !this.#canAsk()) return 'pass';
+    if (session.next !== undefined) return 'wait';
+    if (session.transaction !== null || !session.canWrite) return 'pass';
+    session.expect({ type: 'question', name });
+    this.#host.toServer(writeLatin1(`*3\r\n$7\r\nCOMMAND\r\n$4\r\nINFO\r\n$${name.length}\r\n${name}\r\n`));
+    return 'wait';
+  }
+
+  /** Takes the answer to the question about a command. If the server does not tell, the command may write. */
+  learn(name: string, { isError, hasWriteFlag }: ReplyScanner): void {
+    this.#learned.set(name, isError ? 'script' : hasWriteFlag ? 'write' : 'read');
+  }
+
+  judgeCommand(): RequestVerdict {
+    const { name, readArgs } = this.#request;
+    const kind = refineKind(name, this.#findKind() ?? 'script', readArgs);
+    this.#isAfterPrefix = name === 'CLIENT' && /^CACHING$/i.test(this.#request.word(1));
+    if (kind === 'read') return this.#passPlain();
+    if (kind === 'endless-read') {
+      this.#session.expect({ type: kind });
+      return 'pass';
+    }
+    return kind === 'session' ? this.#judgeSessionCommand() : this.#judgeWrite(kind);
+  }
+
+  #findKind(): CommandKind | undefined {
+    return commandKinds.get(this.#request.name) ?? this.#learned.get(this.#request.name);
+  }
+
+  #canAsk(): boolean {
+    return (
+      !this.#isAfterPrefix &&
+      this.#learned.size < mostLearnedNames &&
+      /^[\w.-]{1,64}$/.test(this.#request.name)
+    );
+  }
+
+  #judgeWrite(kind: CommandKind): RequestVerdict {
+    const { wantsCommits } = this.#host;
+    const session = this.#session;
+    if (session.transaction !== null) {
+      if (wantsCommits && session.transaction.state === 'asked') return 'wait';
+      session.queue(this.#readWrite(kind));
+      return this.#passPlain();
+    }
+    if (wantsCommits && session.next !== undefined) return 'wait';
+    const counts = wantsCommits && session.canWrite;
+    if (kind === 'blocking-pop') {
+      // This is kept even without a trap, because one may be armed while the command waits.
+      const command = this.#readWrite(kind);
+      if (counts && !this.#host.passBlocking(session.describe([command]), 'request')) return 'trapped';
+      session.expect({ type: 'blocking-pop', command });
+      return 'pass';
+    }
+    if (counts) return this.#commit([this.#readWrite(kind)], kind === 'pop');
+    if (this.#request.name === 'EVAL') this.#scripts.learn(this.#request.wordBytes(1));
+    return this.#passPlain();
+  }
+
+  #readWrite(kind: CommandKind): WriteCommand {
+    const { name, argCount, readArgs } = this.#request;
+    const args = [...readArgs()];
+    if (name === 'EVAL' && argCount > 0) args[0] = this.#scripts.learn(this.#request.wordBytes(1));
+    const isBlocking = kind === 'blocking-pop' && this.#session.transaction === null;
+    return { name, args, argCount, isOpaque: kind === 'script', isBlocking };
+  }
+
+  #commit(writes: readonly WriteCommand[], failsIfEmpty: boolean): RequestVerdict {
+    const pending = this.#host.beginCommit(this.#session.describe(writes));
+    if (pending === null) return 'trapped';
+    this.#session.expect({ type: 'commit', pending, failsIfEmpty });
+    return 'pass';
+  }
+
+  #judgeSessionCommand(): RequestVerdict {
+    const request = this.#request;
+    const session = this.#session;
+    const { name, argCount } = request;
+    const first = request.word(1).toUpperCase();
+    switch (name) {
+      case 'MULTI':
+        if (session.transaction !== null) return this.#passPlain();
+        session.transaction = { writes: [], state: 'asked' };
+        session.expect({ type: 'multi', transaction: session.transaction });
+        return 'pass';
+      case 'EXEC':
+        return this.#judgeExec();
+      case 'DISCARD':
+        if (argCount === 0) session.endTransaction();
+        return this.#passPlain();
+      case 'RESET':
+        if (argCount === 0) session.endTransaction();
+        session.expect({ type: 'reset' });
+        return 'pass';
+      case 'SELECT':
+        if (!/^\d+$/.test(first)) return this.#passPlain();
+        session.expect({ type: 'select', database: first });
+        return 'pass';
+      case 'CLIENT':
+        if (first !== 'REPLY' || !/^(?:OFF|SKIP)$/i.test(request.word(2))) return this.#passPlain();
+        return { leave: 'a client has switched replies off with CLIENT REPLY' };
+      case 'SCRIPT':
+        if (first === 'LOAD') this.#scripts.learn(request.wordBytes(2));
+        return first === 'DEBUG' ? { leave: 'a client debugs a script' } : this.#passPlain();
+      case 'PSYNC':
+      case 'REPLCONF':
+      case 'SYNC':
+        // The client is a replica, or a tool that fetches a snapshot.
+        return { leave: null };
+      default:
+        if (session.transaction !== null) return { leave: `a client uses ${name} inside MULTI` };
+        if (name === 'MONITOR') session.expect({ type: 'monitor' });
+        else session.expect({ type: 'subscription', verb: name.toLowerCase(), names: argCount });
+        return 'pass';
+    }
+  }
+
+  #judgeExec(): RequestVerdict {
+    const { transaction, next } = this.#session;
+    const counts = this.#host.wantsCommits && transaction !== null && transaction.writes.length > 0;
+    if (counts && next !== undefined) return 'wait';
+    const writes = this.#session.endTransaction();
+    return counts && transaction.state === 'open' ? this.#commit(writes, true) : this.#passPlain();
+  }
+
+  #passPlain(): RequestVerdict {
+    this.#session.expectPlain();
+    return 'pass';
+  }
+}

@@ -1,0 +1,25 @@
+import { readLatin1 } from './latin1.ts';
+import { hashScript } from './sha1.ts';
+
+const mostScripts = 1000;
+const startBytes = 300;
+
+/** How the scripts begin that clients have sent. Connections share this, because one loads a script and others run it. */
+export class ScriptNames {
+  readonly #starts = new Map<string, string>();
+
+  /** Returns the hash of the script. */
+  learn(script: Uint8Array): string {
+    const hash = hashScript(script);
+    if (this.#starts.has(hash)) return hash;
+    if (this.#starts.size === mostScripts) this.#starts.delete(this.#starts.keys().next().value!);
+    const start = readLatin1(script, 0, Math.min(script.length, startBytes));
+    // A script often begins with a comment that says what it does.
+    this.#starts.set(hash, start.replace(/^\s*--(?:\[\[)?/, ''));
+    return hash;
+  }
+
+  findStart(hash: string): string | undefined {
+    return this.#starts.get(hash);
+  }
+}

@@ -1,0 +1,149 @@
+import { Fifo } from '../../lib/fifo.ts';
+import type { Commit } from '../../model/commit.ts';
+import type { PendingCommit } from '../conversation.ts';
+import type { ReplyScanner } from './reply-scanner.ts';
+import type { ScriptNames } from './script-names.ts';
+import { describeWrite, type WriteCommand } from './statement.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+const mostStatements = 100;
+
+/** What the next replies of the server answer. */
+export type Awaited =
+  /** Commands in a row whose replies say nothing that matters. */
+  | { readonly type: 'plain'; count: number }
+  | { readonly type: 'commit'; readonly pending: PendingCommit; readonly failsIfEmpty: boolean }
+  | { readonly type: 'blocking-pop'; readonly command: WriteCommand }
+  /** The proxy's own `COMMAND INFO`. */
+  | { readonly type: 'question'; readonly name: string }
+  | { readonly type: 'multi'; readonly transaction: Transaction }
+  | { readonly type: 'select'; readonly database: string }
+  /** The server confirms each name by itself. `names` is 0 for all that the connection has. */
+  | { readonly type: 'subscription'; readonly verb: string; names: number }
+  | { readonly type: 'endless-read' | 'monitor' | 'reset' };
+
+export interface Transaction {
+  readonly writes: WriteCommand[];
+  /** `asked`: the server may still refuse MULTI. `doomed`: it has refused a command, and so it will refuse EXEC. */
+  state: 'asked' | 'open' | 'doomed';
+}
+
+/** The state of a connection at the server, and the commands that it has not answered yet. */
+export class RespSession {
+  /** The transaction to which the client's next command belongs. */
+  transaction: Transaction | null = null;
+  readonly #scripts: ScriptNames;
+  readonly #awaited = new Fifo<Awaited>();
+  #last: Awaited | undefined;
+  #blocking = 0;
+  #database = '0';
+  #subscriptions = new Subscriptions();
+  #isMonitor = false;
+
+  constructor(scripts: ScriptNames) {
+    this.#scripts = scripts;
+  }
+
+  get next(): Awaited | undefined {
+    return this.#awaited.first;
+  }
+
+  get awaitedCount(): number {
+    return this.#awaited.size;
+  }
+
+  /** A commit or a question is open. Nothing else is then, and nothing may follow it. */
+  get isDeciding(): boolean {
+    const type = this.next?.type;
+    return type === 'commit' || type === 'question';
+  }
+
+  get isBlocked(): boolean {
+    return this.#blocking > 0;
+  }
+
+  get canWrite(): boolean {
+    return !this.#isMonitor && !this.#subscriptions.isListeningOnly;
+  }
+
+  expect(awaited: Awaited): void {
+    if (mayBlock(awaited)) this.#blocking += 1;
+    this.#awaited.push((this.#last = awaited));
+  }
+
+  expectPlain(): void {
+    if (this.#last?.type === 'plain' && this.#last.count > 0) this.#last.count += 1;
+    else this.expect({ type: 'plain', count: 1 });
+  }
+
+  /** Adds a write to the open transaction. Of a long one, only the first writes are kept. */
+  queue(command: WriteCommand): void {
+    const { writes } = this.transaction!;
+    if (writes.length < mostStatements) writes.push(command);
+  }
+
+  /** Returns the writes of the transaction. A MULTI that still awaits its reply must not keep them in memory. */
+  endTransaction(): readonly WriteCommand[] {
+    const writes = this.transaction?.writes.splice(0) ?? [];
+    this.transaction = null;
+    return writes;
+  }
+
+  describe(writes: readonly WriteCommand[]): Commit {
+    const texts = writes.map((write) => describeWrite(write, this.#scripts));
+    return {
+      ...texts[0]!,
+      statements: [...new Set(texts.map(({ statement }) => statement))],
+      tables: [],
+      ...(this.#database !== '0' && { database: this.#database }),
+      ...(writes.every(({ isOpaque }) => isOpaque) && { isOpaque: true }),
+      ...(writes[0]!.isBlocking && { isBlocking: true }),
+    };
+  }
+
+  /** Takes a complete reply or message. False if no command explains it. */
+  takeReply(reply: ReplyScanner): boolean {
+    const { next } = this;
+    if (next?.type === 'subscription' && reply.firstItem === next.verb) {
+      const left = this.#subscriptions.confirm(reply);
+      if ((next.names === 0 ? left : --next.names) === 0) this.#awaited.shift();
+      return true;
+    }
+    if (this.#subscriptions.isMessage(reply) || (this.#isMonitor && /^\+\d/.test(reply.head))) return true;
+    // A server that turns a client away sends an error unasked.
+    if (next === undefined) return reply.isError;
+    if (next.type !== 'plain' || --next.count === 0) this.#awaited.shift();
+    if (mayBlock(next)) this.#blocking -= 1;
+    if (reply.isError) this.#takeRefusal(next, reply.head);
+    else this.#takeSuccess(next);
+    return true;
+  }
+
+  #takeRefusal(awaited: Awaited, head: string): void {
+    // A built-in node refuses all commands up to EXEC. If Redis refuses MULTI, it runs them one by one.
+    if (awaited.type === 'multi' && head.startsWith('-ERR MULTI is not'))
+      awaited.transaction.state = 'doomed';
+    else if (awaited.type === 'multi' && awaited.transaction === this.transaction) this.transaction = null;
+    else if (
+      this.transaction?.state === 'open' &&
+      /^-(?:ERR unknown|ERR wrong|READONLY|NOPERM|OOM)/.test(head)
+    ) {
+      this.transaction.state = 'doomed';
+    }
+  }
+
+  #takeSuccess(awaited: Awaited): void {
+    if (awaited.type === 'multi') awaited.transaction.state = 'open';
+    else if (awaited.type === 'select') this.#database = awaited.database;
+    else if (awaited.type === 'monitor') this.#isMonitor = true;
+    else if (awaited.type === 'reset') {
+      this.#database = '0';
+      this.#isMonitor = false;
+      this.#subscriptions = new Subscriptions();
+    }
+  }
+}
+
+function mayBlock({ type }: Awaited): boolean {
+  return type === 'blocking-pop' || type === 'endless-read';
+}

@@ -1,0 +1,98 @@
+import { escapeControls } from '../../lib/controls.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { ScriptNames } from './script-names.ts';
+
+const argChars = 60;
+const statementChars = 400;
+const hashChars = 8;
+
+/** A command that may write. */
+export interface WriteCommand {
+  readonly name: string;
+  /** The starts of the first arguments, as latin1 text. `EVAL` has the hash in place of its script. */
+  readonly args: readonly string[];
+  readonly argCount: number;
+  readonly isOpaque: boolean;
+  readonly isBlocking: boolean;
+}
+
+export interface CommandText {
+  readonly statement: string;
+  readonly pattern: string;
+}
+
+/** The command as one would type it into redis-cli, and its pattern: see `Commit`. */
+export function describeWrite({ name, args, argCount }: WriteCommand, scripts: ScriptNames): CommandText {
+  // The later arguments of MIGRATE may be a password.
+  const shown = name === 'MIGRATE' ? args.slice(0, 5) : args;
+  const start = describeStart(name, shown, scripts);
+  const rest = [...shown.slice(start.args).map(showArg), ...(argCount > shown.length ? ['…'] : [])];
+  return {
+    statement: cutText([start.statement, ...rest].join(' '), statementChars),
+    pattern: rest.length === 0 || start.pattern.endsWith('*') ? start.pattern : `${start.pattern} *`,
+  };
+}
+
+/** The part of a command that says what it does, and the number of arguments in that part. */
+function describeStart(
+  name: string,
+  [first, second]: readonly string[],
+  scripts: ScriptNames,
+): CommandText & { readonly args: number } {
+  const command = showArg(name);
+  if (first === undefined) return { statement: command, pattern: command, args: 0 };
+  switch (name) {
+    case 'EVAL':
+    case 'EVALSHA': {
+      const hash = showArg(first.slice(0, hashChars).toLowerCase());
+      const start = scripts.findStart(first.toLowerCase());
+      const title = start === undefined ? '' : ` (${showCode(start, argChars)})`;
+      return { statement: `${name} ${hash}${title}`, pattern: `EVAL* ${hash}`, args: 1 };
+    }
+    case 'RL.SQL': {
+      const statement = `${name} ${showCode(first, statementChars - argChars)}`;
+      const pattern = statement.replaceAll(/(?:'[^']*(?:'|$))+|-?\b\d[\w.]*|\S*…$/g, '*');
+      return { statement, pattern, args: 1 };
+    }
+    case 'FCALL':
+      return { statement: `${name} ${showArg(first)}`, pattern: `${name} ${showArg(first)}`, args: 1 };
+    case 'BITOP':
+    case 'FUNCTION':
+    case 'XGROUP':
+    case 'XREADGROUP':
+      if (second !== undefined) return { ...describeKey(`${name} ${showArg(first)}`, second), args: 2 };
+  }
+  return { ...describeKey(command, first), args: 1 };
+}
+
+/**
+ * Keys often contain ids, which differ from run to run. So a pattern keeps only a key that is one plain word, or the plain
+ * words at its start: `user:*` for `user:17:name` and for `user:ann`.
+ */
+function describeKey(command: string, key: string): CommandText {
+  const shown = showArg(key);
+  const isPlain = /^[a-z_]{1,24}$/.test(shown);
+  const start = /^(?:\{?[A-Za-z_-]{1,20}\}?[:/])+|^[a-z]{1,20}[-_.]/.exec(shown)?.[0] ?? '';
+  return { statement: `${command} ${shown}`, pattern: `${command} ${isPlain ? shown : `${start}*`}` };
+}
+
+function showArg(latin1: string): string {
+  const text = cutText(escapeControls(decodeBytes(latin1)), argChars);
+  return text === '' || text.includes(' ') ? `"${text}"` : text;
+}
+
+function showCode(latin1: string, chars: number): string {
+  return cutText(escapeControls(decodeBytes(latin1).replaceAll(/\s+/g, ' ').trim()), chars);
+}
+
+/** Decodes UTF-8, and writes all other bytes as `\xff`. */
+function decodeBytes(latin1: string): string {
+  return latin1.replaceAll(/[\x80-\xff][\x80-\xbf]{0,3}/g, (bytes) => {
+    const hex = bytes.replaceAll(/./gs, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+    return tryOr(() => decodeURIComponent(hex), hex.replaceAll('%', '\\x'));
+  });
+}
+
+function cutText(text: string, chars: number): string {
+  return text.length <= chars ? text : `${text.slice(0, chars - 1).replace(/[\ud800-\udbff]$/, '')}…`;
+}
