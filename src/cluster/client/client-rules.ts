@@ -21,6 +21,7 @@ import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../../lib/advice.ts';
 import type { ClientPlace } from '../../model/place.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
+import type { ReadStoredData } from './read-dataset.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -60,6 +61,7 @@ export interface ClientRules {
   /** The commands of an operator that `chaos` mixes with its faults. */
   readonly chaosCommands: readonly string[];
   loadDiff(): Promise<DiffNodes>;
+  loadDataReader(): Promise<ReadStoredData>;
   importLoadRules?(): Promise<LoadRules>;
   /** The reason why a cluster with these options cannot give this guarantee to a session, as a clause; null: it can. */
   whyNotKept(guarantee: Guarantee, options: ModeOptions): string | null;

@@ -15,7 +15,7 @@ export function isRecoveryConflict(error: unknown): boolean {
 }
 
 /** The databases besides that of the connection. `template1` counts only if it has a file of a user's relation. */
-async function listOtherDatabases(connection: PgConnection): Promise<readonly string[]> {
+export async function listOtherDatabases(connection: PgConnection): Promise<readonly string[]> {
   const rows = await connection.query(`${withoutRoleLimits} select datname from pg_database
     where datallowconn and datconnlimit <> -2 and datname <> current_database()
       and case when datname <> 'template1' then true else exists (select from pg_ls_dir('base/' || oid, true, false) as file

@@ -32,6 +32,8 @@ import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { StoredData } from '../../model/dataset.ts';
+import { readPgData } from './stored-data.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 
@@ -90,6 +92,10 @@ class PostgresDriver implements Driver {
   async locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint }> {
     const [row] = await this.#connection.query<PgPointRow>(withoutRoleLimits + selectPgPoint(this.#facts));
     return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
+  }
+
+  readStoredData(): Promise<StoredData> {
+    return readPgData(this.#connection);
   }
 
   /** A conflict with recovery may end the connection too. */

@@ -29,7 +29,7 @@ interface RedisContents {
 export async function readRedisContents(connection: RedisConnection, home: string): Promise<RedisContents> {
   const contents: RedisContents = { pairs: [], unread: [] };
   await readDatabase(connection, '', contents);
-  for (const database of await listDatabases(connection)) {
+  for (const database of await listRedisDatabases(connection)) {
     if (database === home) continue;
     const prefix = `(db ${database}) `;
     const [selected] = await connection.send(['SELECT', database]);
@@ -50,7 +50,7 @@ export async function readRedisContents(connection: RedisConnection, home: strin
   return contents;
 }
 
-async function listDatabases(connection: RedisConnection): Promise<readonly string[]> {
+export async function listRedisDatabases(connection: RedisConnection): Promise<readonly string[]> {
   return [...countDatabaseKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))).keys()];
 }
 
@@ -90,14 +90,18 @@ async function showValue(
   type: string,
   reply: RespValue,
 ): Promise<string | null> {
-  if (type === 'string') return await showString(connection, key, readScalar(reply) ?? '');
+  if (type === 'string') return await showRedisString(connection, key, readScalar(reply) ?? '');
   const items = showRedisValue(type, reply);
   if (items === null) return null;
   const text = type === 'stream' ? items + (await showGroups(connection, key)) : items;
   return text.length < longValue ? text : showHash(type, createHash('sha256').update(text));
 }
 
-async function showString(connection: RedisConnection, key: string, first: string): Promise<string> {
+export async function showRedisString(
+  connection: RedisConnection,
+  key: string,
+  first: string,
+): Promise<string> {
   const registers = readHyperLogLog(first);
   if (registers !== null) return showHash('hyperloglog', createHash('sha256').update(registers));
   if (first.length < longValue) return showText(first);
@@ -140,7 +144,7 @@ for _, key in ipairs(page[2]) do if redis.call('GETRANGE', key, 0, 3) == 'HYLL' 
 return page[1]`;
 
 async function hasHyperLogLog(connection: RedisConnection): Promise<boolean> {
-  for (const database of await listDatabases(connection)) {
+  for (const database of await listRedisDatabases(connection)) {
     let cursor: string | null = '0';
     do {
       cursor = readScalar(await connection.call(['EVAL', seekHyperLogLog, '0', database, cursor]));

@@ -24,6 +24,7 @@ import { parseRedisInfo, type RedisInfo } from './info.ts';
 import { listRedisKeys, readRedisPairs, showRedisBytes } from './values.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster, readRedisPoint } from './log-point.ts';
+import { readRedisData } from './stored-data.ts';
 
 const askPoint = ['INFO', 'replication'];
 
@@ -53,6 +54,7 @@ export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
       return { leads: isRedisMaster(info), point: readRedisPoint(info) };
     },
     readContents: () => readContents(connection, endpoint.database ?? '0'),
+    readStoredData: () => readRedisData(connection, endpoint.database ?? '0'),
     readLog: () =>
       Promise.resolve(
         'Redis keeps only a backlog in memory for its replicas, and has no command that shows it.',

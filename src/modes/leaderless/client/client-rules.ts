@@ -18,6 +18,7 @@ export const leaderlessClient: ClientRules = {
   losses: null,
   back: 'suspects',
   chaosCommands: ['repair'],
+  loadDataReader: async () => (await import('./stored-data.ts')).readJoinedData,
   loadDiff: async () => (await import('./diff-versions.ts')).diffVersions,
   importLoadRules: async () => (await import('./finals.ts')).leaderlessLoads,
   locateKey(snapshot, key) {

@@ -2,7 +2,6 @@ import { compareText } from '../../../lib/text.ts';
 import type { PlacedCluster } from '../../../replication/leaderless/findings.ts';
 import {
   containsVersions,
-  joinVersions,
   newestPosition,
   valuesOf,
   type KeyVersions,
@@ -20,7 +19,7 @@ import {
   type PlacedKey,
 } from '../../../cluster/client/diff-cluster.ts';
 import { showValues } from '../../../cluster/client/node-connection.ts';
-import { findVersions, type NodeVersions } from './read-versions.ts';
+import { findVersions, joinNodeVersions, type NodeVersions } from './read-versions.ts';
 
 /** If all nodes agree on all keys, the keys are listed only if there are at most this many. */
 const mostEqualKeys = 100;
@@ -48,10 +47,8 @@ export function compareVersions(
 ): ClusterDiff {
   const answers = read.flatMap(({ contents }) => (typeof contents === 'string' ? [] : [contents]));
   const known = new Map<string, KnownKey>();
-  for (const key of new Set(answers.flatMap(({ keys }) => [...keys.keys()]))) {
-    const all = answers.map((one) => findVersions(one, key)).reduce((a, b) => joinVersions(a, b, rule));
+  for (const [key, all] of joinNodeVersions(answers, rule))
     known.set(key, { all, homes: ring.placeKey(key).writers });
-  }
   const nodes = read.map(({ node, contents }): NodeResult => {
     if (typeof contents === 'string') return { node, state: 'unknown', reason: contents };
     const keys = [...known]

@@ -1,10 +1,12 @@
 import type { NodeView } from '../../../model/snapshot.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import {
+  joinVersions,
   noVersions,
   parseVersions,
   withFloor,
   type KeyVersions,
+  type VersionRule,
 } from '../../../replication/leaderless/siblings.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { tryReading, type VersionPage } from '../../../engines/replab/node-reader.ts';
@@ -24,6 +26,17 @@ export function findVersions({ keys, floors }: NodeVersions, key: string): KeyVe
     keys.get(key) ?? noVersions,
     JSON.parse(floors?.[partitionOf(key)] ?? '[]') as VersionVector,
   );
+}
+
+/** Each key with the versions that all these nodes have together. */
+export function joinNodeVersions(
+  nodes: readonly NodeVersions[],
+  rule: VersionRule,
+): readonly (readonly [string, KeyVersions])[] {
+  return Array.from(new Set(nodes.flatMap(({ keys }) => [...keys.keys()])), (key) => [
+    key,
+    nodes.map((one) => findVersions(one, key)).reduce((a, b) => joinVersions(a, b, rule)),
+  ]);
 }
 
 /**

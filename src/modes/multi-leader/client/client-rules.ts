@@ -23,6 +23,7 @@ export const multiLeaderClient: ClientRules = {
   back: 'caught-up',
   chaosCommands: [],
   conditions: regionConditions,
+  loadDataReader: async () => (await import('./stored-data.ts')).readRegionData,
   loadDiff: async () => (await import('./diff-regions.ts')).diffRegions,
   importLoadRules: async () => ({ planFinals: (await import('./finals.ts')).planRegionFinals }),
   whyNotKept: () =>

@@ -40,6 +40,7 @@ export const singleLeaderClient: ClientRules = {
   },
   chaosCommands: ['switchover'],
   back: 'caught-up',
+  loadDataReader: async () => (await import('./stored-data.ts')).readLeaderData,
   loadDiff: async () => (await import('./diff-logs.ts')).diffLogs,
   // Nodes check the positions that a session has seen.
   whyNotKept: () => null,

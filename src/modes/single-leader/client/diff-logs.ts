@@ -146,7 +146,7 @@ async function entriesBetween(
 }
 
 /** Null: the tables changed during every try, so the parts that were read do not fit together. */
-async function readTables(reader: Source): Promise<TableContents | null> {
+export async function readTables(reader: Source): Promise<TableContents | null> {
   for (let tries = 1; tries <= maxTries; tries += 1) {
     const contents = await tryToRead(reader);
     if (contents !== null) return contents;

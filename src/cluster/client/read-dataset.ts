@@ -1,0 +1,37 @@
+import type { Dataset, StoredData } from '../../model/dataset.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import type { Patience } from './engine-access.ts';
+import { waitFor } from './wait-for.ts';
+
+/** Reads all shards past the proxy. A text says why that is not possible. */
+export type ReadStoredData = (
+  snapshot: Snapshot,
+  cluster: ClusterConnection,
+  patience: Patience,
+) => Promise<StoredData | string>;
+
+/** Reads the effect of all committed writes. Call it while no client writes. */
+export async function readDataset(cluster: ClusterConnection, patience: Patience): Promise<Dataset> {
+  const { kind } = cluster;
+  const read = await kind.rules.loadDataReader();
+  // With several leaders, no node has all writes until they have caught up.
+  const findLack = kind.rules.regional && kind.rules.conditions?.['caught-up']?.create([], kind);
+  const { snapshot, missing } = await waitFor(
+    cluster.freshSnapshot,
+    (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
+    patience.withinMs,
+  );
+  const data = missing?.text ?? (await read(snapshot, cluster, patience));
+  const readAtMs = Date.now();
+  return typeof data === 'string'
+    ? { tables: [], keys: [], unread: [{ name: 'the data', reason: data }], readAtMs }
+    : { ...data, readAtMs };
+}
+
+export function requireWriter({ cluster, nodes, health }: Snapshot, shard = 0): NodeView {
+  const view = nodes.find(({ id }) => id === health.shards[shard]!.writers[0]);
+  if (view === undefined) throw new ReplabError('no-leader', { cluster });
+  return view;
+}

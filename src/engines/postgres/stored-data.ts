@@ -1,0 +1,77 @@
+import type { DataTable, StoredData } from '../../model/dataset.ts';
+import { quoteName } from '../../replication/sql/statements.ts';
+import type { PgConnection } from './connection.ts';
+import { listOtherDatabases } from './contents.ts';
+import { inPgSnapshot } from './session-settings.ts';
+import { readPgValues } from './values.ts';
+
+/**
+ * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
+ * depend on a time or an id. The queries are plain, because each runs in a new session whose caches are empty.
+ */
+const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and exists (
+    select from pg_attrdef where adrelid = c.oid and adnum = attnum and strpos(pg_get_expr(adbin, adrelid), 'nextval(') > 0
+  ) as serial
+  from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
+  where c.oid >= 16384 and c.relkind in ('r', 'p') and c.relpersistence <> 't' and not c.relispartition
+    and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
+type ColumnRow = Record<'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial', string>;
+
+const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target
+  from pg_constraint where conrelid >= 16384 and contype in ('p', 'f')`;
+type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target', string>;
+
+/** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
+export async function readPgData(connection: PgConnection): Promise<StoredData> {
+  const databases = await listOtherDatabases(connection);
+  const all = [await inPgSnapshot(connection, () => readDatabase(connection, ''))];
+  for (const name of databases)
+    all.push(
+      await connection.visit(name, (other) => inPgSnapshot(other, () => readDatabase(other, `${name}.`))),
+    );
+  return {
+    keys: [],
+    tables: all.flatMap(({ tables }) => tables),
+    unread: all.flatMap(({ unread }) => unread),
+  };
+}
+
+async function readDatabase(connection: PgConnection, prefix: string): Promise<Omit<StoredData, 'keys'>> {
+  const tables: DataTable[] = [];
+  const unread: StoredData['unread'][number][] = [];
+  const byTable = Map.groupBy(await connection.query<ColumnRow>(selectColumns), ({ oid }) => oid);
+  if (byTable.size === 0) return { tables, unread };
+  // A table that the server refuses must not end the transaction for the others.
+  const keys = await connection.query<KeyRow>(`savepoint reading; ${selectKeys}`);
+  const nameTable = ({ nspname, relname }: ColumnRow): string =>
+    prefix + (nspname === 'public' ? relname : `${nspname}.${relname}`);
+  const findColumn = (oid: string, number: string): ColumnRow | undefined =>
+    byTable.get(oid)?.find(({ attnum }) => attnum === number);
+  for (const [oid, all] of byTable) {
+    const { relkind, nspname, relname } = all[0]!;
+    const name = nameTable(all[0]!);
+    const columns = all.map(({ attname }) => attname);
+    const from = `${relkind === 'r' ? 'only' : ''} ${quoteName(nspname)}.${quoteName(relname)}`;
+    const { results, error } = await connection.send(`select ${columns.map(quoteName).join()} from ${from}`);
+    if (error !== null) {
+      unread.push({ name, reason: error.message });
+      await connection.query('rollback to reading');
+      continue;
+    }
+    const own = keys.filter(({ conrelid }) => conrelid === oid);
+    tables.push({
+      name,
+      columns,
+      rows: readPgValues(results[0]!),
+      key: own.flatMap((key) => (key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [])),
+      serial: all.filter(({ serial }) => serial === 't').map(({ attname }) => attname),
+      references: own.flatMap((key) => {
+        const [column, target] = [findColumn(oid, key.own), findColumn(key.confrelid, key.target)];
+        return column && target
+          ? [{ column: column.attname, table: nameTable(target), target: target.attname }]
+          : [];
+      }),
+    });
+  }
+  return { tables, unread };
+}

@@ -1,0 +1,41 @@
+import type { ColumnValue } from '../replication/entry.ts';
+import type { TableShape } from '../replication/sql/tables.ts';
+
+/** The data of a cluster as its programs see them, without positions or versions. */
+export interface Dataset extends StoredData {
+  /** On the wall clock. */
+  readonly readAtMs: number;
+}
+
+export interface StoredData {
+  readonly tables: readonly DataTable[];
+  readonly keys: readonly DataKey[];
+  readonly unread: readonly { readonly name: string; readonly reason: string }[];
+}
+
+export interface DataTable extends TableShape {
+  readonly rows: readonly (readonly ColumnValue[])[];
+  /** The columns that get their values from a sequence. */
+  readonly serial: readonly string[];
+  readonly references: readonly {
+    readonly column: string;
+    readonly table: string;
+    readonly target: string;
+  }[];
+}
+
+/** Pairs of a name and a value. A value that stands alone has the name `''`. */
+export type DataFields = readonly (readonly [name: string, value: string | null])[];
+
+/** A string or a hash has `fields`. A list, a set or a stream has `members`. */
+export type DataKey = { readonly name: string; readonly expiresAtMs?: number } & (
+  | { readonly fields: DataFields }
+  | { readonly members: readonly DataFields[] }
+);
+
+/** For keys that hold strings. A key has several if it has siblings; equal siblings look like one value to a program. */
+export function listStringKeys(keys: Iterable<readonly [string, readonly string[]]>): readonly DataKey[] {
+  return [...keys]
+    .filter(([, values]) => values.length > 0)
+    .map(([name, values]) => ({ name, fields: Array.from(new Set(values), (value) => ['', value]) }));
+}

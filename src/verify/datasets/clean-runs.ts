@@ -1,0 +1,164 @@
+import { escapeControls } from '../../lib/controls.ts';
+import { compareText } from '../../lib/text.ts';
+import type { CommitList, TrapEffect } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
+import { describeDifference, listDifferences, type DataDifference } from './differences.ts';
+import { CleanChanges, weighCommits, type WriteDirection } from './direction.ts';
+import { IgnoreList } from './ignore-list.ts';
+import { listDataItems, type DataItem } from './items.ts';
+import { DataMasks, leftOutReasons, soonExpiryMs, type LeftOutReason, type ListedData } from './masks.ts';
+import { findShiftedIds } from './sequences.ts';
+import { timeMark } from './text-mask.ts';
+
+export interface Comparison {
+  /** `differs`: the evidence shows neither more nor fewer writes. `unknown`: replab could not read all data. */
+  readonly verdict: 'equal' | 'twice' | 'absent' | 'differs' | 'unknown';
+  /** Sentences without control characters, the best evidence first. */
+  readonly differences: readonly string[];
+  /** The number of differences, including those without a sentence. */
+  readonly count: number;
+}
+
+export interface LeftOut {
+  readonly name: string;
+  readonly reason: LeftOutReason;
+}
+
+interface CleanData {
+  /** The data from before a run. */
+  readonly start: Dataset;
+  readonly ends: readonly [Dataset, Dataset];
+  readonly commits?: readonly CommitList[];
+  readonly ignore: readonly string[];
+}
+
+const mostSentences = 20;
+const mostNames = 8;
+
+/** The data that two runs without a fault have left, as the measure for other runs of the same program. */
+export class CleanRuns {
+  /** The reasons why `equal` may hide a difference, as sentences. */
+  readonly doubts: readonly string[];
+  readonly #start: Dataset;
+  readonly #end: ListedData;
+  readonly #commits: readonly CommitList[];
+  readonly #ignore: IgnoreList;
+  readonly #masks: DataMasks;
+  readonly #changes: CleanChanges;
+  readonly #unread: ReadonlySet<string>;
+
+  constructor({ start, ends, commits = [], ignore }: CleanData) {
+    this.#start = start;
+    this.#commits = commits;
+    this.#ignore = new IgnoreList(ignore);
+    const unread = [start, ...ends].flatMap((data) => data.unread);
+    this.#unread = new Set(unread.map(({ name }) => name));
+    const before = this.#list(start);
+    this.#end = this.#list(ends[0]);
+    this.#masks = new DataMasks(before, [this.#end, this.#list(ends[1])], this.#ignore);
+    const changes = this.#masks.subtract([before.items, this.#end.items]);
+    this.#changes = new CleanChanges(changes);
+    const doubts = [
+      ...this.#describeUnread(unread),
+      ...Array.from(this.#masks.unsteady, (family) => {
+        const name = escapeControls(family.replaceAll(/<\w+>/g, '*'));
+        return `The size of ${name} differs between the clean runs, so replab cannot compare it. --ignore '${name}' accepts that.`;
+      }),
+    ];
+    const isBlind = doubts.length === 0 && changes.flat().length === 0;
+    this.doubts = isBlind ? ['The clean run leaves no change in the data that replab compares.'] : doubts;
+  }
+
+  /** A comparison may add to this. */
+  get leftOut(): readonly LeftOut[] {
+    return [
+      ...Array.from(this.#masks.leftOut, ([name, reason]) => ({ name, reason })),
+      ...this.#ignore.listMatched().map((name) => ({ name, reason: 'ignored' as const })),
+    ].toSorted((a, b) => compareText(a.name, b.name));
+  }
+
+  /** A sentence for each name of `ignore` that no dataset so far has. */
+  listUnmatched(): readonly string[] {
+    return this.#ignore.describeUnmatched();
+  }
+
+  compare(data: Dataset, effect: TrapEffect, commits?: CommitList): Comparison {
+    const unread = this.#describeUnread(data.unread.filter(({ name }) => !this.#unread.has(name)));
+    if (unread.length > 0)
+      return { verdict: 'unknown', differences: unread.slice(0, mostSentences), count: unread.length };
+    const { items } = this.#list(data);
+    const counted = commits && weighCommits(this.#commits, commits);
+    const likely = effect === 'lose-request' ? 'less' : 'more';
+    const lean = counted === undefined ? likely : counted;
+    const differences = this.#findDifferences({ data, items }).filter(
+      (one) => lean === 'less' || !isNewTime(one),
+    );
+    if (differences.length === 0) return { verdict: 'equal', differences: [], count: 0 };
+    const weighed = Map.groupBy(differences, (one) => this.#changes.weigh(one, lean, counted !== undefined));
+    const direction: WriteDirection =
+      weighed.has('more') === weighed.has('less') ? null : weighed.has('more') ? 'more' : 'less';
+    const ordered = [...new Set([...(weighed.get(direction) ?? []), ...differences])];
+    const countPeers = (item: DataItem) =>
+      [this.#countPeers(item, items), this.#countPeers(item, this.#end.items)] as const;
+    return {
+      verdict: direction === null ? 'differs' : direction === 'more' ? 'twice' : 'absent',
+      differences: ordered.slice(0, mostSentences).map((one) => describeDifference(one, countPeers)),
+      count: differences.length,
+    };
+  }
+
+  #list(data: Dataset): ListedData {
+    this.#ignore.noteNames(data);
+    return { data, items: listDataItems(data).filter(({ owner }) => !this.#unread.has(owner)) };
+  }
+
+  #findDifferences({ data, items }: ListedData): readonly DataDifference[] {
+    const { ids, counters } = findShiftedIds(this.#start, this.#end.data, data);
+    const skipped = new Map<string, LeftOutReason>(Array.from(counters, (name) => [name, 'sequence']));
+    // A key of the baseline keeps its deadline, which may pass in the middle of a sweep.
+    for (const { name, expiresAtMs = Infinity } of this.#start.keys)
+      if (expiresAtMs <= data.readAtMs + soonExpiryMs) skipped.set(name, 'expires');
+    for (const [name, reason] of skipped) this.#masks.leftOut.set(name, reason);
+    const keep = (all: readonly DataItem[]) =>
+      all.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
+    return listDifferences(this.#masks.subtract([keep(items), keep(this.#end.items)], ids)).filter(
+      ({ kind, one }) => {
+        const isFleeting =
+          kind === 'extra' && (one.item.expiresAtMs ?? Infinity) <= data.readAtMs + soonExpiryMs;
+        if (isFleeting) this.#masks.leftOut.set(one.family, 'expires');
+        return !isFleeting;
+      },
+    );
+  }
+
+  #countPeers({ kind, owner }: DataItem, items: readonly DataItem[]): number {
+    const masked = this.#masks.maskOwner(owner);
+    const isPeer = (other: string): boolean =>
+      (masked === owner ? other : this.#masks.maskOwner(other)) === masked;
+    return items.filter((item) => item.kind === kind && isPeer(item.owner)).length;
+  }
+
+  #describeUnread(unread: Dataset['unread']): readonly string[] {
+    const wanted = unread.filter(({ name }) => !this.#ignore.covers(name, true));
+    return [
+      ...new Set(
+        wanted.map(({ name, reason }) => escapeControls(`replab could not read ${name}: ${reason}.`)),
+      ),
+    ];
+  }
+}
+
+/** The retry of an upsert sets `updated_at`, which its first try leaves null. */
+function isNewTime(difference: DataDifference): boolean {
+  if (difference.kind !== 'changed') return false;
+  return difference.expected.length === 0 && difference.found.every(({ value }) => value === timeMark);
+}
+
+/** One line for each reason, such as `timestamps: orders.made_at, users.seen_at`. */
+export function describeLeftOut(leftOut: readonly LeftOut[]): readonly string[] {
+  return Object.entries(leftOutReasons).flatMap(([reason, title]) => {
+    const names = leftOut.filter((one) => one.reason === reason).map(({ name }) => escapeControls(name));
+    const rest = names.length > mostNames ? ` and ${names.length - mostNames} more` : '';
+    return names.length === 0 ? [] : [`${title}: ${names.slice(0, mostNames).join(', ')}${rest}`];
+  });
+}

@@ -1,0 +1,137 @@
+import { shortenToCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import { count } from '../../lib/text.ts';
+import type { DataItem, TwoSides } from './items.ts';
+import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
+
+export type DataDifference = { readonly kind: 'extra' | 'missing'; readonly one: MaskedItem } | FieldChange;
+
+export interface FieldChange {
+  readonly kind: 'changed';
+  readonly one: MaskedItem;
+  readonly clean: MaskedItem;
+  readonly field: string;
+  readonly found: readonly MaskedLeaf[];
+  readonly expected: readonly MaskedLeaf[];
+}
+
+/** The search for the best pairs is quadratic, so it takes so many items at a time. */
+const pairedAtOnce = 50;
+
+/** Pairs the items that only one run has, so that a changed row is not told as one extra and one missing row. */
+export function listDifferences(sides: TwoSides<MaskedItem>): readonly DataDifference[] {
+  const [found, clean] = sides.map((side) => Map.groupBy(side, identifyMasked));
+  return [...new Set([...found!.keys(), ...clean!.keys()])].flatMap((identity) => {
+    const [here = [], there = []] = [found!.get(identity), clean!.get(identity)];
+    const batches: (readonly DataDifference[])[] = [];
+    for (let from = 0; from < Math.max(here.length, there.length); from += pairedAtOnce)
+      batches.push(pairUp(here.slice(from, from + pairedAtOnce), there.slice(from, from + pairedAtOnce)));
+    return batches.flat();
+  });
+}
+
+function identifyMasked({ item, owner, leaves }: MaskedItem): string {
+  return item.kind + owner + joinLeaves(leaves.filter(({ field }) => item.key.includes(field)));
+}
+
+function pairUp(found: readonly MaskedItem[], clean: readonly MaskedItem[]): readonly DataDifference[] {
+  const pairs = found.flatMap((one) =>
+    clean.map((other) => {
+      const changes = listChanges(one, other);
+      const hasSameId = identifyItem(one.item) === identifyItem(other.item);
+      return { one, other, changes, distance: changes.length - (hasSameId ? 0.5 : 0) };
+    }),
+  );
+  const paired = new Set<MaskedItem>();
+  const changed = pairs
+    .toSorted((a, b) => a.distance - b.distance)
+    .flatMap(({ one, other, changes }) => {
+      if (paired.has(one) || paired.has(other)) return [];
+      paired.add(one).add(other);
+      return changes;
+    });
+  const listRest = (kind: 'extra' | 'missing', side: readonly MaskedItem[]): readonly DataDifference[] =>
+    side.filter((one) => !paired.has(one)).map((one) => ({ kind, one }));
+  return [...changed, ...listRest('extra', found), ...listRest('missing', clean)];
+}
+
+function listChanges(one: MaskedItem, clean: MaskedItem): readonly FieldChange[] {
+  const [here, there] = [one, clean].map(({ leaves }) => Map.groupBy(leaves, ({ field }) => field));
+  return [...new Set([...there!.keys(), ...here!.keys()])].flatMap((field) => {
+    const [found = [], expected = []] = [here!.get(field), there!.get(field)];
+    return joinLeaves(found) === joinLeaves(expected)
+      ? []
+      : [{ kind: 'changed', one, clean, field, found, expected }];
+  });
+}
+
+/** `countPeers` gives the size of an item's table or list, in this run and in the clean run. */
+export function describeDifference(
+  difference: DataDifference,
+  countPeers: (item: DataItem) => readonly [number, number],
+): string {
+  const { one, kind } = difference;
+  const owner = showName(one.item.owner);
+  if (kind === 'changed') return describeChange(difference);
+  const content = showItem(one);
+  const [here, there] = countPeers(one.item);
+  if (one.item.kind !== 'key') {
+    const sizes =
+      here === there
+        ? `${owner}:`
+        : `${owner} has ${count(here, one.item.kind)}; the clean run left ${there};`;
+    return `${sizes} ${kind}${here === there ? ` ${one.item.kind}` : ':'} ${content}`;
+  }
+  if (one.leaves.every(({ field }) => field === 'TTL'))
+    return kind === 'extra'
+      ? `${owner} has a TTL; the clean run left none`
+      : `${owner} has no TTL; the clean run left one`;
+  const verb = one.item.fields[0]![0] === '' ? 'is' : 'has';
+  if (kind === 'extra') return `${owner} ${verb} ${content}; the clean run left no such key`;
+  return `${owner} does not exist; the clean run left ${content}`;
+}
+
+function describeChange({ one: { item }, field, found, expected }: FieldChange): string {
+  const key = item.fields.filter(([name]) => item.key.includes(name));
+  // Without a primary key, the other columns show which row is meant.
+  const naming =
+    key.length > 0 || item.kind === 'key' ? key : item.fields.filter(([name]) => name !== field).slice(0, 2);
+  const place = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
+  const subject = field === '' ? place : `${place}: ${showName(field)}`;
+  if (found.length > 1 || expected.length > 1) {
+    if (found.length !== expected.length)
+      return `${subject} has ${count(found.length, 'value')}; the clean run left ${expected.length}`;
+  }
+  const [here = '', there = ''] = [found, expected].map((leaves) =>
+    leaves.map(({ original }) => original).join(', '),
+  );
+  let same = 0;
+  while (same < here.length && here[same] === there[same]) same += 1;
+  // Long values are cut, and the cut must not hide the difference.
+  const show = (text: string): string =>
+    showValue(same < 30 ? text : `…${text.slice(same - 10).toWellFormed()}`);
+  const [absent, none] = item.kind === 'row' ? ['null', 'null'] : ['not set', 'none'];
+  return `${subject} is ${found.length === 0 ? absent : show(here)}; the clean run left ${expected.length === 0 ? none : show(there)}`;
+}
+
+/** Of the hidden values, only a short primary key helps to find the row. */
+function showItem({ item, leaves }: MaskedItem): string {
+  const telling = leaves.filter(
+    ({ field, value, original }) =>
+      !/^(?:<\w+>|\*)$/.test(value) || (item.key.includes(field) && original.length < 12),
+  );
+  const shown = (telling.length > 0 ? telling : leaves).slice(0, 20);
+  return shortenToCells(shown.map(({ field, original }) => showField([field, original])).join(', '), 100);
+}
+
+function showField([name, value]: DataItem['fields'][number]): string {
+  return (name === '' ? '' : `${showName(name)}=`) + (value === null ? 'null' : showValue(value));
+}
+
+function showValue(text: string): string {
+  return /^(?:-?\d{1,30}(?:\.\d{1,30})?|true|false)$/.test(text) ? text : `'${showName(text)}'`;
+}
+
+function showName(text: string): string {
+  return shortenToCells(escapeControls(text.slice(0, 200)), 60);
+}

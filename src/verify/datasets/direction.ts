@@ -1,0 +1,111 @@
+import type { CommitList } from '../../model/commit.ts';
+import type { DataDifference, FieldChange } from './differences.ts';
+import type { TwoSides } from './items.ts';
+import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
+
+/** Whether a run did more or less than the clean run. Null: the evidence does not tell. */
+export type WriteDirection = 'more' | 'less' | null;
+
+/** Only statements count that committed equally often in both clean runs. Undefined: the lists tell nothing. */
+export function weighCommits(clean: readonly CommitList[], found: CommitList): WriteDirection | undefined {
+  if ([...clean, found].some(({ unlisted, unread }) => unlisted + unread.length > 0)) return undefined;
+  const [now, first, second] = [found, ...clean].map(({ commits }) =>
+    Map.groupBy(commits, ({ pattern }) => pattern),
+  );
+  if (first === undefined) return undefined;
+  const steady = [...first].filter(([pattern, { length }]) => second?.get(pattern)?.length === length);
+  const surplus = steady.map(([pattern, { length }]) => (now!.get(pattern)?.length ?? 0) - length);
+  const [hasMore, hasLess] = [surplus.some((one) => one > 0), surplus.some((one) => one < 0)];
+  if (hasMore !== hasLess) return hasMore ? 'more' : 'less';
+  return hasMore || steady.length < first.size ? undefined : null;
+}
+
+/** Weighs differences against the changes that the clean run made to the start. */
+export class CleanChanges {
+  readonly #removed: ReadonlySet<string>;
+  readonly #written: ReadonlySet<string>;
+  readonly #writtenShapes: ReadonlySet<string>;
+  readonly #before: ReadonlyMap<string, readonly MaskedItem[]>;
+  readonly #growth = new Map<string, number>();
+
+  constructor([removed, written]: TwoSides<MaskedItem>) {
+    this.#removed = new Set(removed.map(({ item }) => item.text));
+    this.#written = new Set(written.map(({ item }) => item.text));
+    this.#writtenShapes = new Set(written.map(withoutNumbers));
+    this.#before = Map.groupBy(removed, ({ item }) => identifyItem(item));
+    for (const [step, side] of [
+      [-1, removed],
+      [1, written],
+    ] as const)
+      for (const { family } of side) this.#growth.set(family, (this.#growth.get(family) ?? 0) + step);
+  }
+
+  /** `lean`: the direction that the commits show (`isSure`), or else the one that the trap makes likely. */
+  weigh(difference: DataDifference, lean: WriteDirection, isSure: boolean): WriteDirection {
+    if (isSure && lean === 'less') return 'less';
+    const own = this.#weighData(difference, lean, isSure);
+    // A run that has made all commits lacks none. It may have popped twice.
+    return isSure && lean === 'more' && own === 'less' ? null : own;
+  }
+
+  #weighData(difference: DataDifference, lean: WriteDirection, isSure: boolean): WriteDirection {
+    const { kind, one } = difference;
+    if (kind === 'changed') return this.#weighChange(difference, lean, isSure);
+    if (kind === 'extra') {
+      if (this.#removed.has(one.item.text)) return 'less';
+      return this.#writtenShapes.has(withoutNumbers(one)) ? 'more' : null;
+    }
+    if (this.#written.has(one.item.text)) return 'less';
+    return (this.#growth.get(one.family) ?? 0) < 0 ? 'more' : null;
+  }
+
+  #weighChange(
+    { clean, field, found, expected }: FieldChange,
+    lean: WriteDirection,
+    isSure: boolean,
+  ): WriteDirection {
+    const [now, then] = [readNumber(found), readNumber(expected)];
+    const isNumeric = !Number.isNaN(now - then);
+    if (isNumeric && isSure) return lean;
+    if (!this.#written.has(clean.item.text)) return null;
+    const [only, rival] = this.#before.get(identifyItem(clean.item)) ?? [];
+    const before = rival === undefined ? only?.leaves.filter((leaf) => leaf.field === field) : undefined;
+    if (joinLeaves(before ?? []) === joinLeaves(found)) return 'less';
+    if (!isNumeric) return hasGrown(found, expected) ? 'more' : lean === 'less' ? 'less' : null;
+    const step = then - readNumber(before ?? []);
+    if (Number.isNaN(step)) return lean;
+    if (now - then === step) return 'more';
+    // A second debit among larger credits looks like a missing credit.
+    return ((now - then) * step > 0 ? 'more' : 'less') === lean ? lean : null;
+  }
+}
+
+/** The second row of a ledger has another running total. */
+function withoutNumbers({ item, family, leaves }: MaskedItem): string {
+  const hide = (text: string): string => text.replaceAll(/-?(?:\d+(?:\.\d+)?|<id>)/g, '#');
+  return (
+    item.kind +
+    family +
+    joinLeaves(leaves.map((leaf) => ({ ...leaf, field: hide(leaf.field), value: hide(leaf.value) })))
+  );
+}
+
+/** PostgreSQL prints the type `money` as `$1,000.00`. */
+function readNumber(leaves: readonly MaskedLeaf[]): number {
+  const text = leaves.length === 1 ? leaves[0]!.value.replaceAll(/[$,]/g, '') : '';
+  return /\d/.test(text) ? Number(text) : NaN;
+}
+
+/** True if an array has an element once more, or a text repeats a piece. */
+function hasGrown(found: readonly MaskedLeaf[], expected: readonly MaskedLeaf[]): boolean {
+  const known = new Set(expected.map(({ value }) => value));
+  if (found.length !== 1 || expected.length !== 1)
+    return found.length > expected.length && found.every(({ value }) => known.has(value));
+  const [long, short] = [found[0]!.value, expected[0]!.value];
+  let same = 0;
+  while (same < short.length && long[same] === short[same]) same += 1;
+  const piece = long.slice(same, same + long.length - short.length).replaceAll(/^\W|\W$/g, '');
+  return (
+    long.length > short.length && piece !== '' && long.endsWith(short.slice(same)) && short.includes(piece)
+  );
+}

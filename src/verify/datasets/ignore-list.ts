@@ -1,0 +1,58 @@
+import { closestWord } from '../../lib/closest-word.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import type { Dataset } from '../../model/dataset.ts';
+
+/** The names of `--ignore`: a table or a key, perhaps with a path into it. `*` stands for any text. */
+export class IgnoreList {
+  readonly #patterns: readonly { readonly given: string; readonly form: RegExp }[];
+  readonly #matched = new Set<string>();
+  readonly #known = new Set<string>();
+
+  constructor(names: readonly string[]) {
+    this.#patterns = names.map((given) => {
+      const source = given.replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll(/\*+/g, '.*');
+      return { given, form: new RegExp(`^${source}$`, 's') };
+    });
+  }
+
+  /** A table may be named with or without its schema, and a key with or without its database. */
+  covers(owner: string, isTable: boolean, path: readonly string[] = []): boolean {
+    if (this.#patterns.length === 0) return false;
+    const aliases = isTable
+      ? [`public.${owner}`, ...owner.split('.').map((_, i, parts) => parts.slice(i).join('.'))]
+      : [owner, owner.replace(/^\(db \d+\) /, '')];
+    const names = aliases.flatMap((alias) => [
+      alias,
+      ...path.map((_, i) => [alias, ...path.slice(0, i + 1)].join('.')),
+    ]);
+    const matching = this.#patterns.filter(({ form }) => names.some((name) => form.test(name)));
+    for (const { given } of matching) this.#matched.add(given);
+    this.#known.add(owner).add([owner, ...path].join('.'));
+    return matching.length > 0;
+  }
+
+  /** A name is right also if its table is empty, or the same in all runs. */
+  noteNames({ tables, keys }: Dataset): void {
+    if (this.#patterns.every(({ given }) => this.#matched.has(given))) return;
+    for (const { name, columns } of tables) for (const column of columns) this.covers(name, true, [column]);
+    for (const key of keys) {
+      this.covers(key.name, false);
+      if ('fields' in key)
+        for (const [field] of key.fields) if (field !== '') this.covers(key.name, false, [field]);
+    }
+  }
+
+  listMatched(): readonly string[] {
+    return [...this.#matched];
+  }
+
+  describeUnmatched(): readonly string[] {
+    return this.#patterns
+      .filter(({ given }) => !this.#matched.has(given))
+      .map(({ given }) => {
+        const meant = closestWord(given, [...this.#known]);
+        const advice = meant === null ? '' : ` Did you mean ${meant}?`;
+        return escapeControls(`--ignore ${given} matches no table, column or key.${advice}`);
+      });
+  }
+}

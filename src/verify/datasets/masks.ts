@@ -1,0 +1,220 @@
+import type { Dataset } from '../../model/dataset.ts';
+import type { IgnoreList } from './ignore-list.ts';
+import { cancelEqual, listLeaves, type DataItem, type TwoSides } from './items.ts';
+import { RandomNames } from './random-names.ts';
+import { findSequenceColumns, mayHoldIds, type SequenceColumn } from './sequences.ts';
+import { createTextMask, timeMark, uuidMark } from './text-mask.ts';
+
+/** An item without the parts that may differ between correct runs. */
+export interface MaskedItem {
+  readonly item: DataItem;
+  readonly owner: string;
+  /** The table, or all keys whose names differ only in numbers. They share what the clean runs teach. */
+  readonly family: string;
+  readonly leaves: readonly MaskedLeaf[];
+  /** Equal for items that count as equal. */
+  readonly text: string;
+}
+
+export interface MaskedLeaf {
+  readonly field: string;
+  readonly value: string;
+  readonly original: string;
+}
+
+/** A dataset with its items, which take time to list. */
+export interface ListedData {
+  readonly data: Dataset;
+  readonly items: readonly DataItem[];
+}
+
+export const leftOutReasons = {
+  sequence: 'sequences',
+  reference: 'foreign keys to sequences',
+  timestamp: 'timestamps',
+  uuid: 'UUIDs',
+  varies: 'different in the clean runs',
+  expires: 'about to expire',
+  ignored: 'by --ignore',
+} as const;
+export type LeftOutReason = keyof typeof leftOutReasons;
+
+/** A run with a retry takes longer, so such a key may be gone when replab reads. */
+export const soonExpiryMs = 10_000;
+
+const idMark = '<id>';
+const noIds: ReadonlySet<string> = new Set();
+
+/** Learns from two clean runs what a comparison must not see, and hides it. */
+export class DataMasks {
+  /** By the name of a table, a key or a field. */
+  readonly leftOut: Map<string, LeftOutReason> = new Map();
+  /** The families whose number of items differs between the clean runs. */
+  readonly unsteady: Set<string> = new Set();
+  readonly #ignore: IgnoreList;
+  readonly #maskText: (text: string) => string;
+  readonly #owners: RandomNames;
+  readonly #paths = new Map<string, RandomNames>();
+  readonly #sequences = new Map<string, SequenceColumn>();
+  readonly #expiring = new Set<string>();
+  /** By the name of a field. With `value`, it still counts whether the field is there. */
+  readonly #varying = new Map<string, 'value' | 'presence'>();
+  readonly #renumbered = new Set<string>();
+
+  constructor(start: ListedData, [first, second]: readonly [ListedData, ListedData], ignore: IgnoreList) {
+    this.#ignore = ignore;
+    this.#maskText = createTextMask(start.data.readAtMs, [start.items, first.items, second.items]);
+    const listOwners = ({ data }: ListedData) =>
+      [...data.tables, ...data.keys].map(({ name }) => this.#splitOwner(name));
+    this.#owners = new RandomNames(listOwners(start), listOwners(first), listOwners(second));
+    const rename = (data: Dataset): Dataset => ({
+      ...data,
+      tables: data.tables.map((table) => ({
+        ...table,
+        name: this.maskOwner(table.name),
+        references: table.references.map((one) => ({ ...one, table: this.maskOwner(one.table) })),
+      })),
+    });
+    for (const [name, column] of findSequenceColumns(start.data, rename(first.data)))
+      this.#sequences.set(name, column);
+    for (const { data, items } of [first, second])
+      for (const item of items)
+        if ((item.expiresAtMs ?? Infinity) <= data.readAtMs + soonExpiryMs)
+          this.#expiring.add(this.#findFamily(item));
+    const sides = cancelEqual([first.items, second.items], ({ text }) => text);
+    const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
+    for (const family of new Set([...here!.keys(), ...there!.keys()]))
+      this.#learn(family, [here!.get(family) ?? [], there!.get(family) ?? []]);
+  }
+
+  /** The items that only one side has. `ids`: numbers that sequences gave out differently. */
+  subtract(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
+    const [left, right] = cancelEqual(sides, ({ text }) => text);
+    const masked: TwoSides<MaskedItem> = [this.apply(left, ids), this.apply(right, ids)];
+    // Among rows that look alike, those with the same id go first. So a sentence names the row that has changed.
+    const rest = cancelEqual(masked, ({ text, item }) => text + identifyItem(item));
+    return cancelEqual(rest, ({ text }) => text);
+  }
+
+  apply(items: readonly DataItem[], ids: ReadonlySet<string> = noIds): readonly MaskedItem[] {
+    return items.flatMap((item) => this.#mask(item, ids) ?? []);
+  }
+
+  maskOwner(name: string): string {
+    return this.#owners.mask(this.#splitOwner(name)).join('');
+  }
+
+  #splitOwner(name: string): readonly string[] {
+    return this.#maskText(name).split(/([:.])/);
+  }
+
+  #findFamily({ kind, owner }: DataItem): string {
+    return kind === 'row' ? this.maskOwner(owner) : hideNumbers(this.maskOwner(owner));
+  }
+
+  #mask(item: DataItem, ids: ReadonlySet<string>): MaskedItem | null {
+    const isRow = item.kind === 'row';
+    const family = this.#findFamily(item);
+    if (this.#ignore.covers(item.owner, isRow) || this.unsteady.has(family)) return null;
+    if (this.#expiring.has(family)) {
+      this.leftOut.set(family, 'expires');
+      return null;
+    }
+    const hideIds = (text: string): string =>
+      ids.size === 0 ? text : text.replaceAll(/\d+(?:\.\d+)?/g, (id) => (ids.has(id) ? idMark : id));
+    const leaves = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
+      if (this.#ignore.covers(item.owner, isRow, path)) return [];
+      const parts = path.map(this.#maskText);
+      const field = (this.#paths.get(family)?.mask(parts) ?? parts).join('.');
+      const value = this.#maskValue(nameField(family, field), original);
+      if (value === null) return [];
+      const hasIds = mayHoldIds(field, value) || (item.kind === 'member' && field === '');
+      return [
+        {
+          field: isRow && path.length === 1 ? field : hideIds(field),
+          value: hasIds ? hideIds(value) : value,
+          original,
+        },
+      ];
+    });
+    // The key of a list has no other leaf than its TTL.
+    if (leaves.length === 0 && item.kind === 'key') return null;
+    const owner = isRow || this.#renumbered.has(family) ? family : hideIds(this.maskOwner(item.owner));
+    return { item, owner, family, leaves, text: JSON.stringify([item.kind, owner]) + joinLeaves(leaves) };
+  }
+
+  #maskValue(name: string, value: string): string | null {
+    const varying = this.#varying.get(name);
+    if (varying !== undefined) return varying === 'value' ? '*' : null;
+    const sequence = this.#sequences.get(name);
+    if (sequence !== undefined && !sequence.oldIds.has(value)) {
+      this.leftOut.set(name, sequence.isReference ? 'reference' : 'sequence');
+      return idMark;
+    }
+    const masked = this.#maskText(value);
+    if (masked === timeMark || masked === uuidMark)
+      this.leftOut.set(name, masked === timeMark ? 'timestamp' : 'uuid');
+    return masked;
+  }
+
+  /** Admits one field after the other, as long as the clean runs stay equal. So they are equal in the end. */
+  #learn(family: string, items: TwoSides<DataItem>): void {
+    const [here, there] = items.map((side) =>
+      side.flatMap(listLeaves).map(({ path }) => path.map(this.#maskText)),
+    );
+    // A column that is null in one run is no random name.
+    const columns = items
+      .flat()
+      .flatMap(({ kind, fields }) => (kind === 'row' ? fields.map(([name]) => [name]) : []));
+    this.#paths.set(family, new RandomNames(columns, here!, there!));
+    const sides = this.subtract(items);
+    const all = sides.flat();
+    let seen = new Map(all.map((one) => [one, '']));
+    const admit = (show: (one: MaskedItem) => string): boolean => {
+      const next = new Map(all.map((one) => [one, `${seen.get(one)}\n${show(one)}`]));
+      const isEqual = cancelEqual(sides, (one) => next.get(one)!).flat().length === 0;
+      if (isEqual) seen = next;
+      return isEqual;
+    };
+    if (!admit(({ item }) => item.kind)) {
+      this.unsteady.add(family);
+      this.leftOut.set(family, 'varies');
+      return;
+    }
+    // Concurrent requests get their ids in any order, so the values say more than the numbers in the names of keys.
+    const fields = new Map(
+      all.map((one) => [one, Map.groupBy(one.leaves, ({ field }) => nameField(family, field))]),
+    );
+    for (const name of new Set([...fields.values()].flatMap((byName) => [...byName.keys()]))) {
+      const pick = (one: MaskedItem): readonly MaskedLeaf[] => fields.get(one)!.get(name) ?? [];
+      if (admit((one) => joinLeaves(pick(one)))) continue;
+      const isAlwaysThere = admit((one) => joinLeaves(pick(one).map((leaf) => ({ ...leaf, value: '' }))));
+      this.#varying.set(name, isAlwaysThere ? 'value' : 'presence');
+      this.leftOut.set(name, 'varies');
+    }
+    if (admit(({ owner }) => owner)) return;
+    this.#renumbered.add(family);
+    this.leftOut.set(`the numbers in ${family}`, 'varies');
+  }
+}
+
+/** Equal for two states of one row or key, if no sequence has shifted. */
+export function identifyItem({ kind, owner, key, fields }: DataItem): string {
+  return JSON.stringify([kind, owner, fields.filter(([name]) => key.includes(name))]);
+}
+
+/** The order does not count. */
+export function joinLeaves(leaves: readonly MaskedLeaf[]): string {
+  return leaves
+    .map(({ field, value }) => JSON.stringify([field, value]))
+    .toSorted()
+    .join();
+}
+
+function nameField(family: string, field: string): string {
+  return field === '' ? family : `${family}.${field.replaceAll(/(?<=^|[.:])\d+(?=$|[.:])/g, '*')}`;
+}
+
+function hideNumbers(name: string): string {
+  return name.replaceAll(/(?<![a-z\d]|^\(db )\d+(?![a-z\d])/gi, '*');
+}

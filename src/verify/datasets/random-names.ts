@@ -1,0 +1,41 @@
+/** Learns which parts of names a program draws at random, such as the token in `session:V1StGXR8`. */
+export class RandomNames {
+  readonly #fixed: ReadonlySet<string>;
+  /** Null stands for any part. The most exact template comes first. */
+  readonly #templates: readonly (readonly (string | null)[])[];
+
+  /** Takes the names from before the runs and those of two clean runs, each as the list of its parts. */
+  constructor(old: readonly Name[], first: readonly Name[], second: readonly Name[]) {
+    const inSecond = new Set(second.map(join));
+    this.#fixed = new Set([...old.map(join), ...first.map(join).filter((name) => inSecond.has(name))]);
+    const [here, there] = [first, second].map((names) =>
+      names.filter((name) => !this.#fixed.has(join(name))),
+    );
+    const listTemplates = (own: readonly Name[], other: readonly Name[]) => {
+      const parts = new Set(other.flat());
+      const all = own.map((name) => name.map((part) => (parts.has(part) ? part : null)));
+      return new Map(all.map((template) => [JSON.stringify(template), template]));
+    };
+    const confirmed = listTemplates(there!, here!);
+    const countOpen = (template: readonly unknown[]): number =>
+      template.filter((part) => part === null).length;
+    this.#templates = [...listTemplates(here!, there!)]
+      .flatMap(([text, template]) => (confirmed.has(text) ? [template] : []))
+      .toSorted((a, b) => countOpen(a) - countOpen(b));
+  }
+
+  /** Puts `*` in place of the random parts. */
+  mask(name: Name): Name {
+    if (this.#templates.length === 0 || this.#fixed.has(join(name))) return name;
+    const template = this.#templates.find(
+      (parts) => parts.length === name.length && parts.every((part, i) => part === null || part === name[i]),
+    );
+    return template?.map((part) => part ?? '*') ?? name;
+  }
+}
+
+type Name = readonly string[];
+
+function join(name: Name): string {
+  return JSON.stringify(name);
+}

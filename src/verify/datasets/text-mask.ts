@@ -1,0 +1,30 @@
+import type { DataItem } from './items.ts';
+
+export const timeMark = '<time>';
+export const uuidMark = '<uuid>';
+
+const uuids = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
+/** ISO 8601 and SQL; then HTTP, and JavaScript's `String(date)`. */
+const writtenTimes =
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?|[A-Z][a-z]{2},? (?:\d\d \w{3}|\w{3} \d\d) \d{4} \d\d:\d\d:\d\d/g;
+/** From seconds to nanoseconds since 1970. The id of a stream's entry has a counter behind it. */
+const epochTimes = /(?<![\d.])(\d{10})(?:\d{3}-\d+|(?:\d{3}){0,3}(?:\.\d+)?)(?!\d)/g;
+/** This includes the end of a subscription for a year. */
+const nearSeconds = 400 * 86_400;
+
+/** Returns a function that hides times and UUIDs in a text. A UUID stays if it is in the start or in both clean runs. */
+export function createTextMask(
+  nowMs: number,
+  [start, first, second]: readonly (readonly DataItem[])[],
+): (text: string) => string {
+  const list = (items: readonly DataItem[] = []): readonly string[] =>
+    items.flatMap(({ text }) => text.match(uuids) ?? []);
+  const inSecond = new Set(list(second));
+  const fixed = new Set([...list(start), ...list(first).filter((uuid) => inSecond.has(uuid))]);
+  const isNear = (seconds: string): boolean => Math.abs(Number(seconds) - nowMs / 1000) < nearSeconds;
+  return (text) =>
+    text
+      .replaceAll(uuids, (uuid) => (fixed.has(uuid) ? uuid : uuidMark))
+      .replaceAll(writtenTimes, timeMark)
+      .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));
+}
