@@ -41,8 +41,8 @@ export const healCommand = defineCommand({
         kind: 'document',
         json: { schema: 'replab.heal/1', cluster: cluster.name, ...answer, lost: losses.lost },
         text: (style, columns = Infinity) => {
-          const lines = answer.healed.flatMap((fault) =>
-            fold(`healed ${fault.id} (${fault.text}): ${effectText(fault)}`, columns),
+          const lines = answer.healed.flatMap(({ id, text, hit, trap }) =>
+            fold(`healed ${id} (${text}): ${effectText(hit, text, trap)}`, columns),
           );
           return [
             ...(lines.length === 0 ? ['There were no faults to heal.'] : lines),

@@ -47,13 +47,15 @@ function countText(name: string, number: number): string {
 
 /** A line for each fault that the new one replaced. */
 export function replacedText(replaced: readonly EndedFault[]): string {
-  return replaced.map((fault) => `\nit replaces ${fault.id} (${fault.text}): ${effectText(fault)}`).join('');
+  return replaced
+    .map(({ id, text, hit }) => `\nit replaces ${id} (${text}): ${effectText(hit, text)}`)
+    .join('');
 }
 
 const holding = ['partition', 'cut', 'isolate'];
 
-/** The effects of a fault until its end. */
-export function effectText({ hit, text, trap }: EndedFault): string {
+/** The effects of a fault (`text`, as it was typed) until its end. */
+export function effectText(hit: HitView, text: string, trap?: TrapView): string {
   if (trap !== undefined)
     return [`it had ${describeTrapState(trap)}`, ...listTrapBlindSpots(trap)].join('; it ');
   if (listHits(hit).length === 0) return 'it affected nothing';
