@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { CommitLister } from '../../src/cluster/proxy/commit-lister.ts';
+import { maxControlLineBytes } from '../../src/cluster/control/message.ts';
+import { trapEffects } from '../../src/model/commit.ts';
+import { CommitWatch, type CommitNotice, type TrapRule } from '../../src/wire/commit-watch.ts';
+import { fc } from '../support/property.ts';
+
+function watchWith(...rules: readonly Partial<TrapRule>[]) {
+  const notices: CommitNotice[] = [];
+  const watch = new CommitWatch((notice) => notices.push(notice));
+  const arm = (...all: readonly Partial<TrapRule>[]) =>
+    watch.setTraps(
+      all.map((rule, at) => ({ id: `f${at + 1}`, effect: 'lose-reply', nth: 1, match: null, ...rule })),
+    );
+  arm(...rules);
+  const begin = (statement: string, ...more: readonly string[]) =>
+    watch.begin(
+      { node: 'n1', hang() {}, breakOff() {} },
+      { statement, pattern: statement, statements: [statement, ...more], tables: [] },
+    );
+  return { watch, notices, arm, begin };
+}
+
+test('a trap fires once, after exactly N - 1 matching commits have succeeded', () => {
+  const steps = fc.array(fc.constantFrom('other', 'fails', 'succeeds'), { maxLength: 20 });
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...trapEffects),
+      fc.integer({ min: 1, max: 4 }),
+      steps,
+      (effect, nth, some) => {
+        const { watch, notices, begin } = watchWith({ effect, nth, match: 'pay' });
+        let answered = 0;
+        for (const step of [...some, ...Array<string>(5).fill('succeeds')]) {
+          const pending = step === 'other' ? begin('log') : begin('log', `pay after ${answered}`);
+          if (step === 'fails') pending?.fail();
+          else if (pending?.succeed() === true && step === 'succeeds') answered += 1;
+        }
+        expect(notices).toMatchObject([{ name: 'trap-fired', effect, statement: `pay after ${nth - 1}` }]);
+        expect(watch.viewTraps()['f1']!.passed).toBe(nth - 1);
+        expect(watch.wantsCommits).toBe(false);
+      },
+    ),
+  );
+});
+
+test('lose-request counts commits in flight, and lose-reply follows the order of the answers', () => {
+  const request = watchWith({ effect: 'lose-request', nth: 3 });
+  expect(['a', 'b', 'c', 'd'].filter((text) => request.begin(text) === null)).toEqual(['c']);
+  const reply = watchWith({ nth: 2 });
+  const [a, b, c] = ['a', 'b', 'c'].map((text) => reply.begin(text)!);
+  expect([c!.succeed(), a!.succeed(), b!.succeed()]).toEqual([true, false, true]);
+});
+
+test('traps that want the same commit fire one after the other', () => {
+  const { notices, begin } = watchWith({}, { effect: 'hang' }, { nth: 4 });
+  for (const text of ['a', 'b', 'c', 'd']) begin(text)!.succeed();
+  expect(notices).toMatchObject([
+    { id: 'f1', statement: 'a' },
+    { id: 'f2', statement: 'b' },
+    { id: 'f3', statement: 'd' },
+  ]);
+});
+
+test('a commit in flight meets neither a trap that has ended nor a later one', () => {
+  const { arm, begin } = watchWith({});
+  const pending = begin('a')!;
+  arm({ id: 'f2' });
+  expect(pending.succeed()).toBe(true);
+});
+
+test('the list has the first commits that fit into an answer of the supervisor, and counts the others', () => {
+  const { watch, begin } = watchWith();
+  const lister = new CommitLister(watch);
+  lister.start();
+  for (let i = 0; i < 1000; i += 1) begin('é"'.repeat(500))!.succeed();
+  begin('short')!.succeed();
+  const list = lister.stop();
+  expect(Buffer.byteLength(JSON.stringify(list))).toBeLessThan(maxControlLineBytes);
+  expect(list.commits.length + list.unlisted).toBe(1001);
+  expect(list.commits.at(-1)!.statement).not.toBe('short');
+  expect(watch.wantsCommits).toBe(false);
+});
