@@ -10,12 +10,16 @@ test('each view of a cluster names the statement that a trap hit, and the same t
   const { ok, json, say, run } = await cluster('--nodes', '1');
   const words = ['lose-reply', '--nth', '2', '--match', 'Seat*<b>'];
   const put = async (value: string) => (await say(['put', 'seat', value, '--as-app'])).exit;
-  const watch = async (...more: string[]) => unfold((await run(['watch', '--once', ...more])).stdout);
+  // On a busy machine, the sentence about a silent node can come first for a moment.
+  const awaitScreen = (text: RegExp, ...more: string[]) =>
+    until(`the screen shows ${text}`, async () =>
+      text.test(unfold((await run(['watch', '--once', ...more])).stdout)),
+    );
   expect(await ok('trap', ...words)).toContain("f1  trap lose-reply --nth 2 --match 'Seat*<b>'");
   expect(await json('trap', ...words)).toMatchObject({ id: 'f1', changed: false });
   expect([await put('other'), await put('<b>first')]).toEqual([0, 0]);
   expect(await ok('faults')).toContain('nothing yet, 1 passed');
-  expect(await watch()).toContain(`A trap is armed: a program's next commit that matches "Seat*<b>"`);
+  await awaitScreen(/A trap is armed: a program's next commit that matches "Seat\*<b>"/);
 
   expect(await put('<b>second\u001B[2J')).toBe(9);
   for (const text of [await ok('wait', 'trapped'), await ok('faults'), await ok('status')]) {
@@ -23,8 +27,8 @@ test('each view of a cluster names the statement that a trap hit, and the same t
     expect(text).not.toContain('\u001B');
   }
   const remark = /Lost reply: n1 committed "[^!]*<b>second/;
-  expect(await watch()).toMatch(remark);
-  await until('the recording has the hit', async () => remark.test(await watch('--replay', 'c1')));
+  await awaitScreen(remark);
+  await awaitScreen(remark, '--replay', 'c1');
   const slide = join(tempDir(), 'slide.svg');
   await ok('report', '-o', slide);
   expect(readFileSync(slide, 'utf8')).toMatch(/reply lost: [^<]*seat/);

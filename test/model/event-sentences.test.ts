@@ -21,7 +21,7 @@ test.for([
   ['n2 began to stream from n1 after a full resync', 'subscribed', { from: 'n1', resync: 'full' }],
   ['n2 rewound its log to match n1, with pg_rewind', 'rewound', { from: 'n1', by: 'pg_rewind', ms: 9 }],
   [
-    String.raw`The trap f1 dropped n2's reply to a commit: select pay(\u001b)`,
+    String.raw`The trap f1 dropped n2's reply to select pay(\u001b)`,
     'trap-fired',
     { id: 'f1', effect: 'lose-reply', statement: 'select\n  pay(\u001B)' },
   ],

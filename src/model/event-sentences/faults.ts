@@ -94,15 +94,15 @@ function sayEnd(verb: string): Sentence {
 }
 
 const trapDeeds: Readonly<Record<TrapEffect, (node: string) => string>> = {
-  'lose-request': (node) => `kept a commit from ${node}`,
-  'lose-reply': (node) => `dropped ${node}'s reply to a commit`,
-  hang: (node) => `withheld ${node}'s reply to a commit`,
+  'lose-request': (node) => `kept ${node} from committing`,
+  'lose-reply': (node) => `dropped ${node}'s reply to`,
+  hang: (node) => `withheld ${node}'s reply to`,
 };
 
 export const faultSentences: EventSentences = {
   ...Object.fromEntries(Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)])),
   'trap-fired': (who, { id, effect, statement }) =>
-    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who)}: ${shortenStatement(String(statement))}`,
+    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who)} ${shortenStatement(String(statement))}`,
   'unread-traffic': (_, { reason }) => `Commits may pass unseen, because ${reason}`,
   healed: sayEnd('ended'),
   expired: sayEnd('expired'),

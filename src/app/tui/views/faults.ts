@@ -7,7 +7,10 @@ import { describeTrapState, listTrapBlindSpots } from '../../../model/trap-words
 
 /** The active faults, each in one or two lines: its text, its time and its effects so far. */
 export function faultLines({ snapshot: { faults }, glyphs, ascii }: Scene, width: number): readonly Line[] {
-  return faults.flatMap((fault): Line[] => {
+  // A view may cut the list, and traps that have fired matter least.
+  const hasFired = ({ trap }: FaultView): number => Number(Boolean(trap?.fired));
+  const sorted = faults.toSorted((a, b) => hasFired(a) - hasFired(b));
+  return sorted.flatMap((fault): Line[] => {
     const { id, text } = fault;
     const head: Line = [['bad', `${glyphs.cut} ${id}`], ' ', ['bold', safe(text, ascii)]];
     const rest: Span = ['dim', `${timesOf(fault)}, ${safe(describeEffects(fault, width), ascii)}`];
