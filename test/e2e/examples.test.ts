@@ -14,6 +14,7 @@ import { bin, cluster, shell, takeDown, type Shell } from './replab.ts';
 const alone = [
   'up',
   'run',
+  'sweep',
   'down',
   'lab',
   'sim',

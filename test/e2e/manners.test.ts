@@ -77,6 +77,7 @@ const others: readonly CommandName[] = [
   'pbs',
   'up',
   'run',
+  'sweep',
   'down',
   'ls',
   'logs',

@@ -28,8 +28,9 @@ export async function applyOptionsFile(
   typed: ParsedCommand,
   path: string,
 ): Promise<UsedOptionsFile> {
-  // One file serves several commands. `run` has all its options, and the others leave out those that they lack.
-  const run = await commands.run.load();
+  // One file serves several commands. `run` and `sweep` have all its options, and each leaves out those that it lacks.
+  const [own, sweep] = await Promise.all([commands.run.load(), commands.sweep.load()]);
+  const run = { ...own, options: { ...sweep.options, ...own.options } };
   const all = readFileEntries(path).map((entry) => checkEntry(run, path, entry));
   const twice = all.find(
     ({ name }, at) => !run.options[name]!.repeats && all.findIndex((one) => one.name === name) < at,
@@ -58,7 +59,7 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
     throw mistakeInFile(
       path,
       entry.nameLine,
-      `There is no option ${JSON.stringify(entry.name)}.${didYouMean(closestWord(entry.name, known)) || ' The file takes the options of `replab run`.'}`,
+      `There is no option ${JSON.stringify(entry.name)}.${didYouMean(closestWord(entry.name, known)) || ' The file takes the options of `replab run` and `replab sweep`.'}`,
     );
   if (entry.value === '') throw refuse(`${name} has no value.`);
   if (run.options[name]!.placeholder === null) {

@@ -25,6 +25,7 @@ export const commands = {
   lab: { group: 'labs', load: async () => (await import('./labs/lab.ts')).labCommand },
   up: { group: 'clusters', load: async () => (await import('./clusters/up.ts')).upCommand },
   run: { group: 'clusters', load: async () => (await import('./clusters/run.ts')).runProgramCommand },
+  sweep: { group: 'clusters', load: async () => (await import('./clusters/sweep.ts')).sweepCommand },
   attach: { group: 'clusters', load: async () => (await import('./clusters/attach.ts')).attachCommand },
   down: { group: 'clusters', load: async () => (await import('./clusters/down.ts')).downCommand },
   reset: { group: 'clusters', load: async () => (await import('./clusters/reset.ts')).resetCommand },

@@ -49,7 +49,8 @@ describe.for(commandNames)('%s', (name) => {
       ['--timeout', '0s'],
       ['--save', 'no-name'],
     ] as const) {
-      const all = name === 'expect-exit' ? ['8', 'status'] : name === 'run' ? ['true'] : words;
+      const all =
+        name === 'expect-exit' ? ['8', 'status'] : name === 'run' || name === 'sweep' ? ['true'] : words;
       const { exit, err } = await say(name, option, value, ...all);
       expect(exit).toBe(3);
       expect(err).toContain(`${option} is "${value}"; expected `);

@@ -62,7 +62,14 @@ describe('arguments and options', () => {
         }
       }
     }
-    expect(taken).toEqual(['run command', 'put value', 'cas words', 'edit words', 'expect-exit words']);
+    expect(taken).toEqual([
+      'run command',
+      'sweep command',
+      'put value',
+      'cas words',
+      'edit words',
+      'expect-exit words',
+    ]);
   });
 
   test('what belongs to another command line stays as it is', async () => {

@@ -1,0 +1,35 @@
+import { defineCommand } from '../command.ts';
+import { verbatim, withCompletion } from '../params.ts';
+import { files } from '../shared/completes.ts';
+import { withModeFlags } from '../shared/mode-options.ts';
+import { sweepOptions } from './sweep/options.ts';
+import { startOptions } from './up-options.ts';
+
+export const sweepCommand = defineCommand({
+  name: 'sweep',
+  summary: 'break each commit of your program, and find double and missing writes',
+  notes: [
+    'replab runs the command twice without a fault, to learn its commits and the data that it leaves. Then it runs it twice for each commit: once the reply is lost, and once the request. It resets the cluster between the runs, and compares the data with those of the clean runs.',
+    'The command gets the variables of `replab run`. It has to do the same each time, and end with exit 0 only if it has succeeded. Sweeps work on PostgreSQL, Redis and the built-in nodes.',
+    'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. `replab help sweeps` explains the results.',
+  ],
+  args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
+  takesModeOptions: true,
+  readsOptionsFile: true,
+  options: withModeFlags({ ...sweepOptions, ...startOptions }),
+  examples: [
+    {
+      run: `replab sweep --nodes 1 -- sh -c 'until replab put x 1 --as-app; do :; done'`,
+      does: 'show that this retry is safe',
+    },
+    {
+      run: `replab sweep --nodes 1 --only 1:lose-reply --junit sweep.xml -- sh -c 'replab put x 1 --as-app || true'`,
+      does: 'try one trap, and write the result for a CI server',
+    },
+  ],
+  endless: () => true,
+  removesCluster: () => true,
+  unwindMs: 8000,
+  run: async (context, { args, options }) =>
+    (await import('./sweep/sweep-on-cluster.ts')).sweepOnNewCluster(context, args.command, options),
+});

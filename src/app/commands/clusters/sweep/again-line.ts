@@ -1,0 +1,25 @@
+import { quoteWord } from '../../../../lib/shell-words.ts';
+import type { Context } from '../../command.ts';
+import type { Target } from './plan.ts';
+
+/** A single run needs none of these, and must not replace the files of the whole sweep. */
+const droppedOptions = new Set(['only', 'sample', 'junit', 'report']);
+
+/** The command line that repeats one run. It finds replab.yaml again, so it has only the options that the user typed. */
+export function formatAgain(
+  { typed }: Context,
+  command: readonly string[],
+  { number, trap }: Target,
+  orderVaries: boolean,
+): string {
+  const byPattern = orderVaries && trap.match !== null;
+  const options = {
+    only: [`${byPattern ? trap.nth : number}:${trap.effect}`],
+    ...Object.fromEntries(Object.entries(typed?.options ?? {}).filter(([name]) => !droppedOptions.has(name))),
+    ...(byPattern && { match: [trap.match] }),
+  };
+  const words = Object.entries(options).flatMap(([name, values]) =>
+    values.flatMap((value) => (value === '' ? [`--${name}`] : [`--${name}`, value])),
+  );
+  return `${typed?.calledAs() ?? 'replab'} sweep ${[...words, '--', ...command].map(quoteWord).join(' ')}`;
+}

@@ -1,0 +1,64 @@
+import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import type { Variables } from '../../../../cluster/servers/client-variables.ts';
+import { formatDuration } from '../../../../lib/duration.ts';
+import { awaitUserProgram, startUserProgram } from '../user-program.ts';
+
+const keptBytes = 16_384;
+
+export interface CapturedRun {
+  /** Null: replab has ended the program at its time limit. */
+  readonly exit: number | null;
+  readonly tookMs: number;
+  /** The end of standard output and standard error, without colours. */
+  readonly output: string;
+}
+
+export interface ProgramSetting {
+  readonly variables: Variables;
+  /** A private folder. */
+  readonly dir: string;
+  readonly signal: AbortSignal;
+}
+
+/** Runs a program without input, and ends what it leaves in the background, which would write into the next run. */
+export async function runCaptured(
+  words: readonly string[],
+  { variables, dir, signal }: ProgramSetting,
+  limitMs: number | null,
+): Promise<CapturedRun> {
+  signal.throwIfAborted();
+  // Unlike pipes, one file keeps the order of both streams, and is complete even if a daemon holds it open.
+  const path = join(dir, 'program-output');
+  const file = openSync(path, 'a+', 0o600);
+  try {
+    rmSync(path);
+    const beganMs = performance.now();
+    const late = limitMs === null ? new AbortController().signal : AbortSignal.timeout(limitMs);
+    const program = startUserProgram(words, variables, ['ignore', file, file]);
+    const code = await awaitUserProgram(program, AbortSignal.any([signal, late]));
+    const ended = { exit: late.aborted ? null : code, tookMs: Math.round(performance.now() - beganMs) };
+    await program.end();
+    signal.throwIfAborted();
+    return { ...ended, output: readEnd(file) };
+  } finally {
+    closeSync(file);
+  }
+}
+
+function readEnd(file: number): string {
+  const from = Math.max(0, fstatSync(file).size - keptBytes);
+  const bytes = Buffer.alloc(keptBytes);
+  const text = bytes.toString('utf8', 0, readSync(file, bytes, 0, keptBytes, from));
+  return `${from > 0 ? '…' : ''}${stripVTControlCharacters(text)}`;
+}
+
+/** After a trap, a program may start over, and may first wait some seconds before it connects again. */
+export function deriveLimitMs(clean: readonly CapturedRun[]): number {
+  return 3 * Math.max(...clean.map(({ tookMs }) => tookMs)) + 15_000;
+}
+
+export function describeEnd({ exit, tookMs }: CapturedRun): string {
+  return exit === null ? `was still running after ${formatDuration(tookMs)}` : `ended with exit ${exit}`;
+}

@@ -1,0 +1,98 @@
+/** Chooses the traps of a sweep from the commits of its clean runs. */
+import { createRng, type Rng } from '../../../../lib/rng.ts';
+import type { Commit } from '../../../../model/commit.ts';
+import { matchCommit } from '../../../../model/statement-pattern.ts';
+
+export const sweptEffects = ['lose-reply', 'lose-request'] as const;
+type SweptEffect = (typeof sweptEffects)[number];
+
+/** A value of `--only`. Null stands for all. */
+export interface Selection {
+  readonly commit: number | null;
+  readonly effect: SweptEffect | null;
+}
+
+/** One run with a trap. */
+export interface Target {
+  /** Counts from 1, among the commits that `--match` leaves. */
+  readonly number: number;
+  readonly commit: Commit;
+  /** Equal for the commits of one statement. */
+  readonly group: string;
+  readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
+}
+
+export interface Plan {
+  /** The number of commits that `--match` leaves. */
+  readonly commits: number;
+  /** The number of those that the sample leaves out. */
+  readonly unsampled: number;
+  readonly targets: readonly Target[];
+}
+
+interface Wishes {
+  readonly only: readonly Selection[];
+  readonly match: string | null;
+  readonly sample: number;
+}
+
+/** The plan follows the second clean run, because the first may also fill caches, which the later runs find full. */
+export function planSweep(
+  first: readonly Commit[],
+  second: readonly Commit[],
+  { only, match, sample }: Wishes,
+  seed: number,
+): Plan {
+  const known = new Set(first.map(({ pattern }) => pattern));
+  // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
+  const groupOf = ({ pattern, tables }: Commit): string =>
+    known.has(pattern) ? [pattern, ...tables].join('\n') : pattern.split(' ')[0]!;
+  const candidates = second
+    .map((commit, at) => ({ commit, at, group: groupOf(commit) }))
+    .filter(({ commit }) => isMatch(match, commit))
+    .map((one, index) => ({ ...one, number: index + 1 }));
+  const rng = createRng(seed);
+  const sampled = new Set(
+    [...Map.groupBy(candidates, ({ group }) => group).values()].flatMap((all) =>
+      drawSample(all, sample, rng),
+    ),
+  );
+  const selections = only.length === 0 ? [{ commit: null, effect: null }] : only;
+  const targets = candidates.flatMap((candidate) => {
+    const { at, number, commit, group } = candidate;
+    const asked = selections.filter((one) =>
+      one.commit === null ? sampled.has(candidate) : one.commit === number,
+    );
+    const pattern = known.has(commit.pattern) ? commit.pattern : match;
+    return sweptEffects
+      .filter((effect) => asked.some((one) => (one.effect ?? effect) === effect))
+      .map((effect) => ({
+        number,
+        commit,
+        group,
+        // Concurrent requests change the order of commits, so a trap counts only those of its statement.
+        trap: { effect, match: pattern, nth: countMatches(pattern, second.slice(0, at + 1)) },
+      }));
+  });
+  const tried = new Set(targets.map(({ number }) => number)).size;
+  const isSampled = selections.some(({ commit }) => commit === null);
+  return { commits: candidates.length, unsampled: isSampled ? candidates.length - tried : 0, targets };
+}
+
+/** Counts as a trap with this pattern does. */
+export function countMatches(pattern: string | null, commits: readonly Commit[]): number {
+  return commits.filter((commit) => isMatch(pattern, commit)).length;
+}
+
+function isMatch(pattern: string | null, commit: Commit): boolean {
+  return pattern === null || matchCommit(pattern, commit) !== null;
+}
+
+/** The first use of a statement often creates what the others change, and no later use can hide the loss of the last. */
+function drawSample<T>(all: readonly T[], size: number, rng: Rng): readonly T[] {
+  if (all.length <= size) return all;
+  const drawn: T[] = [all[0]!, all.at(-1)!].slice(0, size);
+  const left = all.slice(1, -1);
+  while (drawn.length < size) drawn.push(...left.splice(rng.below(left.length), 1));
+  return drawn;
+}

@@ -1,0 +1,168 @@
+import { shortenToCells } from '../../../../lib/cells.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
+import { formatDuration } from '../../../../lib/duration.ts';
+import { fold, textWidth } from '../../../../lib/fold.ts';
+import { count } from '../../../../lib/text.ts';
+import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
+import type { Style } from '../../style.ts';
+import type { Target } from './plan.ts';
+import {
+  concludeSweep,
+  findCleanFailure,
+  isFinding,
+  verdicts,
+  type SweepResult,
+  type TrappedRun,
+} from './result.ts';
+
+const labelCells = 17;
+const shownDetails = 5;
+
+export interface SweepReport extends SweepResult {
+  /** Such as `node on 3 PostgreSQL nodes`. */
+  readonly title: string;
+  readonly seed: number;
+  readonly tookMs: number;
+  again(target: Target): string;
+}
+
+export function describeSweep(report: SweepReport, style: Style, columns?: number): string {
+  const { runs, plan, doubts, warnings, leftOut, seed } = report;
+  const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
+    labelLines(
+      label,
+      sentences.flatMap((one) =>
+        columns === undefined
+          ? escapeControls(one)
+          : fold(escapeControls(one), textWidth(columns) - labelCells),
+      ),
+      paint,
+    );
+  const byVerdict = Object.entries(verdicts)
+    .map(([verdict, { label }]) => ({ label, some: runs.filter((run) => run.verdict === verdict) }))
+    .filter(({ some }) => some.length > 0);
+  const tally = byVerdict.map(({ label, some }) => `${some.length} ${label}`).join(', ');
+  const { text, tone } = headSweep(report);
+  const blocks = [
+    ...byVerdict
+      .flatMap(({ some }) => joinEqualFailures(some))
+      .map((equal) => describeRuns(equal, report, style)),
+    labelLines('clean run', excerptOutput(findCleanFailure(report)?.output ?? '', 30), style.caution),
+    [
+      ...row('runs', runs.length === 0 ? [] : [tally]),
+      ...row(
+        'sample',
+        plan === null || plan.unsampled === 0
+          ? []
+          : [
+              `${plan.commits - plan.unsampled} of ${plan.commits} commits, with --seed ${seed}; a higher --sample tries more`,
+            ],
+      ),
+      ...row('not compared', describeLeftOut(leftOut)),
+      ...row('warning', warnings, style.caution),
+      ...row('not decided', [...doubts], style.caution),
+    ],
+    [`${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report)}`],
+  ];
+  return blocks
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+export function headSweep(result: SweepResult): {
+  readonly text: string;
+  readonly tone: 'good' | 'warn' | 'bad';
+} {
+  const conclusion = concludeSweep(result);
+  if (conclusion === 'violated')
+    return { text: count(result.runs.filter(isFinding).length, 'finding'), tone: 'bad' };
+  return conclusion === 'ok'
+    ? { text: 'nothing found', tone: 'good' }
+    : { text: 'not decided', tone: 'warn' };
+}
+
+function describeExtent({ title, plan, runs, tookMs }: SweepReport): string {
+  if (plan === null) return title;
+  const part = runs.length < plan.targets.length ? `${runs.length} of ` : '';
+  return `${title}, ${count(plan.commits, 'commit')}, ${part}${count(plan.targets.length, 'trap')} in ${formatDuration(tookMs)}`;
+}
+
+export function nameRun(
+  { target, statement }: Pick<TrappedRun, 'target' | 'statement'>,
+  commits: number,
+): string {
+  const line = escapeControls(statement.replaceAll(/\s+/g, ' ').trim());
+  return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenToCells(line, 120)}`;
+}
+
+export function listDetails(
+  { verdict, details, omitted = 0 }: TrappedRun,
+  most = details.length,
+): readonly string[] {
+  const more = omitted + Math.max(0, details.length - most);
+  return [
+    ...(verdict === 'absent' ? ['the program reported success, but the write is absent'] : []),
+    ...details.slice(0, most),
+    ...(more > 0 ? [`and ${count(more, 'more difference')}`] : []),
+  ];
+}
+
+/** A program without a retry fails in the same way at each commit, and its output would bury the findings. */
+function joinEqualFailures(runs: readonly TrappedRun[]): readonly (readonly TrappedRun[])[] {
+  const keyOf = (run: TrappedRun): unknown =>
+    run.verdict === 'failed' ? [run.program.exit, ...excerptRun(run)].join('\n') : run;
+  return [
+    ...Map.groupBy(
+      runs.filter(({ verdict }) => verdict !== 'passed'),
+      keyOf,
+    ).values(),
+  ];
+}
+
+function describeRuns(
+  equal: readonly TrappedRun[],
+  { plan, again }: SweepReport,
+  style: Style,
+): readonly string[] {
+  const run = equal[0]!;
+  const { label, weight } = verdicts[run.verdict];
+  const lines = [
+    ...equal.map((one) => nameRun(one, plan!.commits)),
+    ...listDetails(run, shownDetails),
+    ...excerptRun(run).map((line) => style.dim(line)),
+    `again: ${again(run.target)}`,
+  ];
+  return labelLines(
+    label,
+    lines,
+    { finding: style.bad, open: style.caution, skipped: style.bold, passed: style.good }[weight],
+  );
+}
+
+function excerptRun({ program, verify }: TrappedRun): readonly string[] {
+  const { output, exit } = verify ?? program;
+  return excerptOutput(output, exit === 0 ? 3 : 6);
+}
+
+/** The last lines without stack frames. A crash or a test runner prints much after the error, so that line stays too. */
+function excerptOutput(output: string, most: number): readonly string[] {
+  const lines = output.split(/[\r\n]+/).filter((line) => !/^\s*$|^\s+at \S/.test(line));
+  const error = lines.findLastIndex((line) => /(?:error|exception|fatal|panic)(?: \[\w+\])?:/i.test(line));
+  const from = Math.max(0, lines.length - most);
+  const kept =
+    error >= 0 && error < from
+      ? [lines[error]!, '…', ...lines.slice(from + 1)]
+      : [...(from > 0 ? ['…'] : []), ...lines.slice(from)];
+  return kept.map((line) => `| ${shortenToCells(escapeControls(line.replaceAll('\t', '  ')), 200)}`);
+}
+
+function labelLines(
+  label: string,
+  lines: readonly string[],
+  paint: (text: string) => string,
+): readonly string[] {
+  return lines.map(
+    (line, at) => `${at === 0 ? paint(label.padEnd(labelCells)) : ' '.repeat(labelCells)}${line}`,
+  );
+}
