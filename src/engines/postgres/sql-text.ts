@@ -1,4 +1,5 @@
 import type { Refused, SqlText } from '../../replication/sql/tables.ts';
+import { isInsidePgBody, splitPgTokens } from '../../wire/postgres/tokens.ts';
 import { writePgValue } from './values.ts';
 
 /** A request of a user, in the parts that the driver sends. */
@@ -8,10 +9,6 @@ export interface PgTransactionText {
   readonly statements: readonly string[];
 }
 
-/** Comments, texts, quoted names and words are single tokens, because `;` and `?` mean nothing inside them. */
-const token =
-  /--[^\n\r]*|\/\*|e'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\d_]*)?\$)[^]*?\1|[\p{L}_][\p{L}\d_$]*|[^]/iuy;
-
 const beginning = /^(?:begin|start transaction)\b/;
 const plainCommit = /^(?:commit|end)(?: work| transaction)?$/;
 const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| transaction)? to\b))\b/;
@@ -20,9 +17,9 @@ const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| tr
 export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransactionText | Refused {
   const all = [{ text: '', words: [] as string[] }];
   let used = 0;
-  for (const text of splitTokens(sql)) {
+  for (const text of splitPgTokens(sql)) {
     const last = all.at(-1)!;
-    if (text === ';' && !isInsideBody(last.words)) all.push({ text: '', words: [] });
+    if (text === ';' && !isInsidePgBody(last.words)) all.push({ text: '', words: [] });
     else if (text === '?' && params.length > 0) last.text += ` ${writePgValue(params[used++] ?? null)} `;
     else last.text += text;
     if (!/^(?:\s|;|--|\/\*[^])/.test(text)) last.words.push(text.toLowerCase());
@@ -47,32 +44,4 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
     return { ok: false, code: 'sql-not-allowed', detail };
   }
   return { begin: isWrapped ? statements[0]!.text : 'begin', statements: inner.map(({ text }) => text) };
-}
-
-function* splitTokens(sql: string): Generator<string> {
-  for (let at = 0; at < sql.length;) {
-    token.lastIndex = at;
-    const [first] = token.exec(sql)!;
-    const text = first === '/*' ? (readComment(sql.slice(at)) ?? first) : first;
-    at += text.length;
-    yield text;
-  }
-}
-
-/** PostgreSQL nests comments. Null if the comment has no end; the server then refuses the whole request. */
-function readComment(text: string): string | null {
-  let depth = 0;
-  for (const { 0: mark, index } of text.matchAll(/\/\*|\*\//g)) {
-    depth += mark === '/*' ? 1 : -1;
-    if (depth === 0) return text.slice(0, index + 2);
-  }
-  return null;
-}
-
-/** The body of a function (`BEGIN ATOMIC … END`) and the actions of a rule have semicolons of their own. */
-function isInsideBody(words: readonly string[]): boolean {
-  if (words[0] !== 'create') return false;
-  const count = (word: string): number => words.filter((one) => one === word).length;
-  const hasBody = words.some((word, i) => word === 'atomic' && words[i - 1] === 'begin');
-  return count('(') > count(')') || (hasBody && count('end') <= count('case'));
 }
