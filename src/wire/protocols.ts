@@ -1,4 +1,5 @@
 import type { Conversation, ConversationHost, WireProtocol } from './conversation.ts';
+import { PgConversation } from './postgres/conversation.ts';
 import { RespConversation } from './resp/conversation.ts';
 import { ScriptNames } from './resp/script-names.ts';
 
@@ -8,5 +9,6 @@ const scripts = new ScriptNames();
 
 /** The reader of each protocol. */
 export const protocols: Readonly<Partial<Record<WireProtocol, StartConversation>>> = {
+  postgres: (host) => new PgConversation(host),
   resp: (host) => new RespConversation(host, scripts),
 };

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import pg from 'pg';
 import type { Endpoint, PgClientSettings } from '../../cluster/control/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
+import { ownPgApplicationName } from '../../wire/postgres/startup.ts';
 
 /** A client of `pg` that takes all its settings from the endpoint, and none from the `PG*` variables. */
 export function createPgClient(
@@ -20,7 +21,7 @@ export function createPgClient(
     user,
     database: login.database ?? user,
     password: () => password ?? refuseMissingPassword(),
-    application_name: postgres.applicationName ?? 'replab',
+    application_name: postgres.applicationName ?? ownPgApplicationName,
     client_encoding: 'utf8',
     connectionTimeoutMillis: postgres.connectMs ?? 0,
     keepAlive: postgres.keepAliveMs !== undefined,

@@ -1,5 +1,5 @@
 import type { Refused, SqlText } from '../../replication/sql/tables.ts';
-import { isInsidePgBody, splitPgTokens } from '../../wire/postgres/tokens.ts';
+import { PgOutline, splitPgTokens } from '../../wire/postgres/tokens.ts';
 import { writePgValue } from './values.ts';
 
 /** A request of a user, in the parts that the driver sends. */
@@ -15,14 +15,17 @@ const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| tr
 
 /** Splits a request and fills in its parameters. Without parameters, `?` stays an operator of PostgreSQL. */
 export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransactionText | Refused {
-  const all = [{ text: '', words: [] as string[] }];
+  const all = [{ text: '', outline: new PgOutline() }];
   let used = 0;
   for (const text of splitPgTokens(sql)) {
     const last = all.at(-1)!;
-    if (text === ';' && !isInsidePgBody(last.words)) all.push({ text: '', words: [] });
-    else if (text === '?' && params.length > 0) last.text += ` ${writePgValue(params[used++] ?? null)} `;
+    if (text === ';' && last.outline.canEnd) {
+      all.push({ text: '', outline: new PgOutline() });
+      continue;
+    }
+    if (text === '?' && params.length > 0) last.text += ` ${writePgValue(params[used++] ?? null)} `;
     else last.text += text;
-    if (!/^(?:\s|;|--|\/\*[^])/.test(text)) last.words.push(text.toLowerCase());
+    last.outline.add(text);
   }
   if (used !== params.length) {
     const detail = `the number of ? in the text is ${used}, and the number of parameters is ${params.length}`;
@@ -30,8 +33,8 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
   }
   // The line break ends a comment at the end of a statement.
   const statements = all
-    .filter(({ words }) => words.length > 0)
-    .map(({ text, words }) => ({ text: `${text}\n`, head: words.slice(0, 4).join(' ') }));
+    .filter(({ outline }) => outline.words.length > 0)
+    .map(({ text, outline }) => ({ text: `${text}\n`, head: outline.words.join(' ') }));
   const isWrapped = beginning.test(statements[0]?.head ?? '') && plainCommit.test(statements.at(-1)!.head);
   const inner = isWrapped ? statements.slice(1, -1) : statements;
   if (inner.some(({ head }) => beginning.test(head) || ending.test(head))) {

@@ -34,7 +34,7 @@ export async function startRedis(): Promise<string> {
   throw new Error('redis-server does not start');
 }
 
-export async function startPostgres(): Promise<string> {
+export async function startPostgres(settings: readonly string[] = []): Promise<string> {
   const dir = tempDir();
   // PostgreSQL refuses to run as root.
   const nobody = 65_534;
@@ -47,7 +47,11 @@ export async function startPostgres(): Promise<string> {
     ['-D', data, '-U', 'lab', '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N'],
     options,
   );
-  await serve(serverProgram('postgres'), ['-D', data, '-k', dir, '-h', '', '-F'], options);
+  await serve(
+    serverProgram('postgres'),
+    ['-D', data, '-k', dir, '-h', '', '-F', ...settings.map((one) => `--${one}`)],
+    options,
+  );
   const url = `postgres:///postgres?host=${dir}&user=lab`;
   await until('PostgreSQL to answer', () => spawnSync('psql', ['-Xc', '', url]).status === 0);
   return url;

@@ -1,0 +1,65 @@
+const none = new Uint8Array(0);
+
+/** Gathers copies of bytes, so that a few of them do not keep a large chunk alive. */
+export class PgBuffer {
+  length = 0;
+  #bytes = none;
+
+  add(bytes: Uint8Array, from = 0, to = bytes.length): void {
+    const length = this.length + to - from;
+    if (length > this.#bytes.length) {
+      const grown = new Uint8Array(Math.max(length, 2 * this.length));
+      if (this.length > 0) grown.set(this.#bytes);
+      this.#bytes = grown;
+    }
+    // A view costs more than a short loop.
+    if (to - from > 64) this.#bytes.set(bytes.subarray(from, to), this.length);
+    else for (let at = from; at < to; at += 1) this.#bytes[this.length + at - from] = bytes[at]!;
+    this.length = length;
+  }
+
+  peek(): Uint8Array {
+    return this.length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(0, this.length);
+  }
+
+  take(): Uint8Array {
+    const bytes = this.peek();
+    this.#bytes = none;
+    this.length = 0;
+    return bytes;
+  }
+}
+
+/** Joins the output of one turn into one write. A chunk that passes unchanged is not copied. */
+export class PgOutbox {
+  readonly #write: (bytes: Uint8Array) => void;
+  readonly #earlier = new PgBuffer();
+  #chunk: Uint8Array = none;
+  #from = 0;
+  #to = 0;
+
+  constructor(write: (bytes: Uint8Array) => void) {
+    this.#write = write;
+  }
+
+  add(bytes: Uint8Array, from = 0, to = bytes.length): void {
+    if (from === to) return;
+    if (bytes !== this.#chunk || from !== this.#to) {
+      this.#earlier.add(this.#chunk, this.#from, this.#to);
+      this.#chunk = bytes;
+      this.#from = from;
+    }
+    this.#to = to;
+  }
+
+  flush(): void {
+    const chunk = this.#chunk;
+    if (chunk === none) return;
+    const last = this.#to - this.#from === chunk.length ? chunk : chunk.subarray(this.#from, this.#to);
+    this.#chunk = none;
+    this.#from = this.#to = 0;
+    if (this.#earlier.length === 0) return this.#write(last);
+    this.#earlier.add(last);
+    this.#write(this.#earlier.take());
+  }
+}

@@ -1,0 +1,190 @@
+import type { Conversation, ConversationHost } from '../conversation.ts';
+import { PgBuffer } from './buffers.ts';
+import { PgExchange, type PgSteps } from './exchange.ts';
+import { passPgExecute, passPgSync } from './extended.ts';
+import { maxPgGathered, PgFrames } from './frames.ts';
+import { passPgCall, passPgQuery } from './simple.ts';
+import { notPgProtocol, readPgStartup } from './startup.ts';
+
+/** The messages that can commit. All others go to the server as they arrive. */
+const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8Array) => PgSteps>> = {
+  Q: passPgQuery,
+  F: passPgCall,
+  E: passPgExecute,
+  S: passPgSync,
+};
+
+/** How many bytes the session keeps of a message that passes. */
+const keptByType: Readonly<Record<string, number>> = { Q: 65_536, P: 2 ** 20, B: 65_536, E: 128, C: 128 };
+const clientTypes = 'PBDESQCHFdcfpX';
+const maxSessionBytes = 64 * 2 ** 20;
+const noEncryption = Uint8Array.of('N'.charCodeAt(0));
+
+/** Finds the commits on a connection to PostgreSQL. README.md has the rules. */
+export class PgConversation implements Conversation {
+  readonly #host: ConversationHost;
+  readonly #startup = new PgBuffer();
+  readonly #frames = new PgFrames();
+  /** Null until the startup packet is complete. */
+  #exchange: PgExchange | null = null;
+  /** The unread bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
+  #chunk: Uint8Array | null = null;
+  #at = 0;
+  readonly #later = new PgBuffer();
+  #isGathering = false;
+  #steps: PgSteps | null = null;
+  #canGoOn: () => boolean = () => true;
+  #isAside = false;
+
+  constructor(host: ConversationHost) {
+    this.#host = host;
+  }
+
+  get backlogBytes(): number {
+    return this.#isOver || this.#chunk === null ? 0 : this.#chunk.length - this.#at + this.#later.length;
+  }
+
+  get isBusy(): boolean {
+    return !this.#isOver && !this.#readsClient;
+  }
+
+  fromClient(bytes: Uint8Array): void {
+    if (this.#isAside) return this.#host.toServer(bytes);
+    if (this.#isOver || bytes.length === 0) return;
+    if (this.#exchange === null) return this.#start(bytes);
+    if (this.#chunk === null) this.#chunk = bytes;
+    else this.#later.add(bytes);
+    this.#wake(this.#exchange);
+  }
+
+  fromServer(bytes: Uint8Array): void {
+    const exchange = this.#exchange;
+    if (exchange === null || this.#isAside) return this.#host.toClient(bytes);
+    const { replies } = exchange;
+    for (let at = 0; at < bytes.length && !exchange.isOver;) {
+      at = replies.read(bytes, at);
+      let obstacle = replies.isLost ? 'the proxy cannot match a reply of the server to a request' : null;
+      if (this.#steps !== null) obstacle ??= this.#advance(exchange);
+      if (obstacle !== null) return this.#stepAside(exchange, obstacle, bytes.subarray(at));
+    }
+    exchange.flush();
+  }
+
+  serverEnded(): void {
+    if (this.#exchange === null || this.#isOver) return;
+    this.#exchange.replies.end();
+    this.#exchange.flush();
+    this.#exchange.isOver = true;
+  }
+
+  get #isOver(): boolean {
+    return this.#isAside || this.#exchange?.isOver === true;
+  }
+
+  /** The rows of a COPY pass while steps wait for its end. */
+  get #readsClient(): boolean {
+    return this.#steps === null || !this.#frames.isBetween || this.#exchange!.session.requests.isCopying;
+  }
+
+  #start(bytes: Uint8Array): void {
+    this.#startup.add(bytes);
+    let packet = readPgStartup(this.#startup.peek());
+    if (packet.kind === 'incomplete') return;
+    let rest = this.#startup.take();
+    for (; packet.kind === 'encryption'; packet = readPgStartup(rest)) {
+      this.#host.toClient(noEncryption);
+      rest = rest.subarray(packet.size);
+    }
+    if (packet.kind === 'incomplete') return this.#startup.add(rest);
+    if (packet.kind === 'other') {
+      this.#host.toServer(rest);
+      this.#isAside = true;
+      return this.#host.stepAside(packet.reason);
+    }
+    this.#exchange = new PgExchange(this.#host, packet.parameters);
+    this.#host.toServer(rest.subarray(0, packet.size));
+    this.fromClient(rest.subarray(packet.size));
+  }
+
+  #wake(exchange: PgExchange): void {
+    if (this.#isOver) return;
+    const obstacle = this.#advance(exchange);
+    if (obstacle === null) exchange.flush();
+    else this.#stepAside(exchange, obstacle);
+  }
+
+  /** Does all that is possible without more input. Returns a reason to step aside. */
+  #advance(exchange: PgExchange): string | null {
+    while (!exchange.isOver) {
+      // Steps add messages to both streams, which is possible only between two others.
+      if (
+        this.#steps !== null &&
+        this.#frames.isBetween &&
+        exchange.replies.frames.isBetween &&
+        this.#canGoOn()
+      )
+        this.#step(exchange, this.#steps);
+      else if (this.#chunk === null || !this.#readsClient) break;
+      else {
+        const obstacle = this.#readClient(exchange, this.#chunk);
+        if (obstacle !== null) return obstacle;
+      }
+    }
+    return null;
+  }
+
+  #step(exchange: PgExchange, steps: PgSteps): void {
+    const next = steps.next();
+    this.#steps = next.done ? null : steps;
+    if (!next.done) this.#canGoOn = next.value;
+    else {
+      exchange.unsent = null;
+      exchange.replies.release();
+    }
+  }
+
+  /** Reads at most one message. */
+  #readClient(exchange: PgExchange, chunk: Uint8Array): string | null {
+    const { session, toServer } = exchange;
+    const frames = this.#frames;
+    const from = this.#at;
+    if (frames.isBetween) {
+      const type = String.fromCharCode(chunk[from]!);
+      if (!clientTypes.includes(type)) return notPgProtocol;
+      if (session.bytes > maxSessionBytes && type !== 'd' && type !== 'c' && type !== 'f')
+        return 'a session has more than 64 MiB of prepared statements and open requests';
+      this.#isGathering = this.#host.wantsCommits && type in stepsByType && !session.requests.isCopying;
+      frames.begin(type, this.#isGathering ? maxPgGathered : (keptByType[type] ?? 0));
+    }
+    this.#at = frames.read(chunk, from);
+    if (!this.#isGathering) toServer.add(chunk, from, this.#at);
+    else if (frames.size > maxPgGathered) {
+      this.#isGathering = false;
+      toServer.add(frames.kept.peek());
+      this.#host.noteUnread('a query is longer than 8 MiB');
+    }
+    if (this.#at === chunk.length) {
+      this.#chunk = this.#later.length === 0 ? null : this.#later.take();
+      this.#at = 0;
+    }
+    if (!frames.isBetween) return frames.isBroken ? notPgProtocol : null;
+    const message = frames.kept.take();
+    if (this.#isGathering) {
+      exchange.unsent = message;
+      this.#step(exchange, stepsByType[frames.type]!(exchange, message));
+    } else if (frames.type !== 'd') session.noteRequest(frames.type, message, 'whole');
+    return null;
+  }
+
+  #stepAside(exchange: PgExchange, reason: string, restOfServer?: Uint8Array): void {
+    exchange.giveUp();
+    if (this.#isGathering) exchange.toServer.add(this.#frames.kept.take());
+    if (this.#chunk !== null) exchange.toServer.add(this.#chunk, this.#at);
+    exchange.toServer.add(this.#later.take());
+    if (restOfServer !== undefined) exchange.replies.show(restOfServer);
+    exchange.flush();
+    this.#isAside = true;
+    this.#exchange = this.#steps = this.#chunk = null;
+    this.#host.stepAside(reason);
+  }
+}

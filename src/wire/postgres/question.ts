@@ -1,0 +1,84 @@
+import { escapeControls } from '../../lib/controls.ts';
+import type { Commit } from '../../model/commit.ts';
+import type { PgExchange, PgSteps } from './exchange.ts';
+import { readPgField } from './messages.ts';
+import type { PgStatement } from './statements.ts';
+
+/** The client's `search_path` may put its own functions and operators before those of the system. */
+const is = 'operator(pg_catalog.=)';
+
+/** An error would end the client's transaction, so this also asks whether the second question is allowed. */
+const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(),
+  pg_catalog.has_function_privilege('pg_catalog.pg_lock_status()', 'execute')
+  and pg_catalog.has_table_privilege('pg_catalog.pg_class', 'select')
+  and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')`;
+
+/** Objects of users have ids from 16384, and 2613 is `pg_largeobject`. */
+const askForTables = (modes: string): string => `select distinct n.nspname, c.relname
+  from pg_catalog.pg_lock_status() l
+  join pg_catalog.pg_class c on c.oid ${is} l.relation
+  join pg_catalog.pg_namespace n on n.oid ${is} c.relnamespace
+  where l.pid ${is} pg_catalog.pg_backend_pid() and l.mode ${is} any ('{${modes}}')
+  and c.relkind ${is} any ('{r,p,f}') and c.relpersistence ${is} any ('{p,u}')
+  and (c.oid operator(pg_catalog.>=) '16384' or c.oid ${is} '2613')
+  order by 1, 2 limit 200`;
+
+const queryCanceled = '57014';
+
+/** Lets the probe look. False: its question has failed, and the client has the error. */
+export function* inspectPgReads({ probe, session, replies }: PgExchange): PgSteps<boolean> {
+  if (!probe?.isOn || session.status === 'E' || !session.transaction?.touchesData) return true;
+  const error = yield* probe.inspect();
+  if (error !== null) replies.show(error);
+  return error === null;
+}
+
+/**
+ * Asks the server what the open transaction has written; null if nothing. `failed`: a question has made the transaction
+ * fail, for example because a cancel request hit it, and the client has the error.
+ */
+export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | 'failed'> {
+  const { transaction, status, wasStandby, database } = exchange.session;
+  if (status === 'E' || !transaction?.touchesData || (wasStandby && !transaction.looksLikeWrite)) return null;
+  const first = yield* exchange.ask(idQuestion);
+  if (first.error !== null) return showFailure(exchange, first.error);
+  const [id = null, seesLocks] = first.rows[0] ?? [];
+  let tables: string[] = [];
+  if (id !== null && seesLocks === 't') {
+    const modes = transaction.hasTruncated ? 'RowExclusiveLock,AccessExclusiveLock' : 'RowExclusiveLock';
+    const { error, rows } = yield* exchange.ask(askForTables(modes));
+    if (error !== null) return showFailure(exchange, error);
+    tables = rows.map(([schema, name]) =>
+      escapeControls(schema === 'public' ? `${name}` : `${schema}.${name}`),
+    );
+  }
+  const isOpaque = (status === 'I' && transaction.hasProcedure) || (id !== null && seesLocks !== 't');
+  if (tables.length === 0 && !isOpaque) return null;
+  return {
+    ...transaction.describe(tables),
+    tables,
+    database,
+    ...(id !== null && { transaction: id }),
+    ...(isOpaque && { isOpaque }),
+  };
+}
+
+/** A statement that commits where the proxy cannot ask: a procedure, or `COMMIT PREPARED`. */
+export function describeOpaquePgCommit({ session }: PgExchange, { wording }: PgStatement): Commit {
+  const { text, pattern } = wording;
+  return {
+    statement: text,
+    pattern,
+    statements: [text],
+    tables: [],
+    database: session.database,
+    isOpaque: true,
+  };
+}
+
+function showFailure({ replies, host }: PgExchange, error: Uint8Array): 'failed' {
+  replies.show(error);
+  if (readPgField(error, 'C') !== queryCanceled)
+    host.noteUnread('the server refused to say whether a transaction wrote');
+  return 'failed';
+}

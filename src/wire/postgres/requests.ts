@@ -1,0 +1,127 @@
+import { measurePgNamed } from './names.ts';
+import type { PgSql } from './statements.ts';
+
+/**
+ * Which replies to a request the client gets.
+ * - `whole`: all.
+ * - `part`: all but ReadyForQuery, because more requests follow for the same message of the client.
+ * - `uncommitted`: as `part`, but the last result waits for a hidden COMMIT.
+ * - `commit`: that COMMIT. The client gets its notices, and then its error or the result that has waited.
+ * - `hidden`: none.
+ */
+export type PgView = 'whole' | 'part' | 'uncommitted' | 'commit' | 'hidden';
+
+/** A message to the server, and what is known of its answer. */
+export class PgRequest {
+  readonly type: string;
+  readonly view: PgView;
+  sql: PgSql | null = null;
+  /** The statement of `sql` that the server answers next. */
+  index = 0;
+  bind: Uint8Array | null = null;
+  /** The number of characters that the client's text has before this part. */
+  shift = 0;
+  /** Answered, or skipped. */
+  isDone = false;
+  /** Its ErrorResponse, or the one because of which the server has skipped it. */
+  error: Uint8Array | null = null;
+  /** Only for a hidden request. */
+  readonly rows: (string | null)[][] = [];
+  undo: (() => void) | null = null;
+
+  constructor(type: string, view: PgView) {
+    this.type = type;
+    this.view = view;
+  }
+
+  /** Its answer ends with ReadyForQuery. */
+  get endsReady(): boolean {
+    return this.type === 'S' || this.type === 'Q' || this.type === 'F';
+  }
+
+  /** CopyDone or CopyFail. They have no answer of their own. */
+  get endsCopy(): boolean {
+    return this.type === 'c' || this.type === 'f';
+  }
+}
+
+interface Link {
+  readonly request: PgRequest;
+  readonly bytes: number;
+  next: Link | null;
+}
+
+/** The requests that the server has not answered yet. */
+export class PgRequests {
+  bytes = 0;
+  /** The number of ReadyForQuery messages to come. */
+  readyCount = 0;
+  /** The server reads the rows of `COPY FROM STDIN`, and the client has not sent their end. */
+  isCopying = false;
+  /** After this error in the extended protocol, the server ignores all messages until the next Sync. */
+  skipsAfter: Uint8Array | null = null;
+  #first: Link | null = null;
+  #last: Link | null = null;
+
+  get first(): PgRequest | undefined {
+    return this.#first?.request;
+  }
+
+  add(request: PgRequest): void {
+    if (request.type === 'S') this.skipsAfter = null;
+    const isIgnored = request.endsCopy
+      ? this.isCopying || this.#first === null
+      : this.isCopying && request.type === 'S';
+    if (request.endsCopy) this.isCopying = false;
+    if (isIgnored || this.skipsAfter !== null) return refuse(request, this.skipsAfter);
+    const link = { request, bytes: request.type === 'E' ? 256 : measurePgNamed(request), next: null };
+    if (this.#first === null) this.#first = link;
+    else this.#last!.next = link;
+    this.#last = link;
+    this.bytes += link.bytes;
+    if (request.endsReady) this.readyCount += 1;
+  }
+
+  finishFirst(): void {
+    do this.#remove(null).undo = null;
+    while (this.first?.endsCopy);
+  }
+
+  failFirst(error: Uint8Array): void {
+    const { first } = this;
+    this.isCopying = false;
+    if (first === undefined) return;
+    first.error = error;
+    if (first.endsReady) return;
+    const skipped: PgRequest[] = [];
+    while (this.first !== undefined && this.first.type !== 'S') skipped.push(this.#remove(null));
+    for (const request of skipped.toReversed()) refuse(request, error);
+    if (this.#first === null) this.skipsAfter = error;
+  }
+
+  /** The server ignores each Sync between the first request and the end of its rows. */
+  beginCopy(): void {
+    const first = this.#first!;
+    while (first.next?.request.type === 'S') this.#remove(first);
+    if (first.next?.request.endsCopy) this.#remove(first);
+    else this.isCopying = true;
+  }
+
+  #remove(before: Link | null): PgRequest {
+    const { request, bytes, next } = (before === null ? this.#first : before.next)!;
+    if (before === null) this.#first = next;
+    else before.next = next;
+    if (next === null) this.#last = before;
+    this.bytes -= bytes;
+    if (request.endsReady) this.readyCount -= 1;
+    request.isDone = true;
+    return request;
+  }
+}
+
+function refuse(request: PgRequest, error: Uint8Array | null): void {
+  request.undo?.();
+  request.undo = null;
+  request.error = error;
+  request.isDone = true;
+}

@@ -1,0 +1,167 @@
+import { decodePgText, pgHeaderBytes, readPgName, slicePgText } from './messages.ts';
+import { PgNames } from './names.ts';
+import { PgRequest, PgRequests, type PgView } from './requests.ts';
+import { PgSql, type PgLexing } from './statements.ts';
+import { PgTransaction } from './transaction.ts';
+import type { PgWording } from './wording.ts';
+
+/** For each reply that can end an answer, the types of the requests that it fits. */
+const endings: Readonly<Record<string, string>> = {
+  '1': 'P',
+  '2': 'B',
+  '3': 'C',
+  n: 'D',
+  T: 'DQ',
+  C: 'EQ',
+  I: 'EQ',
+  s: 'E',
+  V: 'F',
+  G: 'EQ',
+  Z: 'SQF',
+};
+const maxReported = 100;
+
+/** Follows the state of a session at the server from the messages of both sides. It changes none of them. */
+export class PgSessionState {
+  /** The parameters of the startup packet. */
+  readonly startup: ReadonlyMap<string, string>;
+  /** The settings that the server has reported with ParameterStatus. */
+  readonly reported = new Map<string, string>();
+  readonly requests = new PgRequests();
+  readonly statements = new PgNames();
+  readonly portals = new PgNames();
+  /** As in ReadyForQuery, but after the last answer: idle, in a transaction block, or in a failed one. */
+  status: 'I' | 'T' | 'E' = 'I';
+  lexing: PgLexing = { encoding: 'UTF8', hasEscapes: false };
+  /** Null until a statement has run in it. */
+  transaction: PgTransaction | null = null;
+
+  constructor(startup: ReadonlyMap<string, string>) {
+    this.startup = startup;
+    // The login ends with ReadyForQuery, as a Sync does.
+    this.requests.add(new PgRequest('S', 'whole'));
+  }
+
+  get database(): string {
+    return this.startup.get('database') || (this.startup.get('user') ?? '');
+  }
+
+  /** The server reports its promotion only at the end of the next request. */
+  get wasStandby(): boolean {
+    return this.reported.get('in_hot_standby') === 'on';
+  }
+
+  get bytes(): number {
+    return this.requests.bytes + this.statements.bytes + this.portals.bytes;
+  }
+
+  /** `sql` is the text of a Query, if the caller has read it already. */
+  noteRequest(type: string, message: Uint8Array, view: PgView, sql?: PgSql): PgRequest {
+    const request = new PgRequest(type, view);
+    if (view !== 'hidden' && view !== 'commit') {
+      if (type === 'Q') request.sql = sql ?? new PgSql(message, pgHeaderBytes, this.lexing);
+      else if (type !== 'S' && type !== 'D') this.#followNames(request, message);
+    }
+    if ('PBDESQCFcf'.includes(type)) this.requests.add(request);
+    return request;
+  }
+
+  /** False if the reply fits no request. */
+  noteReply(type: string, message: Uint8Array): boolean {
+    if (type === 'S') this.#noteSetting(message);
+    else if (type === 'E') {
+      this.requests.failFirst(message);
+      if (this.status === 'I') this.transaction = null;
+      else this.status = 'E';
+    }
+    const fitting = endings[type];
+    if (fitting === undefined) return type !== 'W';
+    const request = this.requests.first;
+    // A COPY that fails before it reads anything does not ignore the Sync behind it.
+    if (type === 'Z') this.#noteReady(readPgName(message));
+    if (request === undefined) return type === 'Z';
+    if (!fitting.includes(request.type)) return false;
+    if (
+      (type === 'C' || type === 's' || type === 'V') &&
+      request.view !== 'hidden' &&
+      request.view !== 'commit'
+    )
+      this.#noteRun(request, type === 'C' ? readPgName(message) : '');
+    if (type === 'G') this.requests.beginCopy();
+    else if (type === 'Z' || !request.endsReady) this.requests.finishFirst();
+    return true;
+  }
+
+  #followNames(request: PgRequest, message: Uint8Array): void {
+    const name = readPgName(message);
+    if (request.type === 'P') {
+      request.sql = new PgSql(message, message.indexOf(0, pgHeaderBytes) + 1, this.lexing);
+      request.undo = this.statements.propose(name, request);
+    } else if (request.type === 'B') {
+      const prepared = this.statements.get(readPgName(message, message.indexOf(0, pgHeaderBytes) + 1));
+      request.sql = prepared?.sql ?? null;
+      request.index = prepared?.index ?? 0;
+      request.bind = message;
+      request.undo = this.portals.propose(name, request);
+    } else if (request.type === 'E') {
+      const portal = this.portals.get(name);
+      request.sql = portal?.sql ?? null;
+      request.index = portal?.index ?? 0;
+      request.bind = portal?.bind ?? null;
+    } else if (request.type === 'C')
+      request.undo = (name.startsWith('S') ? this.statements : this.portals).propose(name.slice(1));
+  }
+
+  #noteReady(status: string): void {
+    this.requests.skipsAfter = null;
+    this.status = status === 'T' || status === 'E' ? status : 'I';
+    if (this.status !== 'I') return;
+    this.transaction = null;
+    this.portals.clear();
+  }
+
+  #noteSetting(message: Uint8Array): void {
+    const name = readPgName(message);
+    if (this.reported.size < maxReported || this.reported.has(name))
+      this.reported.set(name, decodePgText(slicePgText(message, pgHeaderBytes + name.length + 1)));
+    this.lexing = {
+      encoding: this.reported.get('client_encoding') ?? 'UTF8',
+      hasEscapes: this.reported.get('standard_conforming_strings') === 'off',
+    };
+  }
+
+  #noteRun(request: PgRequest, tag: string): void {
+    const { sql, index, bind } = request;
+    if (request.type === 'Q') request.index += 1;
+    if (tag === 'BEGIN' || tag === 'START TRANSACTION') this.status = 'T';
+    else if (tag === 'COMMIT' || tag === 'ROLLBACK' || tag === 'PREPARE TRANSACTION') {
+      const statement = sql?.statements[index];
+      const goesOn = statement?.kind === 'savepoint';
+      this.status = goesOn || statement?.chains ? 'T' : 'I';
+      if (!goesOn) this.transaction = null;
+    } else if (tag !== 'COMMIT PREPARED') {
+      if (/^(?:PREPARE|DEALLOCATE|DISCARD ALL)/.test(tag)) this.#followSqlNames(tag, sql, index);
+      this.transaction ??= new PgTransaction((word) => this.#findPrepared(word));
+      this.transaction.add({ sql, index, bind, tag });
+    }
+  }
+
+  /** SQL and the protocol share the names of prepared statements. */
+  #followSqlNames(tag: string, sql: PgSql | null, index: number): void {
+    this.transaction?.readTexts();
+    const words = sql?.statements[index]?.words ?? [];
+    const name = unquote((tag === 'PREPARE' ? words[1] : words.at(-1)) ?? '');
+    if (tag.endsWith(' ALL')) this.statements.clear();
+    else if (name !== '' && this.statements.get(name)?.isDone !== false)
+      this.statements.set(name, tag === 'PREPARE' ? { sql, index, bind: null, isDone: true } : undefined);
+  }
+
+  #findPrepared(word: string): PgWording | undefined {
+    const prepared = this.statements.get(unquote(word));
+    return prepared?.sql?.statements[prepared.index]?.wording;
+  }
+}
+
+function unquote(word: string): string {
+  return word.startsWith('"') ? word.slice(1, -1).replaceAll('""', '"') : word;
+}

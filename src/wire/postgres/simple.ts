@@ -1,0 +1,184 @@
+import { hiddenPgName, type PgExchange, type PgSteps } from './exchange.ts';
+import { buildPgMessage, pgHeaderBytes, readPgField, spellPgBytes } from './messages.ts';
+import { askForPgCommit, describeOpaquePgCommit, inspectPgReads } from './question.ts';
+import type { PgRequest, PgView } from './requests.ts';
+import { PgSql, type PgStatement } from './statements.ts';
+import { mayPgWrite } from './transaction.ts';
+
+type SendPart = (view: PgView) => PgRequest;
+
+/** The statements of a Query that share a transaction, and the one that ends it. */
+interface Stretch {
+  readonly body: PgStatement[];
+  end?: PgStatement;
+}
+
+/** In these encodings, the second byte of a character can look like a backslash. */
+const ambiguousEncoding = /^(?:SJIS|SHIFT_JIS_2004|BIG5|GBK|GB18030|JOHAB)$/;
+
+/** Runs a Query in such parts that the proxy can ask before each commit. */
+export function* passPgQuery(exchange: PgExchange, message: Uint8Array): PgSteps {
+  const { session } = exchange;
+  yield* exchange.awaitReady();
+  if (!(yield* exchange.drain())) return void exchange.send(message);
+  const sql = new PgSql(message, pgHeaderBytes, session.lexing);
+  const { statements } = sql;
+  const sendWhole = (): PgRequest => exchange.send(message, 'whole', sql);
+  const isSplit = statements.length > 1 && statements.some(endsTransaction);
+  const obstacle = findObstacle(exchange, sql, isSplit);
+  if (obstacle !== null) exchange.host.noteUnread(obstacle);
+  const isMalformed = pgHeaderBytes + sql.bytes.length + 1 !== message.length;
+  if (obstacle !== null || isMalformed || !needsLook(exchange, statements)) return void sendWhole();
+  if (isSplit && !(yield* hasValidSyntax(exchange, sql))) return void sendWhole();
+  const first = statements[0]!;
+  if (statements.length === 1 && session.status === 'I' && /^(?:procedure|commit-prepared)$/.test(first.kind))
+    return void (yield* exchange.commit(describeOpaquePgCommit(exchange, first), () =>
+      exchange.finish(sendWhole()),
+    ));
+  const cut = createCutter(exchange, sql);
+  for (const stretch of listStretches(statements)) {
+    exchange.replies.hold('results');
+    if (!(yield* runStretch(exchange, stretch, cut))) break;
+  }
+  showReady(exchange);
+}
+
+/** A FunctionCall of the fast path commits as a Query does. */
+export function* passPgCall(exchange: PgExchange, message: Uint8Array): PgSteps {
+  yield* exchange.awaitReady();
+  if (!(yield* exchange.drain()) || exchange.session.status !== 'I') return void exchange.send(message);
+  exchange.replies.hold('results');
+  yield* runWrapped(exchange, (view) => exchange.send(message, view));
+  showReady(exchange);
+}
+
+function endsTransaction({ kind }: PgStatement): boolean {
+  return kind === 'commit' || kind === 'rollback';
+}
+
+function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): string | null {
+  if (sql.hasTooMany) return 'a query has 50,000 statements or more';
+  const { statements } = sql;
+  const canAsk = !isSplit && statements.some(({ kind }) => /^(?:data|begin|commit|rollback)$/.test(kind));
+  if (session.status === 'I' && session.transaction?.touchesData && !canAsk)
+    return 'a client ends a pipeline with a query in place of a Sync';
+  if (ambiguousEncoding.test(session.lexing.encoding) && /[\x80-\xFF]\\/.test(spellPgBytes(sql.bytes)))
+    return 'a query has characters that the proxy cannot read in its encoding';
+  // The server reads the whole text with the old settings, but would read a later part with the new ones.
+  const sets = (name: RegExp): boolean =>
+    statements.some(({ words }) => /^(?:re)?set$/.test(words[0]!) && words.some((word) => name.test(word)));
+  const changesMeaning =
+    isSplit &&
+    ((sets(/^standard_conforming_strings$/) && sql.bytes.includes(0x5c)) ||
+      (sets(/^(?:client_encoding|names)$/) && sql.bytes.some((byte) => byte > 0x7f)));
+  return changesMeaning ? 'a query with several transactions changes its own encoding or quoting' : null;
+}
+
+function needsLook({ session, probe }: PgExchange, statements: readonly PgStatement[]): boolean {
+  const { status, transaction, wasStandby } = session;
+  const working = statements.filter(({ kind }) => /^(?:data|procedure|commit-prepared)$/.test(kind));
+  if (probe?.isOn && working.length > 0) return true;
+  if (status !== 'I' && !statements.some(endsTransaction)) return false;
+  if (transaction?.touchesData) return true;
+  return working.some((one) => !wasStandby || one.kind !== 'data' || mayPgWrite(one));
+}
+
+/**
+ * The server runs nothing of a text with a syntax error, so no part of it may commit. A Parse checks the syntax first, and
+ * only then refuses several statements.
+ */
+function* hasValidSyntax(exchange: PgExchange, sql: PgSql): PgSteps<boolean> {
+  const savepoint = exchange.session.status === 'T' ? `savepoint "${hiddenPgName}"` : null;
+  if (savepoint !== null) exchange.sendOwn(savepoint);
+  const parse = exchange.send(buildPgMessage('P', '', sql.bytes, 3), 'hidden');
+  yield* exchange.finish(exchange.sendSync());
+  if (savepoint !== null)
+    yield* exchange.finish(
+      exchange.send(buildPgMessage('Q', `rollback to ${savepoint}; release ${savepoint}`), 'hidden'),
+    );
+  return parse.error !== null && readPgField(parse.error, 'R') === 'exec_parse_message';
+}
+
+function listStretches(statements: readonly PgStatement[]): Stretch[] {
+  const stretches: Stretch[] = [{ body: [] }];
+  for (const statement of statements) {
+    if (stretches.at(-1)!.end !== undefined) stretches.push({ body: [] });
+    if (endsTransaction(statement)) stretches.at(-1)!.end = statement;
+    else stretches.at(-1)!.body.push(statement);
+  }
+  return stretches;
+}
+
+/** The result sends neighbouring statements as a Query. The parts must go out in their order. */
+function createCutter(exchange: PgExchange, sql: PgSql): (part: readonly PgStatement[]) => SendPart {
+  const { bytes } = sql;
+  const isUtf8 = exchange.session.lexing.encoding === 'UTF8';
+  let [at, characters] = [0, 0];
+  return (part) => (view) => {
+    if (part.length === sql.statements.length) return exchange.send(sql.message, view, sql);
+    for (; at < part[0]!.from; at += 1) if (!isUtf8 || bytes[at]! >> 6 !== 0b10) characters += 1;
+    const last = part.at(-1)!;
+    const request = exchange.send(
+      buildPgMessage('Q', bytes.subarray(at, last.from + last.bytes.length), 1),
+      view,
+    );
+    request.shift = characters;
+    return request;
+  };
+}
+
+/** False after an error, which ends the whole Query. */
+function* runStretch(
+  exchange: PgExchange,
+  { body, end }: Stretch,
+  cut: (part: readonly PgStatement[]) => SendPart,
+): PgSteps<boolean> {
+  const run = (part: readonly PgStatement[]): PgSteps<PgRequest> => exchange.finish(cut(part)('part'));
+  const isImplicit = exchange.session.status === 'I' && !body.some(({ kind }) => kind === 'begin');
+  if (body.length > 0 && isImplicit) {
+    // Without a BEGIN, savepoints and chains are errors, which a hidden BEGIN would prevent.
+    const cannotCommit =
+      end?.kind === 'rollback' || end?.chains || body.some(({ kind }) => kind === 'savepoint');
+    if (cannotCommit) return (yield* run(end === undefined ? body : [...body, end])).error === null;
+    if (!(yield* runWrapped(exchange, cut(body)))) return false;
+  } else if (body.length > 0) {
+    if ((yield* run(body)).error !== null) return false;
+    if (!(yield* inspectPgReads(exchange))) {
+      yield* exchange.finish(exchange.sendSync());
+      return false;
+    }
+  }
+  if (end === undefined) return true;
+  const commit = end.kind === 'commit' ? yield* askForPgCommit(exchange) : null;
+  return yield* commit === 'failed' ? rollBack(exchange) : exchange.commit(commit, () => run([end]));
+}
+
+/** Runs a request of autocommit between a hidden BEGIN and COMMIT. */
+function* runWrapped(exchange: PgExchange, send: SendPart): PgSteps<boolean> {
+  exchange.sendOwn('begin');
+  exchange.sendSync();
+  const { error } = yield* exchange.finish(send('uncommitted'));
+  if (error !== null) return yield* rollBack(exchange);
+  if (exchange.session.status === 'I') {
+    // A late cancel request has hit the BEGIN.
+    exchange.host.noteUnread('a transaction ended before the proxy could ask whether it wrote');
+    exchange.replies.showUncommitted();
+    return true;
+  }
+  const commit = (yield* inspectPgReads(exchange)) ? yield* askForPgCommit(exchange) : 'failed';
+  if (commit !== 'failed' && (yield* exchange.commit(commit, () => exchange.run('commit', 'commit'))))
+    return true;
+  return yield* rollBack(exchange);
+}
+
+function* rollBack(exchange: PgExchange): PgSteps<false> {
+  exchange.sendSync();
+  if (exchange.session.status !== 'I') exchange.sendOwn('rollback');
+  else exchange.sendCloses();
+  yield* exchange.finish(exchange.sendSync());
+  return false;
+}
+
+function showReady({ replies, session }: PgExchange): void {
+  replies.show(buildPgMessage('Z', Uint8Array.of(session.status.charCodeAt(0))));
+}

@@ -1,0 +1,113 @@
+import { decodePgText, slicePgText, spellPgBytes } from './messages.ts';
+import { PgOutline, splitPgTokens } from './tokens.ts';
+import { wordPgStatement, type PgWording } from './wording.ts';
+
+/** `data` can read or write rows, and works the same inside a transaction. A `procedure` may commit by itself. */
+export type PgStatementKind = (typeof kinds)[number][0] | 'other';
+
+const kinds = [
+  [
+    'data',
+    /^(?:select|insert|update|delete|merge|with|values|table|copy|execute|explain|truncate|fetch|move|\() /,
+  ],
+  ['begin', /^(?:begin|start transaction) /],
+  ['commit-prepared', /^commit prepared /],
+  ['commit', /^(?:commit|end) /],
+  ['savepoint', /^(?:savepoint|release|rollback(?: work| transaction)? to) /],
+  // PREPARE TRANSACTION also ends the transaction of the session without a commit.
+  ['rollback', /^(?:rollback(?! prepared)|abort|prepare transaction(?! as | \()) /],
+  ['procedure', /^(?:call|do) /],
+] as const;
+
+/** The settings of a session that decide how the server reads a text. */
+export interface PgLexing {
+  readonly encoding: string;
+  readonly hasEscapes: boolean;
+}
+
+const maxStatements = 50_000;
+const maxWordedBytes = 16_384;
+
+export class PgStatement {
+  readonly kind: PgStatementKind;
+  /** See `PgOutline.words`. */
+  readonly words: readonly string[];
+  /** Without the semicolon. */
+  readonly bytes: Uint8Array;
+  /** Its offset in the bytes of the whole text. */
+  readonly from: number;
+  readonly #lexing: PgLexing;
+  #wording: PgWording | undefined;
+
+  constructor(words: readonly string[], bytes: Uint8Array, from: number, lexing: PgLexing) {
+    const head = `${words.join(' ')} `;
+    const isPlainBlock = words[0] === 'do' && !/commit|rollback|\bcall\b/i.test(spellPgBytes(bytes));
+    this.kind = isPlainBlock ? 'data' : (kinds.find(([, start]) => start.test(head))?.[0] ?? 'other');
+    this.words = words;
+    this.bytes = bytes;
+    this.from = from;
+    this.#lexing = lexing;
+  }
+
+  /** For a statement that ends a transaction: it begins the next one. */
+  get chains(): boolean {
+    return this.words.join(' ').endsWith(' and chain');
+  }
+
+  get wording(): PgWording {
+    return (this.#wording ??= wordPgStatement(
+      decodePgText(this.bytes.subarray(0, maxWordedBytes), this.#lexing.encoding),
+      this.#lexing.hasEscapes,
+      this.bytes.length > maxWordedBytes,
+    ));
+  }
+}
+
+/** The text of a Query or a Parse. It is read only on demand, which is rare while no trap or check is on. */
+export class PgSql {
+  /** The message, or the first bytes of a long one. */
+  readonly message: Uint8Array;
+  readonly #from: number;
+  readonly #lexing: PgLexing;
+  #statements: readonly PgStatement[] | undefined;
+
+  constructor(message: Uint8Array, from: number, lexing: PgLexing) {
+    this.message = message;
+    this.#from = from;
+    this.#lexing = lexing;
+  }
+
+  get bytes(): Uint8Array {
+    return slicePgText(this.message, this.#from);
+  }
+
+  /** Without empty ones, as the server counts them. */
+  get statements(): readonly PgStatement[] {
+    return (this.#statements ??= splitStatements(this.bytes, this.#lexing));
+  }
+
+  /** `statements` may lack the last ones. */
+  get hasTooMany(): boolean {
+    return this.statements.length >= maxStatements;
+  }
+}
+
+function splitStatements(bytes: Uint8Array, lexing: PgLexing): PgStatement[] {
+  const text = spellPgBytes(bytes);
+  const lastSemicolon = text.lastIndexOf(';');
+  const statements: PgStatement[] = [];
+  let [outline, from, at] = [new PgOutline(), 0, 0];
+  const end = (to: number): void => {
+    if (outline.words.length > 0)
+      statements.push(new PgStatement(outline.words, bytes.subarray(from, to), from, lexing));
+    [outline, from] = [new PgOutline(), to + 1];
+  };
+  for (const token of splitPgTokens(text, lexing.hasEscapes)) {
+    if (token === ';' && outline.canEnd) end(at);
+    else outline.add(token);
+    at += token.length;
+    if (statements.length === maxStatements || (at > lastSemicolon && outline.isKnown)) break;
+  }
+  end(text.length);
+  return statements;
+}

@@ -1,0 +1,116 @@
+import type { Commit } from '../../model/commit.ts';
+import type { PgSql, PgStatement } from './statements.ts';
+import type { PgWording } from './wording.ts';
+
+/** A statement that the server has run without an error. */
+export interface PgRun {
+  /** Null for a call by the fast path, and for the Execute of a cursor that SQL has declared. */
+  readonly sql: PgSql | null;
+  /** Its place in `sql.statements`. */
+  readonly index: number;
+  /** The Bind of its portal, or the first bytes of a long one. */
+  readonly bind: Uint8Array | null;
+  /** Such as `INSERT 0 1`. Empty if the portal has more rows. */
+  readonly tag: string;
+}
+
+/** How strongly a statement suggests that it has written. Only the server knows. */
+const evidence = { none: 0, data: 1, call: 2, text: 3, tag: 4 };
+const writingTag = /^(?:(?:INSERT \d+|UPDATE|DELETE|MERGE) [1-9]|TRUNCATE)/;
+const writingText =
+  /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
+const harmlessCall =
+  /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
+
+const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
+const limits = { unreadRuns: 200, unreadBytes: 2 ** 20, texts: 50, entries: 250 };
+
+/** False for a plain read. */
+export function mayPgWrite(statement: PgStatement): boolean {
+  return statement.words[0] === 'execute' || weigh(statement.wording, '') > evidence.data;
+}
+
+function weigh({ pattern }: PgWording, tag: string): number {
+  if (writingTag.test(tag)) return evidence.tag;
+  if (writingText.test(pattern))
+    return /^(?:INSERT|UPDATE|DELETE|MERGE)/.test(tag) ? evidence.call : evidence.text;
+  const calls = pattern.match(/(?<![\w\x80-\uFFFF])[\w\x80-\uFFFF]+(?="? ?\()/g) ?? [];
+  return calls.every((name) => harmlessCall.test(name)) ? evidence.data : evidence.call;
+}
+
+/** The statements of the current transaction of a session. */
+export class PgTransaction {
+  hasTruncated = false;
+  readonly #findPrepared: (word: string) => PgWording | undefined;
+  #unread: PgRun[] = [];
+  #unreadBytes = 0;
+  readonly #entries: { readonly wording: PgWording; weight: number }[] = [];
+  #weight = evidence.none;
+  #hasProcedure = false;
+
+  constructor(findPrepared: (word: string) => PgWording | undefined) {
+    this.#findPrepared = findPrepared;
+  }
+
+  add(run: PgRun): void {
+    this.hasTruncated ||= run.tag === 'TRUNCATE TABLE';
+    this.#unread.push(run);
+    this.#unreadBytes += (run.sql?.message.length ?? 0) + (run.bind?.length ?? 0);
+    if (this.#unread.length > limits.unreadRuns || this.#unreadBytes > limits.unreadBytes) this.readTexts();
+  }
+
+  get touchesData(): boolean {
+    this.readTexts();
+    return this.#weight > evidence.none;
+  }
+
+  get looksLikeWrite(): boolean {
+    this.readTexts();
+    return this.#weight > evidence.data;
+  }
+
+  get hasProcedure(): boolean {
+    this.readTexts();
+    return this.#hasProcedure;
+  }
+
+  describe(tables: readonly string[]): Pick<Commit, 'statement' | 'pattern' | 'statements'> {
+    this.readTexts();
+    // A write that names none of the tables may have gone to a temporary one, or back to a savepoint.
+    const names = tables.map((table) => table.slice(table.indexOf('.') + 1).toLowerCase());
+    const scores = this.#entries.map(({ wording, weight }) => {
+      const words = new Set(wording.pattern.toLowerCase().split(/[\s".,(]/));
+      return weight >= evidence.text && names.some((name) => words.has(name)) ? evidence.tag + 1 : weight;
+    });
+    const { text, pattern } = this.#entries[scores.indexOf(Math.max(...scores))]?.wording ?? unknown;
+    return { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
+  }
+
+  /** Most transactions end without a need for their texts, so this waits as long as it can. */
+  readTexts(): void {
+    for (const { sql, index, tag } of this.#unread) {
+      const statement = sql?.statements[index];
+      if (statement === undefined) this.#list(unknown, evidence.call);
+      else if (statement.kind === 'other' && (statement.words[0] !== 'prepare' || tag === 'PREPARE'))
+        this.#list(statement.wording, evidence.none);
+      else if (statement.kind !== 'savepoint') {
+        const { words, wording, kind } = statement;
+        const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
+        if (prepared !== undefined) this.#list(prepared, weigh(prepared, tag));
+        this.#list(wording, prepared === undefined ? weigh(wording, tag) : evidence.data);
+        this.#hasProcedure ||= kind === 'procedure';
+      }
+    }
+    this.#unread = [];
+    this.#unreadBytes = 0;
+  }
+
+  #list(wording: PgWording, weight: number): void {
+    const key = this.#entries.length < limits.texts ? 'text' : 'pattern';
+    const same = this.#entries.find((entry) => entry.wording[key] === wording[key]);
+    if (same !== undefined) same.weight = Math.max(same.weight, weight);
+    else if (this.#entries.length < limits.entries || weight > this.#weight)
+      this.#entries.push({ wording, weight });
+    this.#weight = Math.max(this.#weight, weight);
+  }
+}

@@ -1,0 +1,68 @@
+import { PgConversation } from '../../../src/wire/postgres/conversation.ts';
+import { buildPgMessage as message } from '../../../src/wire/postgres/messages.ts';
+import type { Commit } from '../../../src/model/commit.ts';
+
+export { message };
+export const join = (...parts: Uint8Array[]) => Buffer.concat(parts);
+export const int = (n: number) => Buffer.of(n >> 24, n >> 16, n >> 8, n);
+export const query = (sql: string | Uint8Array) => message('Q', Buffer.from(sql), 1);
+export const parse = (sql: string, name = '') => message('P', name, sql, 2);
+export const bind = (name = '', portal = '') => message('B', portal, name, 6);
+export const execute = (portal = '', rows = 0) => message('E', portal, int(rows));
+export const sync = message('S');
+export const flush = message('H');
+/** Statements in the extended protocol, without a Sync. */
+export const unsynced = (...texts: string[]) =>
+  join(...texts.flatMap((sql) => [parse(sql), bind(), message('D', 'P'), execute()]));
+export const batch = (...texts: string[]) => join(unsynced(...texts), sync);
+export const startup = (more: string[] = [], minor = 0) =>
+  message('-', int(0x30000 + minor), 'user', 'lab', 'database', 'postgres', ...more, 1).subarray(1);
+
+/** The complete messages of a stream, each as its type and its body. */
+export function listMessages(bytes: Buffer): string[] {
+  const messages: string[] = [];
+  for (let at = 0, end; at + 5 <= bytes.length; at = end) {
+    end = at + 1 + bytes.readInt32BE(at + 1);
+    if (end > bytes.length) break;
+    messages.push(String.fromCharCode(bytes[at]!) + bytes.toString('latin1', at + 5, end));
+  }
+  return messages;
+}
+
+/** A host that notes all that its conversation does. */
+export class Talk {
+  wantsCommits = true;
+  trap: { readonly loses: 'request' | 'reply'; readonly nth: number } | null = null;
+  hasFired = false;
+  aside: string | null | undefined;
+  readonly commits: Commit[] = [];
+  readonly unread: string[] = [];
+  readonly sent: Uint8Array[] = [];
+  readonly received: Uint8Array[] = [];
+  readonly conversation = new PgConversation(this);
+
+  toServer = (bytes: Uint8Array) => void this.sent.push(bytes);
+  toClient = (bytes: Uint8Array) => void this.received.push(bytes);
+  noteUnread = (reason: string) => void this.unread.push(reason);
+  stepAside = (reason: string | null) => void (this.aside = reason);
+  passBlocking = () => true;
+
+  beginCommit(commit: Commit) {
+    const loses = this.trap?.nth === this.commits.length + 1 ? this.trap.loses : null;
+    this.hasFired = loses === 'request';
+    const succeed = () => {
+      this.commits.push(commit);
+      this.hasFired = loses === 'reply';
+      return !this.hasFired;
+    };
+    return this.hasFired ? null : { succeed, fail() {} };
+  }
+
+  get outcome() {
+    const { commits, unread, aside, hasFired } = this;
+    const [sent, received] = [this.sent, this.received].map((parts) =>
+      Buffer.concat(parts).toString('latin1'),
+    );
+    return { commits, unread, aside, hasFired, sent, received };
+  }
+}
