@@ -102,7 +102,7 @@ const trapDeeds: Readonly<Record<TrapEffect, (node: string) => string>> = {
 export const faultSentences: EventSentences = {
   ...Object.fromEntries(Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)])),
   'trap-fired': (who, { id, effect, statement }) =>
-    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who)} ${shortenStatement(String(statement))}`,
+    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who) ?? 'hit'} ${shortenStatement(String(statement))}`,
   'unread-traffic': (_, { reason }) => `Commits may pass unseen, because ${reason}`,
   healed: sayEnd('ended'),
   expired: sayEnd('expired'),
