@@ -92,7 +92,7 @@ export class RespConversation implements Conversation {
     if (stop === 'name') return this.#judge.judgeName(this.#isCommandUnsent);
     if (stop === 'more') return 'pass';
     // Blank lines and garbage also wait behind a commit, and behind a question, whose answer must stay hidden.
-    if (this.#session.isDeciding) return 'wait';
+    if (this.#judge.mustWait) return 'wait';
     if (stop === 'blank') return 'pass';
     if (stop === 'garbage') return { leave: 'a client speaks TLS, or another protocol than RESP' };
     if (this.#session.awaitedCount >= mostAwaited)

@@ -32,15 +32,19 @@ export class RequestJudge {
     this.#scripts = scripts;
   }
 
+  /** A trap may take the next reply, so nothing may go to the server before it. */
+  get mustWait(): boolean {
+    return this.#session.isDeciding || (this.#session.isBlocked && this.#host.wantsCommits);
+  }
+
   /** `isUnsent`: the server has no byte of the command yet. */
   judgeName(isUnsent: boolean): RequestVerdict {
     const { name } = this.#request;
     const session = this.#session;
     if (this.#isFirst && hasOwnMark(this.#request.word(0))) return { leave: null };
     this.#isFirst = false;
-    if (session.isDeciding) return 'wait';
+    if (this.mustWait) return 'wait';
     if (!this.#host.wantsCommits) return 'pass';
-    if (session.isBlocked) return 'wait';
     if (this.#findKind() !== undefined || !isUnsent || !this.#canAsk()) return 'pass';
     if (session.next !== undefined) return 'wait';
     if (session.transaction !== null || !session.canWrite) return 'pass';

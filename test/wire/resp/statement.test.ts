@@ -1,0 +1,77 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { hasControls } from '../../../src/lib/controls.ts';
+import type { Commit } from '../../../src/model/commit.ts';
+import { matchesStatement } from '../../../src/model/statement-pattern.ts';
+import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
+import { hashScript } from '../../../src/wire/resp/sha1.ts';
+import { fc } from '../../support/property.ts';
+import { Transcript } from './transcript.ts';
+
+function commit(...commands: readonly (readonly string[])[]): readonly Commit[] {
+  const seen = new Transcript();
+  for (const words of commands) {
+    seen.client(encodeCommand(words, 'latin1'));
+    seen.server('+OK\r\n');
+  }
+  return seen.commits;
+}
+
+const sha1 = (bytes: string | Uint8Array): string => createHash('sha1').update(bytes).digest('hex');
+
+test.for([
+  [['incr', 'visits'], 'INCR visits', 'INCR visits'],
+  [
+    ['SET', 'shop:user:17:name', 'J\xC3\xBC \xFF\x1B'],
+    String.raw`SET shop:user:17:name "Jü \xff\u001b"`,
+    'SET shop:user:*',
+  ],
+  [['XGROUP', 'CREATE', 'jobs', 'g', '$'], 'XGROUP CREATE jobs g $', 'XGROUP CREATE jobs *'],
+  [
+    ['RL.SQL', "insert into t1\n values (-7, 'it''s')"],
+    "RL.SQL insert into t1 values (-7, 'it''s')",
+    'RL.SQL insert into t1 values (*, *)',
+  ],
+  [['MIGRATE', 'h', '1', 'k', '0', '9', 'AUTH', 'secret'], 'MIGRATE h 1 k 0 9 …', 'MIGRATE h *'],
+] as const)('the statement and pattern of %j', ([words, statement, pattern]) => {
+  expect(commit(words)).toMatchObject([{ statement, pattern }]);
+});
+
+test('EVAL and EVALSHA of a script have its name and one pattern', () => {
+  const script = '--[[\n  Pays. ]] return 1';
+  const hash = sha1(script).slice(0, 8);
+  expect(
+    commit(['SCRIPT', 'LOAD', script], ['EVALSHA', sha1(script), '0'], ['EVAL', script, '0']),
+  ).toMatchObject(
+    ['EVALSHA', 'EVAL'].map((name) => ({
+      statement: `${name} ${hash} (Pays. ]] return 1) 0`,
+      pattern: `EVAL* ${hash} *`,
+      isOpaque: true,
+    })),
+  );
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), (bytes) => hashScript(bytes) === sha1(bytes)),
+  );
+});
+
+test('a transaction has its database and its writes, and no password', () => {
+  const lines = ['SELECT 3', 'MULTI', 'AUTH secret', 'INCR a', 'INCR a', 'DEL b', 'EXEC'];
+  expect(commit(...lines.map((line) => line.split(' ')))).toEqual([
+    { statement: 'INCR a', pattern: 'INCR a', statements: ['INCR a', 'DEL b'], tables: [], database: '3' },
+  ]);
+});
+
+test('each statement is short and printable, and matches its pattern', () => {
+  const bytes = fc
+    .uint8Array({ maxLength: 300, size: 'max' })
+    .map((some) => Buffer.from(some).toString('latin1'));
+  const names = fc.constantFrom('SET', 'EVAL', 'EVALSHA', 'RL.SQL', 'BITOP', 'FCALL');
+  fc.assert(
+    fc.property(names, fc.array(fc.oneof(fc.string(), bytes)), (name, args) => {
+      const { statement, pattern } = commit([name, ...args])[0]!;
+      expect([statement.length <= 400, hasControls(statement), matchesStatement(pattern, statement)]).toEqual(
+        [true, false, true],
+      );
+    }),
+  );
+});
