@@ -8,7 +8,7 @@ export type StartConversation = (host: ConversationHost) => Conversation;
 const scripts = new ScriptNames();
 
 /** The reader of each protocol. */
-export const protocols: Readonly<Partial<Record<WireProtocol, StartConversation>>> = {
+export const protocols: Readonly<Record<WireProtocol, StartConversation>> = {
   postgres: (host) => new PgConversation(host),
   resp: (host) => new RespConversation(host, scripts),
 };

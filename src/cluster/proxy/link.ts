@@ -70,7 +70,7 @@ export function createLink(
     upstreamPort: (service) => choosePort(id, upstreamOf(to), service),
     upstreamHost: () => upstreamOf(to)?.host ?? '127.0.0.1',
     tap: (dialled, service) =>
-      wire !== undefined && protocols[wire] !== undefined && carriesData(service)
+      wire !== undefined && carriesData(service)
         ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
         : null,
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,

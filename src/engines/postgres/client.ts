@@ -21,7 +21,7 @@ export function createPgClient(
     user,
     database: login.database ?? user,
     password: () => password ?? refuseMissingPassword(),
-    application_name: postgres.applicationName ?? ownPgApplicationName,
+    application_name: postgres.applicationName ?? (login.asApp ? 'replab' : ownPgApplicationName),
     client_encoding: 'utf8',
     connectionTimeoutMillis: postgres.connectMs ?? 0,
     keepAlive: postgres.keepAliveMs !== undefined,
