@@ -1,7 +1,7 @@
 import { shortenToCells } from '../../lib/cells.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
-import type { DataItem, TwoSides } from './items.ts';
+import { ttlField, type DataItem, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
 
 export type DataDifference = { readonly kind: 'extra' | 'missing'; readonly one: MaskedItem } | FieldChange;
@@ -72,7 +72,10 @@ export function describeDifference(
 ): string {
   const { one, kind } = difference;
   const owner = showName(one.item.owner);
-  if (kind === 'changed') return describeChange(difference);
+  const describeTtl = (isThere: boolean): string =>
+    isThere ? `${owner} has a TTL; the clean run left none` : `${owner} has no TTL; the clean run left one`;
+  if (kind === 'changed')
+    return isTtl(difference) ? describeTtl(difference.found.length > 0) : describeChange(difference);
   const content = showItem(one);
   const [here, there] = countPeers(one.item);
   if (one.item.kind !== 'key') {
@@ -82,13 +85,14 @@ export function describeDifference(
         : `${owner} has ${count(here, one.item.kind)}; the clean run left ${there};`;
     return `${sizes} ${kind}${here === there ? ` ${one.item.kind}` : ':'} ${content}`;
   }
-  if (one.leaves.every(({ field }) => field === 'TTL'))
-    return kind === 'extra'
-      ? `${owner} has a TTL; the clean run left none`
-      : `${owner} has no TTL; the clean run left one`;
+  if (one.leaves.every(isTtl)) return describeTtl(kind === 'extra');
   const verb = one.item.fields[0]![0] === '' ? 'is' : 'has';
   if (kind === 'extra') return `${owner} ${verb} ${content}; the clean run left no such key`;
   return `${owner} does not exist; the clean run left ${content}`;
+}
+
+function isTtl({ field }: { readonly field: string }): boolean {
+  return field === ttlField;
 }
 
 function describeChange({ one: { item }, field, found, expected }: FieldChange): string {
@@ -98,10 +102,8 @@ function describeChange({ one: { item }, field, found, expected }: FieldChange):
     key.length > 0 || item.kind === 'key' ? key : item.fields.filter(([name]) => name !== field).slice(0, 2);
   const place = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
   const subject = field === '' ? place : `${place}: ${showName(field)}`;
-  if (found.length > 1 || expected.length > 1) {
-    if (found.length !== expected.length)
-      return `${subject} has ${count(found.length, 'value')}; the clean run left ${expected.length}`;
-  }
+  if (found.length !== expected.length && Math.max(found.length, expected.length) > 1)
+    return `${subject} has ${count(found.length, 'value')}; the clean run left ${expected.length}`;
   const [here = '', there = ''] = [found, expected].map((leaves) =>
     leaves.map(({ original }) => original).join(', '),
   );
@@ -116,11 +118,12 @@ function describeChange({ one: { item }, field, found, expected }: FieldChange):
 
 /** Of the hidden values, only a short primary key helps to find the row. */
 function showItem({ item, leaves }: MaskedItem): string {
-  const telling = leaves.filter(
+  const values = leaves.filter((leaf) => !isTtl(leaf));
+  const telling = values.filter(
     ({ field, value, original }) =>
       !/^(?:<\w+>|\*)$/.test(value) || (item.key.includes(field) && original.length < 12),
   );
-  const shown = (telling.length > 0 ? telling : leaves).slice(0, 20);
+  const shown = (telling.length > 0 ? telling : values).slice(0, 20);
   return shortenToCells(shown.map(({ field, original }) => showField([field, original])).join(', '), 100);
 }
 

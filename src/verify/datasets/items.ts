@@ -22,11 +22,14 @@ export interface DataLeaf {
   readonly value: string;
 }
 
+/** A key that expires has this field. The time itself depends on the run. */
+export const ttlField = '(TTL)';
+
 const deepestJson = 32;
 
 export function listDataItems({ tables, keys }: Dataset): readonly DataItem[] {
   const ofKeys = keys.flatMap(({ name, expiresAtMs, ...value }) => {
-    const expiry: DataFields = expiresAtMs === undefined ? [] : [['TTL', 'set']];
+    const expiry: DataFields = expiresAtMs === undefined ? [] : [[ttlField, 'set']];
     const fields = [...('fields' in value ? value.fields : []), ...expiry];
     const members = 'members' in value ? value.members : [];
     return [

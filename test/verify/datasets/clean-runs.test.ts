@@ -1,0 +1,241 @@
+import { describe, expect, test } from 'vitest';
+import type { CommitList } from '../../../src/model/commit.ts';
+import type { DataKey, DataTable, Dataset } from '../../../src/model/dataset.ts';
+import { CleanRuns, describeLeftOut } from '../../../src/verify/datasets/clean-runs.ts';
+import { fc } from '../../support/property.ts';
+
+const nowMs = 1_800_000_000_000;
+const uuid = (n: number): string => `0000000${n}-aaaa-4aaa-8aaa-aaaaaaaaaaaa`;
+
+/** A column `id` is a serial primary key, and a column `buyer` refers to `users`. */
+function table(name: string, header: string, ...rows: DataTable['rows']): DataTable {
+  const columns = header.split(' ');
+  const key = columns.filter((column) => column === 'id');
+  const references = columns.includes('buyer') ? [{ column: 'buyer', table: 'users', target: 'id' }] : [];
+  return { name, columns, rows, key, serial: key, references };
+}
+
+const text = (name: string, value: string | number): DataKey => ({ name, fields: [['', String(value)]] });
+const hash = (name: string, fields: Record<string, string>): DataKey => ({
+  name,
+  fields: Object.entries(fields),
+});
+const list = (name: string, ...members: string[]): DataKey => ({
+  name,
+  members: members.map((one) => [['', one]]),
+});
+
+function data(...parts: (DataTable | DataKey)[]): Dataset {
+  const keys = parts.filter((part): part is DataKey => !('rows' in part));
+  return { tables: parts.filter((part) => 'rows' in part), keys, unread: [], readAtMs: nowMs };
+}
+
+function commits(patterns: string): CommitList {
+  const all = patterns
+    .split(' ')
+    .map((pattern) => ({ pattern, statement: pattern, statements: [], tables: [], node: 'n1' }));
+  return { commits: all, unlisted: 0, unread: [] };
+}
+
+function learn(
+  first: Dataset,
+  { second = first, start = data(), ignore = [] as string[], made = 'a' } = {},
+): CleanRuns {
+  return new CleanRuns({ start, ends: [first, second], ignore, commits: [commits(made), commits(made)] });
+}
+
+function tell(clean: CleanRuns, ...run: Parameters<CleanRuns['compare']>): string {
+  const { verdict, differences } = clean.compare(...run);
+  return [verdict, ...differences].join(' | ');
+}
+
+const balance = (amount: number): Dataset => data(table('users', 'id balance', [1, amount], [2, 80]));
+
+describe('no alarm', () => {
+  test('from shifted ids, with and without a foreign key, nor from times and UUIDs that the clean runs hide', () => {
+    const shop = (id: number, second: number, random: number): Dataset =>
+      data(
+        table('users', 'id name', [id, 'ann']),
+        table('orders', 'buyer at token', [id, `2027-01-15 08:00:0${second}+00`, uuid(random)]),
+        table('outbox', 'user_id body', [
+          id,
+          `{"userId":${id},"at":180000000${second},"text":"user ${id}, ${uuid(random)}"}`,
+        ]),
+      );
+    const clean = learn(shop(1, 0, 1), { second: shop(1, 0, 2) });
+    expect(tell(clean, shop(2, 5, 3), 'lose-request')).toBe('equal');
+    expect(clean.doubts).toEqual([]);
+    expect(describeLeftOut(clean.leftOut)).toEqual([
+      'sequences: users.id',
+      'foreign keys to sequences: orders.buyer',
+      'timestamps: orders.at, outbox.body.at',
+      'UUIDs: orders.token',
+    ]);
+  });
+
+  test('from random names and values, whose neighbours and number still count', () => {
+    const run = (token: string, visits = 1, ...more: DataKey[]): Dataset =>
+      data(
+        text(`session:${token}`, `{"secret":"${token}","visits":${visits}}`),
+        hash('workers', { [token]: 'idle', total: '1' }),
+        list('queue', token),
+        ...more,
+      );
+    const clean = learn(run('xQ'), { second: run('pL') });
+    expect(tell(clean, run('zZ'), 'lose-reply')).toBe('equal');
+    expect(tell(clean, run('zZ', 2), 'lose-reply')).toBe(
+      'twice | session:zZ: visits is 2; the clean run left 1',
+    );
+    expect(tell(clean, run('zZ', 1, text('session:k', '{"secret":"k","visits":1}')), 'lose-reply')).toMatch(
+      /^twice \| session:k /,
+    );
+  });
+
+  test('from a counter that names keys, unless it has named one more', () => {
+    const jobs = (...ids: string[]): Dataset =>
+      data(
+        text('next', ids.at(-1)!),
+        list('wait', ...ids),
+        ...ids.map((id) => hash(`job:${id}`, { to: 'ann' })),
+      );
+    expect(tell(learn(jobs('1')), jobs('2'), 'lose-reply')).toBe('equal');
+    expect(tell(learn(jobs('1')), jobs('1', '2'), 'lose-reply')).toBe(
+      "twice | wait has 2 members; the clean run left 1; extra: 2 | job:2 has to='ann'; the clean run left no such key",
+    );
+  });
+
+  test('from keys that expire during the sweep, but from a lost TTL', () => {
+    const expiring = (name: string, ms: number): DataKey => ({ ...text(name, 1), expiresAtMs: nowMs + ms });
+    const seed = expiring('seed', 20_000);
+    const clean = learn(data(seed, expiring('lock', 500), expiring('code', 90_000)), { start: data(seed) });
+    expect(tell(clean, { ...data(expiring('code', 120_000)), readAtMs: nowMs + 30_000 }, 'lose-reply')).toBe(
+      'equal',
+    );
+    expect(tell(clean, data(seed, text('code', 1)), 'lose-request')).toBe(
+      'absent | code has no TTL; the clean run left one',
+    );
+  });
+
+  test('from either clean run, whatever they have left', () => {
+    const value = fc.constantFrom(
+      '1',
+      '2',
+      'x',
+      uuid(1),
+      uuid(2),
+      '{"a":1}',
+      '{"b":[1,2]}',
+      '[]',
+      '1800000000',
+    );
+    const name = fc.constantFrom('k:1', 'k:2', 'k:x', 'k:y', 'z', uuid(1), uuid(3));
+    const key = fc
+      .tuple(name, fc.nat(2), value, value)
+      .map(([id, type, a, b]) => [text(id, a), hash(id, { [a]: b }), list(id, a, b)][type]!);
+    const run = fc
+      .tuple(
+        fc.array(fc.tuple(fc.nat(3), fc.option(value), value), { maxLength: 2 }),
+        fc.uniqueArray(key, { selector: (one) => one.name, maxLength: 3 }),
+      )
+      .map(([rows, keys]) => data(table('t', 'id a b', ...rows), ...keys));
+    fc.assert(
+      fc.property(run, run, (first, second) => {
+        const clean = learn(first, { second });
+        expect([first, second].map((one) => tell(clean, one, 'lose-request'))).toEqual(['equal', 'equal']);
+      }),
+      { numRuns: 300 },
+    );
+  });
+});
+
+describe('the verdict', () => {
+  test.for([
+    [80, 'lose-reply', 'twice'],
+    [100, 'lose-request', 'absent'],
+    [80, 'lose-request', 'twice'],
+    [100, 'lose-reply', 'absent'],
+    [95, 'lose-reply', 'differs'],
+  ] as const)('on a balance of %i in place of 90, from 100, after %s is %s', ([amount, effect, verdict]) => {
+    expect(tell(learn(balance(90), { start: balance(100) }), balance(amount), effect)).toBe(
+      `${verdict} | users id=1: balance is ${amount}; the clean run left 90`,
+    );
+  });
+
+  test('follows the commits where a second debit looks like a missing credit', () => {
+    const clean = learn(balance(110), { start: balance(100), made: 'debit credit credit' });
+    const judge = (made: string): string => clean.compare(balance(100), 'lose-reply', commits(made)).verdict;
+    expect(['debit debit credit credit', 'debit credit', 'debit credit credit'].map(judge)).toEqual([
+      'twice',
+      'absent',
+      'differs',
+    ]);
+  });
+
+  test('tells a repeated row from a missing and from a new one', () => {
+    const log = (...texts: string[]): Dataset =>
+      data(table('log', 'id text', ...texts.map((one, i) => [i + 1, one])));
+    const clean = learn(log('a', 'b'));
+    expect(tell(clean, log('a', 'a', 'b'), 'lose-reply')).toBe(
+      "twice | log has 3 rows; the clean run left 2; extra: id=2, text='a'",
+    );
+    expect(tell(clean, log('b'), 'lose-request')).toBe(
+      "absent | log has 1 row; the clean run left 2; missing: id=1, text='a'",
+    );
+    expect(tell(clean, log('a', 'b', '\u001B[2J'), 'lose-reply')).toMatch(/^differs .*'\\u001b\[2J'$/);
+  });
+
+  test('knows a second pop, a lost one, and a second append', () => {
+    const clean = learn(data(list('q', 'b', 'c')), { start: data(list('q', 'a', 'b', 'c')) });
+    expect(clean.compare(data(list('q', 'c')), 'lose-reply').verdict).toBe('twice');
+    expect(clean.compare(data(list('q', 'a', 'b', 'c')), 'lose-request').verdict).toBe('absent');
+    for (const [once, twice] of [
+      ['{a,b}', '{a,b,b}'],
+      ['ab', 'aab'],
+      ['["a"]', '["a","a"]'],
+    ])
+      expect(learn(data(text('k', once!))).compare(data(text('k', twice!)), 'lose-reply').verdict).toBe(
+        'twice',
+      );
+  });
+
+  test('does not take a count for a shifted id, or round a long number', () => {
+    const run = (n: number, body: string): Dataset => data(table('t', 'id paid body', [n, n, body]));
+    expect(
+      learn(run(1, '[9007199254740992]')).compare(run(2, '[9007199254740993]'), 'lose-reply').count,
+    ).toBe(2);
+  });
+
+  test('sees a timestamp that stays null, and forgives one that a retry sets', () => {
+    const at = (time: string | null): Dataset => data(table('t', 'id at', [1, time]));
+    expect(learn(at('2027-01-15 08:00:00')).compare(at(null), 'lose-request').verdict).toBe('absent');
+    expect(learn(at(null)).compare(at('2027-01-15 08:00:00'), 'lose-reply').verdict).toBe('equal');
+  });
+});
+
+test('ignores tables, columns, fields and keys, and names a name that matches nothing', () => {
+  const run = (n: number): Dataset =>
+    data(
+      table('audit.log', 'n', [n]),
+      table('jobs', 'tries body', [n, `{"a":{"b":${n}},"c":1}`]),
+      table('empty', 'x'),
+      text(`(db 1) try:${n}`, 1),
+    );
+  const clean = learn(run(1), {
+    ignore: ['log', '*.tries', 'public.jobs.body.a', 'try:*', 'empty.x', 'jbos'],
+  });
+  expect(tell(clean, run(2), 'lose-reply')).toBe('equal');
+  expect(clean.listUnmatched()).toEqual([
+    '--ignore jbos matches no table, column or key. Did you mean jobs?',
+  ]);
+});
+
+test('says when equal data prove nothing', () => {
+  const unread = { ...balance(90), unread: [{ name: 'bloom', reason: 'it has the type X' }] };
+  expect(learn(unread).doubts).toEqual(['replab could not read bloom: it has the type X.']);
+  expect(learn(unread, { ignore: ['bloom'] }).doubts).toEqual([]);
+  expect(learn(balance(90)).compare(unread, 'lose-reply').verdict).toBe('unknown');
+  expect(learn(balance(90), { start: balance(90) }).doubts[0]).toContain('leaves no change');
+  expect(learn(data(list('q', 'a')), { second: data(list('q', 'a', 'a')) }).doubts[0]).toContain(
+    'The size of q differs',
+  );
+});
