@@ -13,7 +13,8 @@ export interface PgTable extends TableShape {
 
 export const pgKeyTableName = 'replab_kv';
 
-const isOfUsers = "n.nspname !~ '^pg_' and n.nspname <> 'information_schema'";
+/** A condition on the schema `n`. */
+export const isOfUsers = "n.nspname !~ '^pg_' and n.nspname <> 'information_schema'";
 const relations = 'pg_class c join pg_namespace n on n.oid = c.relnamespace';
 
 /** An attached server may have replab's table in any schema. The search path must not choose, because it can differ. */

@@ -1,5 +1,6 @@
 import type { DataTable, StoredData } from '../../model/dataset.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
+import { isOfUsers } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { listOtherDatabases } from './contents.ts';
 import { inPgSnapshot } from './session-settings.ts';
@@ -13,12 +14,12 @@ const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, at
     select from pg_attrdef where adrelid = c.oid and adnum = attnum and strpos(pg_get_expr(adbin, adrelid), 'nextval(') > 0
   ) as serial
   from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
-  where c.oid >= 16384 and c.relkind in ('r', 'p') and c.relpersistence <> 't' and not c.relispartition
+  where ${isOfUsers} and c.relkind in ('r', 'p') and not c.relispartition
     and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
 type ColumnRow = Record<'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial', string>;
 
 const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target
-  from pg_constraint where conrelid >= 16384 and contype in ('p', 'f')`;
+  from pg_constraint where connamespace <> 'pg_catalog'::regnamespace and contype in ('p', 'f')`;
 type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target', string>;
 
 /** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
