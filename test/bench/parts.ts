@@ -19,6 +19,7 @@ import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { runCost } from './run.ts';
 import { stores } from './stores.ts';
+import { sweepCost } from './sweep.ts';
 import { tapCost } from './taps.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
@@ -35,6 +36,7 @@ export const parts = {
   baseline: baselineResets,
   engines: engineStarts,
   run: runCost,
+  sweep: sweepCost,
   stores,
   resp,
   writes,

@@ -64,9 +64,10 @@ export async function startCluster(
   const spec =
     (await configs?.addServerConfig(context, kind.engine, plain ?? kept!.spec, kept, options.config)) ??
     plain;
-  const makeBaseline = asksForBaseline(options)
-    ? await (await import('./make-baseline.ts')).planBaseline(context, options, kind, kept)
-    : null;
+  const makeBaseline =
+    asksForBaseline(options) || options.isResetOften === true
+      ? await (await import('./make-baseline.ts')).planBaseline(context, options, kind, kept)
+      : null;
   const launched = await launchCluster({
     root: context.root,
     name,

@@ -81,7 +81,10 @@ export const startOptions = {
   recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
 };
 
-export type StartValues = ValuesOf<typeof startOptions>;
+export type StartValues = ValuesOf<typeof startOptions> & {
+  /** Saves a baseline also without data. A server returns to that much faster than to a new disk. */
+  readonly isResetOften?: true;
+};
 
 function parseEngine(given: string): string {
   if (engineNames.includes(given)) return given;

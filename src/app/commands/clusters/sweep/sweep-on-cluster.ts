@@ -37,7 +37,7 @@ export async function sweepOnNewCluster(
   const cluster = nameNewCluster(outer, 'sweep');
   const context = { ...outer, cluster };
   checkSweep(context, cluster, options);
-  const started = await startInTime(context, cluster, options);
+  const started = await startInTime(context, cluster, { ...options, isResetOften: true });
   let leftUp = false;
   try {
     const beganMs = performance.now();

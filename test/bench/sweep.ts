@@ -1,0 +1,47 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { engines } from '../../src/engines/engines.ts';
+import type { Bench } from './cluster.ts';
+import { repeat, type Figure } from './measure.ts';
+
+const seedRows = 1000;
+const numbers = Array.from({ length: seedRows }, (_, i) => i);
+const seedSql = `create table orders (id integer primary key, item text);
+  insert into orders values ${numbers.map((n) => `(${n}, 'item ${n}')`).join()};`;
+const seedCommands = numbers.map((n) => `HSET order:${n} item "item ${n}"\n`).join('');
+
+/** It repeats a write that does no harm twice, so the sweep reads and compares the data after every run. */
+const program = 'for key in a b c; do replab put $key 1 --as-app || replab put $key 1 --as-app; done';
+
+type SweepTimes = { readonly tookMs: number } & Record<
+  'cleanRuns' | 'runs',
+  readonly { readonly program: { readonly tookMs: number } }[]
+>;
+
+/** The time of a sweep for each run, without the program, and without the start and the end of the cluster. */
+export async function sweepCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
+  const file = join(bench.env['XDG_STATE_HOME']!, 'seed');
+  for (const { name, title, database } of engines.filter(({ wire }) => wire !== undefined)) {
+    if ((await database?.find(process.env)) === null) {
+      console.error(`  no ${title} here: it is skipped`);
+      continue;
+    }
+    writeFileSync(file, name === 'redis' ? seedCommands : seedSql);
+    for (const init of [[], ['--init', file]])
+      figures.push({
+        name: `a run of \`sweep\`, ${title}, ${init.length === 0 ? 'empty' : `\`--init\` of ${seedRows} rows`}`,
+        unit: 'ms',
+        values: await repeat(runs, () => timeSweep(bench, ['--engine', name, ...init])),
+      });
+  }
+  return figures;
+}
+
+async function timeSweep(bench: Bench, flags: readonly string[]): Promise<number> {
+  const answer = await bench.replab('sweep', '--json', ...flags, '--', 'sh', '-c', program);
+  const { tookMs, cleanRuns, runs } = JSON.parse(answer) as SweepTimes;
+  const all = [...cleanRuns, ...runs];
+  // The first run needs no reset, and must not lower the figure.
+  return all.reduce((left, run) => left - run.program.tookMs, tookMs) / (all.length - 1);
+}
