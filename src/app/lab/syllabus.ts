@@ -76,7 +76,7 @@ export const courseParts: readonly CoursePart[] = [
     ],
   },
   { title: 'Concurrent writes', labs: ['concurrent-lww', 'happens-before', 'version-vectors', 'tombstones'] },
-  { title: 'Beyond the chapter', labs: ['consensus', 'clock-skew', 'chaos'] },
+  { title: 'Beyond the chapter', labs: ['consensus', 'clock-skew', 'chaos', 'lost-reply', 'lost-request'] },
 ];
 
 export const courseLabs: readonly string[] = courseParts.flatMap(({ labs }) => labs);

@@ -51,6 +51,7 @@ const needs: Readonly<Record<string, readonly string[]>> = {
   'version-vectors': ['happens-before'],
   consensus: ['split-brain'],
   'clock-skew': ['split-brain'],
+  'lost-request': ['lost-reply'],
 };
 
 test('no lab comes before one that it needs', () => {
