@@ -70,11 +70,20 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   }
 
   get writableLength(): number {
-    return this.isCutOff ? 0 : this.#server.writableLength + (this.#conversation?.backlogBytes ?? 0);
+    return this.isCutOff ? 0 : this.#server.writableLength + this.#backlogBytes;
+  }
+
+  /**
+   * Some clients send a whole pipeline before they read. Their unread answers stop the conversation, so both sides would wait
+   * for ever if the backlog had no more room then.
+   */
+  get #backlogBytes(): number {
+    const bytes = this.#conversation?.backlogBytes ?? 0;
+    return bytes > 0 && this.#server.isPaused() ? Math.max(0, bytes - this.#link.room().inFlight) : bytes;
   }
 
   get writableNeedDrain(): boolean {
-    const backlog = this.#conversation?.backlogBytes ?? 0;
+    const backlog = this.#backlogBytes;
     return (
       !this.isCutOff && (isBlocked(this.#server) || (backlog > 0 && backlog >= this.#link.room().waiting))
     );
@@ -98,10 +107,12 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
 
   pause(): void {
     this.#server.pause();
+    this.#flushSoon();
   }
 
   resume(): void {
     this.#server.resume();
+    this.#flushSoon();
   }
 
   toServer(bytes: Uint8Array): void {

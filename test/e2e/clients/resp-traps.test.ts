@@ -94,7 +94,8 @@ async function expectExactHits(shell: Shell, way: keyof Ways): Promise<void> {
 async function pipe(url: string, lines: readonly string[]): Promise<string> {
   const { hostname: host, port, password } = new URL(url);
   const socket = createConnection({ host, port: Number(port) });
-  socket.write([...(password ? [`AUTH ${password}`] : []), ...lines, 'QUIT\r\n'].join('\r\n'));
+  const all = [...(password ? [`AUTH ${password}`] : []), ...lines, 'QUIT\r\n'].join('\r\n');
+  await new Promise((resolve) => socket.write(all, resolve));
   return await text(socket);
 }
 
@@ -164,6 +165,16 @@ describe.skipIf(!(await isEngineInstalled('redis')))('traps on Redis', { timeout
     await shell.ok('wait', 'trapped');
     await shell.ok('heal');
     expect([await popped, await producer.llen('jobs')]).toEqual([false, 0]);
+  });
+
+  test('a client may send a long pipeline before it reads, as redis-py does', async () => {
+    const shell = await redis();
+    await shell.ok('trap', 'hang', '--match', 'never');
+    const replies = await pipe(
+      await readUrl(shell),
+      Array<string>(400).fill(`GETSET a ${'x'.repeat(50_000)}`),
+    );
+    expect(replies.split('$50000')).toHaveLength(400);
   });
 
   test('ioredis with its defaults counts twice, without an error', async () => {
