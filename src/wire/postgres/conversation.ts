@@ -101,7 +101,7 @@ export class PgConversation implements Conversation {
       this.#isAside = true;
       return this.#host.stepAside(packet.reason);
     }
-    this.#exchange = new PgExchange(this.#host, packet.parameters);
+    this.#exchange = new PgExchange(this.#host, packet.parameters, () => this.#wake(this.#exchange!));
     this.#host.toServer(rest.subarray(0, packet.size));
     this.fromClient(rest.subarray(packet.size));
   }
@@ -153,7 +153,10 @@ export class PgConversation implements Conversation {
       if (!clientTypes.includes(type)) return notPgProtocol;
       if (session.bytes > maxSessionBytes && type !== 'd' && type !== 'c' && type !== 'f')
         return 'a session has more than 64 MiB of prepared statements and open requests';
-      this.#isGathering = this.#host.wantsCommits && type in stepsByType && !session.requests.isCopying;
+      this.#isGathering =
+        this.#host.wantsCommits &&
+        (exchange.probe.takes(type) || type in stepsByType) &&
+        !session.requests.isCopying;
       frames.begin(type, this.#isGathering ? maxPgGathered : (keptByType[type] ?? 0));
     }
     this.#at = frames.read(chunk, from);
@@ -171,7 +174,10 @@ export class PgConversation implements Conversation {
     const message = frames.kept.take();
     if (this.#isGathering) {
       exchange.unsent = message;
-      this.#step(exchange, stepsByType[frames.type]!(exchange, message));
+      this.#step(
+        exchange,
+        stepsByType[frames.type]?.(exchange, message) ?? exchange.probe.passParseOrBind(message),
+      );
     } else if (frames.type !== 'd') session.noteRequest(frames.type, message, 'whole');
     return null;
   }

@@ -6,20 +6,10 @@ import { PgReplies } from './replies.ts';
 import type { PgRequest, PgView } from './requests.ts';
 import { PgSessionState } from './session.ts';
 import type { PgSql } from './statements.ts';
+import { PgReadProbe } from './reads/probe.ts';
 
 /** Work that waits for the server. It yields the condition on which it goes on. Meanwhile the client's next messages wait. */
 export type PgSteps<T = void> = Generator<() => boolean, T, void>;
-
-/** A check that looks at reads. */
-export interface PgProbe {
-  /** While this is true, a read in autocommit runs in a transaction that stays open for `inspect`, also at a standby. */
-  readonly isOn: boolean;
-  /**
-   * The client's statements so far have run without an error, their transaction is open, and the end of their answer is held.
-   * Returns the error of a question that has made the transaction fail.
-   */
-  inspect(): PgSteps<Uint8Array | null>;
-}
 
 /** A name of its own leaves the client's unnamed statement and portal alone. */
 export const hiddenPgName = 'replab proxy';
@@ -35,7 +25,9 @@ export class PgExchange {
   readonly session: PgSessionState;
   readonly replies: PgReplies;
   readonly toServer: PgOutbox;
-  probe: PgProbe | null = null;
+  readonly probe: PgReadProbe = new PgReadProbe(this);
+  /** Lets steps go on whose condition has become true without new bytes. */
+  readonly wake: () => void;
   /** The message of the client at which the steps work, until they send a part of it. */
   unsent: Uint8Array | null = null;
   /** A trap has taken the connection. */
@@ -43,7 +35,8 @@ export class PgExchange {
   readonly #toClient: PgOutbox;
   #pending: PendingCommit | null = null;
 
-  constructor(host: ConversationHost, startup: ReadonlyMap<string, string>) {
+  constructor(host: ConversationHost, startup: ReadonlyMap<string, string>, wake: () => void) {
+    this.wake = wake;
     this.host = host;
     this.toServer = new PgOutbox((bytes) => host.toServer(bytes));
     this.#toClient = new PgOutbox((bytes) => host.toClient(bytes));

@@ -1,6 +1,6 @@
 import type { PgExchange, PgSteps } from './exchange.ts';
 import { readPgName } from './messages.ts';
-import { askForPgCommit, describeOpaquePgCommit, inspectPgReads } from './question.ts';
+import { askForPgCommit, describeOpaquePgCommit } from './question.ts';
 
 /** An Execute commits only if its statement says so. */
 export function* passPgExecute(exchange: PgExchange, message: Uint8Array): PgSteps {
@@ -8,12 +8,11 @@ export function* passPgExecute(exchange: PgExchange, message: Uint8Array): PgSte
   const portal = session.portals.get(readPgName(message));
   const statement = portal?.sql?.statements[portal.index];
   const kind = statement?.kind;
-  const isWatched =
-    kind === 'commit' || kind === 'commit-prepared' || (kind === 'rollback' && exchange.probe?.isOn);
-  if (!isWatched) return void exchange.send(message);
+  if (yield* exchange.probe.passExecute(portal, message)) return;
+  if (kind !== 'commit' && kind !== 'commit-prepared') return void exchange.send(message);
   yield* exchange.awaitReady();
   exchange.replies.hold('results');
-  if (!(yield* exchange.drain()) || !(yield* inspectPgReads(exchange))) return void exchange.send(message);
+  if (!(yield* exchange.drain())) return void exchange.send(message);
   let commit = kind === 'commit' ? yield* askForPgCommit(exchange) : null;
   if (kind === 'commit-prepared' && session.status === 'I')
     commit = describeOpaquePgCommit(exchange, statement!);
@@ -26,7 +25,7 @@ export function* passPgSync(exchange: PgExchange, message: Uint8Array): PgSteps 
   const { session } = exchange;
   yield* exchange.awaitReady();
   exchange.replies.hold('results');
-  const isOpen = (yield* exchange.drain()) && (yield* inspectPgReads(exchange));
+  const isOpen = yield* exchange.drain();
   // The server would ignore this Sync, and the client sends another one after the rows.
   if (session.requests.isCopying) return;
   const commit = isOpen && session.status === 'I' ? yield* askForPgCommit(exchange) : null;

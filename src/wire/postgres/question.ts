@@ -14,7 +14,7 @@ const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(),
   and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')`;
 
 /** Objects of users have ids from 16384, and 2613 is `pg_largeobject`. */
-const askForTables = (modes: string): string => `select distinct n.nspname, c.relname
+export const askForPgTables = (modes: string): string => `select distinct n.nspname, c.relname
   from pg_catalog.pg_lock_status() l
   join pg_catalog.pg_class c on c.oid ${is} l.relation
   join pg_catalog.pg_namespace n on n.oid ${is} c.relnamespace
@@ -25,12 +25,9 @@ const askForTables = (modes: string): string => `select distinct n.nspname, c.re
 
 const queryCanceled = '57014';
 
-/** Lets the probe look. False: its question has failed, and the client has the error. */
-export function* inspectPgReads({ probe, session, replies }: PgExchange): PgSteps<boolean> {
-  if (!probe?.isOn || session.status === 'E' || !session.transaction?.touchesData) return true;
-  const error = yield* probe.inspect();
-  if (error !== null) replies.show(error);
-  return error === null;
+/** Reads the answer to `askForPgTables`. */
+export function namePgTables(rows: readonly (readonly (string | null)[])[]): string[] {
+  return rows.map(([schema, name]) => escapeControls(schema === 'public' ? `${name}` : `${schema}.${name}`));
 }
 
 /**
@@ -46,11 +43,9 @@ export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | '
   let tables: string[] = [];
   if (id !== null && seesLocks === 't') {
     const modes = transaction.hasTruncated ? 'RowExclusiveLock,AccessExclusiveLock' : 'RowExclusiveLock';
-    const { error, rows } = yield* exchange.ask(askForTables(modes));
+    const { error, rows } = yield* exchange.ask(askForPgTables(modes));
     if (error !== null) return showFailure(exchange, error);
-    tables = rows.map(([schema, name]) =>
-      escapeControls(schema === 'public' ? `${name}` : `${schema}.${name}`),
-    );
+    tables = namePgTables(rows);
   }
   const isOpaque = (status === 'I' && transaction.hasProcedure) || (id !== null && seesLocks !== 't');
   if (tables.length === 0 && !isOpaque) return null;

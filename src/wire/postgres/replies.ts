@@ -20,7 +20,7 @@ export class PgReplies {
   readonly #session: PgSessionState;
   readonly #out: PgOutbox;
   #route: 'pass' | 'gather' | 'drop' = 'pass';
-  #holding: 'no' | 'results' | 'all' = 'no';
+  #holding: 'no' | 'results' | 'outcome' | 'all' = 'no';
   readonly #held = new PgBuffer();
   #holdsNotice = false;
   #overflows = false;
@@ -33,8 +33,8 @@ export class PgReplies {
     this.#out = out;
   }
 
-  /** Holds replies until `release`. With `results`, a notice takes them along, as it does at the server. */
-  hold(what: 'results' | 'all'): void {
+  /** Holds replies until `release`. With `results`, a notice takes them along, as it does at the server. `outcome` also holds an error. */
+  hold(what: 'results' | 'outcome' | 'all'): void {
     this.#holding = what;
   }
 
@@ -119,7 +119,8 @@ export class PgReplies {
     if (type === 'C' && request?.view === 'commit') this.showUncommitted();
     if (this.#holding !== 'no' && request?.view !== 'hidden') {
       this.#holdsNotice ||= type === 'N';
-      if (type === 'G' || type === 'E' || (type === 'N' && this.#holding === 'results')) this.#passHeld();
+      const isUrgent = type === 'E' ? this.#holding !== 'outcome' : type === 'N' && this.#holding !== 'all';
+      if (type === 'G' || isUrgent) this.#passHeld();
     }
     this.isLost = !this.#session.noteReply(type, message);
   }

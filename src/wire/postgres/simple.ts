@@ -1,6 +1,6 @@
 import { hiddenPgName, type PgExchange, type PgSteps } from './exchange.ts';
 import { buildPgMessage, pgHeaderBytes, readPgField, spellPgBytes } from './messages.ts';
-import { askForPgCommit, describeOpaquePgCommit, inspectPgReads } from './question.ts';
+import { askForPgCommit, describeOpaquePgCommit } from './question.ts';
 import type { PgRequest, PgView } from './requests.ts';
 import { PgSql, type PgStatement } from './statements.ts';
 import { mayPgWrite } from './transaction.ts';
@@ -29,7 +29,8 @@ export function* passPgQuery(exchange: PgExchange, message: Uint8Array): PgSteps
   if (obstacle !== null) exchange.host.noteUnread(obstacle);
   const isMalformed = pgHeaderBytes + sql.bytes.length + 1 !== message.length;
   if (obstacle !== null || isMalformed || !needsLook(exchange, statements)) return void sendWhole();
-  if (isSplit && !(yield* hasValidSyntax(exchange, sql))) return void sendWhole();
+  const runsInParts = isSplit || (statements.length > 1 && exchange.probe.isOn);
+  if (runsInParts && !(yield* hasValidSyntax(exchange, sql))) return void sendWhole();
   const first = statements[0]!;
   if (statements.length === 1 && session.status === 'I' && /^(?:procedure|commit-prepared)$/.test(first.kind))
     return void (yield* exchange.commit(describeOpaquePgCommit(exchange, first), () =>
@@ -48,7 +49,7 @@ export function* passPgCall(exchange: PgExchange, message: Uint8Array): PgSteps 
   yield* exchange.awaitReady();
   if (!(yield* exchange.drain()) || exchange.session.status !== 'I') return void exchange.send(message);
   exchange.replies.hold('results');
-  yield* runWrapped(exchange, (view) => exchange.send(message, view));
+  yield* runWrapped(exchange, (view) => exchange.finish(exchange.send(message, view)));
   showReady(exchange);
 }
 
@@ -77,7 +78,7 @@ function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): st
 function needsLook({ session, probe }: PgExchange, statements: readonly PgStatement[]): boolean {
   const { status, transaction, wasStandby } = session;
   const working = statements.filter(({ kind }) => /^(?:data|procedure|commit-prepared)$/.test(kind));
-  if (probe?.isOn && working.length > 0) return true;
+  if (probe.isOn && statements.some((one) => probe.watches(one))) return true;
   if (status !== 'I' && !statements.some(endsTransaction)) return false;
   if (transaction?.touchesData) return true;
   return working.some((one) => !wasStandby || one.kind !== 'data' || mayPgWrite(one));
@@ -140,24 +141,35 @@ function* runStretch(
     const cannotCommit =
       end?.kind === 'rollback' || end?.chains || body.some(({ kind }) => kind === 'savepoint');
     if (cannotCommit) return (yield* run(end === undefined ? body : [...body, end])).error === null;
-    if (!(yield* runWrapped(exchange, cut(body)))) return false;
-  } else if (body.length > 0) {
-    if ((yield* run(body)).error !== null) return false;
-    if (!(yield* inspectPgReads(exchange))) {
-      yield* exchange.finish(exchange.sendSync());
-      return false;
-    }
-  }
+    if (!(yield* runWrapped(exchange, (view) => runBody(exchange, body, cut, view)))) return false;
+  } else if (body.length > 0 && (yield* runBody(exchange, body, cut, 'part')).error !== null) return false;
   if (end === undefined) return true;
   const commit = end.kind === 'commit' ? yield* askForPgCommit(exchange) : null;
   return yield* commit === 'failed' ? rollBack(exchange) : exchange.commit(commit, () => run([end]));
 }
 
+/** The probe of reads needs the statements one by one. */
+function* runBody(
+  exchange: PgExchange,
+  body: readonly PgStatement[],
+  cut: (part: readonly PgStatement[]) => SendPart,
+  view: PgView,
+): PgSteps<PgRequest> {
+  if (!exchange.probe.isOn) return yield* exchange.finish(cut(body)(view));
+  for (let at = 0; ; at += 1) {
+    const [statement, isLast] = [body[at]!, at === body.length - 1];
+    const request = yield* exchange.probe.runStatement(statement, () =>
+      cut([statement])(isLast ? view : 'part'),
+    );
+    if (isLast || request.error !== null) return request;
+  }
+}
+
 /** Runs a request of autocommit between a hidden BEGIN and COMMIT. */
-function* runWrapped(exchange: PgExchange, send: SendPart): PgSteps<boolean> {
+function* runWrapped(exchange: PgExchange, run: (view: PgView) => PgSteps<PgRequest>): PgSteps<boolean> {
   exchange.sendOwn('begin');
   exchange.sendSync();
-  const { error } = yield* exchange.finish(send('uncommitted'));
+  const { error } = yield* run('uncommitted');
   if (error !== null) return yield* rollBack(exchange);
   if (exchange.session.status === 'I') {
     // A late cancel request has hit the BEGIN.
@@ -165,7 +177,7 @@ function* runWrapped(exchange: PgExchange, send: SendPart): PgSteps<boolean> {
     exchange.replies.showUncommitted();
     return true;
   }
-  const commit = (yield* inspectPgReads(exchange)) ? yield* askForPgCommit(exchange) : 'failed';
+  const commit = yield* askForPgCommit(exchange);
   if (commit !== 'failed' && (yield* exchange.commit(commit, () => exchange.run('commit', 'commit'))))
     return true;
   return yield* rollBack(exchange);

@@ -1,7 +1,8 @@
 import type { Commit } from '../../model/commit.ts';
 
 /** A larger answer is not compared. */
-export const mostAnswerBytes = 16 << 20;
+export const mostAnswerBytes = 4 << 20;
+export const answerTooLong = 'its answer has more than 4 MiB';
 
 /** The transactions that a replica lacked just before a read. */
 export interface ReplayPoint {
@@ -31,8 +32,10 @@ export interface SuspectRead {
   readonly settings: readonly (readonly [string, string])[];
   /** The messages that run the one statement. */
   readonly request: Uint8Array;
-  /** The replica's rows in the form of the protocol; null if the read failed there. */
-  readonly rows: readonly Uint8Array[] | null;
+  /** The replica's replies. */
+  readonly answer: Uint8Array;
+  /** Null unless the read failed at the replica. */
+  readonly errorCode: string | null;
 }
 
 /** The result of the repeat at the leader. `tables`: those that the statement read there. */

@@ -1,0 +1,254 @@
+import {
+  answerTooLong,
+  mostAnswerBytes,
+  type ReadMoment,
+  type ReadWatch,
+  type ReplicaRead,
+} from '../../reads/read.ts';
+import { PgBuffer } from '../buffers.ts';
+import type { PgExchange, PgSteps } from '../exchange.ts';
+import { pgHeaderBytes, readPgField, readPgName, spellPgBytes } from '../messages.ts';
+import type { PgNamed } from '../names.ts';
+import { askForPgTables, namePgTables } from '../question.ts';
+import type { PgRequest } from '../requests.ts';
+import { PgSql, type PgStatement } from '../statements.ts';
+import {
+  askForPgCustomSettings,
+  pgStandbyQuestion,
+  readPgCustomSettings,
+  readPgStandbyFacts,
+  type PgStandbyFacts,
+} from './questions.ts';
+import {
+  buildPgRepeat,
+  findPgDoubt,
+  findPgRepeatObstacle,
+  namePgRead,
+  readsNoPgTable,
+  usesPgCursor,
+} from './repeatable.ts';
+
+interface OpenRead {
+  readonly watch: ReadWatch;
+  readonly statement: PgStatement;
+  readonly facts: PgStandbyFacts;
+  readonly moment: ReadMoment;
+  /** Its portal has already given rows. */
+  hasRun: boolean;
+}
+
+const reading = /^(?:select|with|values|table|\(|execute|declare|fetch|call)$/;
+/** A table, column, function, type, schema or right that the replica may not have yet. */
+const schemaErrors = /^(?:42P01|42703|42883|42704|3F000|42501)$/;
+/** Old rows can cause these, as with `SELECT INTO STRICT` or a division by a count. */
+const dataErrors = /^(?:21|22|P0)/;
+const mostCursors = 1000;
+
+/** Looks at each read of a session at a standby while the check for stale reads is on. README.md has the rules. */
+export class PgReadProbe {
+  readonly #exchange: PgExchange;
+  readonly #portals = new WeakMap<PgNamed, OpenRead>();
+  /** Their DECLARE stands for each FETCH. */
+  readonly #cursors = new Set<string>();
+  #last: OpenRead | null = null;
+  #isOff = false;
+  /** The replies to the request that the probe has sent. */
+  #answer: PgBuffer | null = null;
+  /** A question that has failed, and with it the client's statement. */
+  #failed: PgRequest | null = null;
+
+  constructor(exchange: PgExchange) {
+    this.#exchange = exchange;
+  }
+
+  /** Version 13 does not report its role, so the first question finds it out. */
+  get isOn(): boolean {
+    const { host, session } = this.#exchange;
+    return host.reads !== undefined && !this.#isOff && session.reported.get('in_hot_standby') !== 'off';
+  }
+
+  /** Call this before each message of the client. True: give it to `passParseOrBind`. */
+  takes(type: string): boolean {
+    const { isOn } = this;
+    if (isOn) this.#exchange.replies.listener ??= this.#noteReply.bind(this);
+    return isOn && (type === 'P' || type === 'B');
+  }
+
+  /** Whether the statement is a read that works the same between hidden questions. */
+  watches(statement: PgStatement | undefined): statement is PgStatement {
+    if (statement === undefined || !this.#isRead(statement)) return false;
+    const isInBlock = this.#exchange.session.status !== 'I';
+    return (
+      statement.kind === 'data' || isInBlock || /^declare .* with hold /i.test(statement.wording.pattern)
+    );
+  }
+
+  /** Runs one statement of a Query. The result has an error if the client has got one. */
+  *runStatement(statement: PgStatement, send: () => PgRequest): PgSteps<PgRequest> {
+    this.#failed = null;
+    const read = this.watches(statement) ? yield* this.#open(statement, 'run') : null;
+    if (read === null) return this.#failed ?? (yield* this.#exchange.finish(send()));
+    const request = yield* this.#follow(read, send);
+    return this.#failed ?? request;
+  }
+
+  /** A read can fail at its Parse, and takes its snapshot at its Bind. */
+  *passParseOrBind(message: Uint8Array): PgSteps {
+    const exchange = this.#exchange;
+    const { session } = exchange;
+    const second = message.indexOf(0, pgHeaderBytes) + 1;
+    const named =
+      message[0] === 'P'.charCodeAt(0)
+        ? { sql: new PgSql(message, second, session.lexing), index: 0 }
+        : session.statements.get(readPgName(message, second));
+    const statement = named?.sql?.statements[named.index];
+    const canAsk = yield* exchange.drain();
+    const read = canAsk && this.watches(statement) ? yield* this.#open(statement, 'ask') : null;
+    if (read === null) exchange.send(message);
+    else this.#portals.set(yield* this.#follow(read, () => exchange.send(message)), read);
+  }
+
+  /** False if the portal is no read; the caller then sends the message. */
+  *passExecute(portal: PgNamed | undefined, message: Uint8Array): PgSteps<boolean> {
+    const read = portal && this.#portals.get(portal);
+    if (read === undefined || !(yield* this.#exchange.drain())) return false;
+    yield* this.#follow(read, () => this.#exchange.send(message), message.slice(-4));
+    return true;
+  }
+
+  /** Gets the replies to the client's requests. A read that has passed without questions must not count as right. */
+  #noteReply(request: PgRequest, type: string, bytes: Uint8Array, isEnd: boolean): void {
+    if (this.#answer !== null) {
+      if (this.#answer.length <= mostAnswerBytes) this.#answer.add(bytes);
+      return;
+    }
+    const { host, session } = this.#exchange;
+    if (
+      !isEnd ||
+      (type !== 'C' && type !== 's') ||
+      !(session.wasStandby || this.#last !== null) ||
+      !this.isOn
+    )
+      return;
+    const statement = request.sql?.statements[request.index];
+    if (statement === undefined) return host.noteUnread('a client reads a cursor that has no statement');
+    const isPrepared = statement.words[0] === 'prepare' && request.sql!.message[0] === 'Q'.charCodeAt(0);
+    if (!this.#isRead(statement) && !(isPrepared && request.type === 'E')) return;
+    const name = namePgRead(statement, session.lexing.encoding);
+    const repeat =
+      findPgRepeatObstacle(statement, name) ?? 'replab could not ask about it in its transaction';
+    const tables = readsNoPgTable(statement, name) ? [] : null;
+    host.reads?.judge({ name, moment: null, tables, error: null, repeat, doubt: null }, () => {});
+  }
+
+  #isRead({ words, wording, bytes }: PgStatement): boolean {
+    // A repeat of any other COPY would write a file, or run a program.
+    if (words[0] === 'copy')
+      return /\bto\s+stdout\b/i.test(
+        wording.text.endsWith('…') ? spellPgBytes(bytes.subarray(-200)) : wording.pattern,
+      );
+    if (words[0] === 'fetch') return !this.#cursors.has(wording.text.split(' ').at(-1)!.toLowerCase());
+    return reading.test(words[0]!);
+  }
+
+  /** This asks before the read, because the standby may replay a commit while the read runs. */
+  *#open(statement: PgStatement, way: 'ask' | 'run'): PgSteps<OpenRead | null> {
+    const { host, session } = this.#exchange;
+    const watch = host.reads;
+    if (watch === undefined || session.status === 'E') return null;
+    const acknowledged = watch.countAcknowledged();
+    const rows = yield* this.#ask(pgStandbyQuestion, way);
+    const facts = rows && readPgStandbyFacts(rows);
+    this.#isOff ||= rows !== null && facts === null;
+    if (facts === null) return null;
+    // A later commit would be invisible to this transaction at the leader too.
+    const isShared =
+      facts.sharedSnapshot !== null && facts.sharedSnapshot === this.#last?.facts.sharedSnapshot;
+    const moment = isShared
+      ? this.#last!.moment
+      : { acknowledged, database: session.database, replay: facts.replay };
+    if (this.#cursors.size >= mostCursors) this.#cursors.clear();
+    if (statement.words[0] === 'declare') this.#cursors.add((statement.words[1] ?? '').toLowerCase());
+    return (this.#last = { watch, statement, facts, moment, hasRun: false });
+  }
+
+  /** Sends a request of the read, and holds the end of its answer until the verdict. */
+  *#follow(read: OpenRead, send: () => PgRequest, limit?: Uint8Array): PgSteps<PgRequest> {
+    const exchange = this.#exchange;
+    const answer = (this.#answer = new PgBuffer());
+    exchange.replies.hold('outcome');
+    const request = yield* exchange.finish(send());
+    this.#answer = null;
+    const described = yield* this.#describe(read, request, answer.take(), limit);
+    let isJudged = false;
+    const resume = (): void => {
+      isJudged = true;
+      exchange.wake();
+    };
+    if (described !== null && read.watch.judge(described, resume)) yield () => isJudged;
+    exchange.replies.hold('results');
+    return request;
+  }
+
+  /** Null if there is nothing to judge. */
+  *#describe(
+    read: OpenRead,
+    request: PgRequest,
+    answer: Uint8Array,
+    limit: Uint8Array | undefined,
+  ): PgSteps<ReplicaRead | null> {
+    const { watch, statement, facts, moment, hasRun } = read;
+    const { session } = this.#exchange;
+    const errorCode = request.error && readPgField(request.error, 'C');
+    const isLate = watch.isLate(moment);
+    const counts =
+      errorCode === null
+        ? 'QE'.includes(request.type)
+        : schemaErrors.test(errorCode) || (isLate && dataErrors.test(errorCode));
+    if (!counts) return null;
+    read.hasRun = true;
+    const name = namePgRead(statement, session.lexing.encoding);
+    let tables: readonly string[] | null = readsNoPgTable(statement, name) ? [] : null;
+    let { settings } = facts;
+    const hasLocks = errorCode === null && (request.type === 'E' || session.status === 'T');
+    if (tables === null && isLate && facts.seesLocks && hasLocks) {
+      const way = request.type === 'Q' ? 'run' : 'ask';
+      const locked = yield* this.#ask(askForPgTables('AccessShareLock'), way);
+      const custom = locked && (yield* this.#ask(askForPgCustomSettings(name.text), way));
+      if (locked === null || custom === null) return null;
+      tables = namePgTables(locked);
+      settings = [...readPgCustomSettings(custom), ...settings];
+    }
+    const obstacle = hasRun
+      ? usesPgCursor
+      : answer.length > mostAnswerBytes
+        ? answerTooLong
+        : findPgRepeatObstacle(statement, name);
+    const messages = obstacle ?? buildPgRepeat(request, limit);
+    return {
+      name,
+      moment,
+      tables,
+      error: request.error && readPgField(request.error, 'M'),
+      repeat:
+        typeof messages === 'string'
+          ? messages
+          : { database: moment.database, settings, request: messages, answer, errorCode },
+      doubt: findPgDoubt(name),
+    };
+  }
+
+  /** Null: the question has failed, as when the client's cancel request hits it. The client then has the error. */
+  *#ask(sql: string, way: 'ask' | 'run'): PgSteps<PgRequest['rows'] | null> {
+    const exchange = this.#exchange;
+    const request = yield* exchange[way](sql);
+    if (request.error === null) return request.rows;
+    this.#failed = request;
+    exchange.replies.show(request.error);
+    if (!/^(?:57014|40001|55P03)$/.test(readPgField(request.error, 'C') ?? '')) {
+      this.#isOff = true;
+      exchange.host.noteUnread('a replica refused a question about a read');
+    }
+    return null;
+  }
+}

@@ -1,0 +1,66 @@
+import type { ReplayPoint, SuspectRead } from '../../reads/read.ts';
+import { decodePgText } from '../messages.ts';
+
+type Rows = readonly (readonly (string | null)[])[];
+
+/** The state of a session at a standby, just before a read. */
+export interface PgStandbyFacts {
+  readonly replay: ReplayPoint;
+  /** The same for all statements that share a snapshot; null if each takes its own. */
+  readonly sharedSnapshot: string | null;
+  readonly seesLocks: boolean;
+  readonly settings: SuspectRead['settings'];
+}
+
+/** Each name has its schema, because the client's `search_path` may put its own objects first. */
+const op = (sign: string): string => `operator(pg_catalog.${sign})`;
+/** The client's encoding may lack the characters of a value. */
+const inHex = (text: string): string => `pg_catalog.encode(pg_catalog.convert_to(${text}, 'UTF8'), 'hex')`;
+const edge = (which: string): string =>
+  `pg_catalog.pg_snapshot_${which}(pg_catalog.pg_current_snapshot())::pg_catalog.text::pg_catalog.int8`;
+
+/** The snapshot of a standby does not list the running transactions, so this asks for each. */
+const factsAsJson = `pg_catalog.json_build_object(
+  'replay', pg_catalog.json_build_object('next', ${edge('xmax')}, 'open', array(
+    select id from pg_catalog.generate_series(${edge('xmin')}, ${edge('xmax')} ${op('-')} 1) id
+    where pg_catalog.pg_xact_status(id::pg_catalog.text::pg_catalog.xid8) ${op('=')} 'in progress')),
+  'sharedSnapshot', case when pg_catalog.current_setting('transaction_isolation') ${op('=')} 'repeatable read'
+    then pg_catalog.concat(extract(epoch from pg_catalog.now()), ' ', pg_catalog.pg_current_snapshot()) end,
+  'seesLocks', pg_catalog.has_function_privilege('pg_catalog.pg_lock_status()', 'execute')
+    and pg_catalog.has_table_privilege('pg_catalog.pg_class', 'select')
+    and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')
+    and pg_catalog.has_table_privilege('pg_catalog.pg_proc', 'select'),
+  'settings', array(
+    select pg_catalog.json_build_array(name, setting) from pg_catalog.pg_show_all_settings()
+    where context ${op('=')} 'user' and (source ${op('<>')} all ('{default,override}') or name ${op('=')} 'client_encoding')
+    union all select pg_catalog.json_build_array('session_authorization', session_user)
+    union all select pg_catalog.json_build_array('role', pg_catalog.current_setting('role'))))::pg_catalog.text`;
+
+export const pgStandbyQuestion = `select ${inHex(factsAsJson)} where pg_catalog.pg_is_in_recovery()`;
+
+/** Null if the server is no standby. */
+export function readPgStandbyFacts([row]: Rows): PgStandbyFacts | null {
+  return row === undefined ? null : (JSON.parse(decodeHex(row[0]!)) as PgStandbyFacts);
+}
+
+const customName = String.raw`current_setting\s*\(\s*'(\w+\.[\w.]+)'`;
+
+/** The server lists no setting such as `app.tenant`. Their names are in the statement, its views, or a function. */
+export function askForPgCustomSettings(statement: string): string {
+  const calls = statement.match(new RegExp(customName, 'gi')) ?? [];
+  return `select distinct name[1], ${inHex('pg_catalog.current_setting(name[1], true)')} from (
+      select $$${calls.join(' ')}$$::pg_catalog.text
+      union all select pg_catalog.pg_get_viewdef(relation) from pg_catalog.pg_lock_status()
+        where pid ${op('=')} pg_catalog.pg_backend_pid() and relation ${op('>=')} '16384'
+      union all select case when prosrc ${op('=')} '' then pg_catalog.pg_get_functiondef(oid) else prosrc end
+        from pg_catalog.pg_proc where oid ${op('>=')} '16384'
+    ) texts (body), pg_catalog.regexp_matches(body, $$${customName}$$, 'gi') name`;
+}
+
+export function readPgCustomSettings(rows: Rows): SuspectRead['settings'] {
+  return rows.flatMap(([name, value]) => (value === null ? [] : [[name!, decodeHex(value!)] as const]));
+}
+
+function decodeHex(hex: string): string {
+  return decodePgText(Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16)));
+}

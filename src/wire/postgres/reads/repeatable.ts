@@ -1,0 +1,75 @@
+/** Decides from its text whether the leader can repeat a read, and builds the messages for that. */
+import type { ReadName } from '../../reads/read.ts';
+import { PgBuffer } from '../buffers.ts';
+import { buildPgMessage, decodePgText, pgHeaderBytes, readPgInt } from '../messages.ts';
+import type { PgRequest } from '../requests.ts';
+import type { PgStatement } from '../statements.ts';
+import { mayPgWrite } from '../transaction.ts';
+
+export const usesPgCursor = 'it reads through a cursor';
+
+const obstacles: Readonly<Record<string, string>> = {
+  declare: usesPgCursor,
+  fetch: usesPgCursor,
+  execute: 'it runs a statement of PREPARE',
+  prepare: 'it runs a statement of PREPARE',
+  call: 'it calls a procedure',
+};
+
+/** A read-only transaction does not stop these. */
+const actingCall =
+  /\b(?:dblink\w*|lo_export|pg_(?:(?:terminate|cancel)_backend|promote|reload_conf|stat_\w*reset\w*|\w*replication_slot(?:_advance)?|logical_\w+|switch_wal|create_restore_point))"?\s*\(/i;
+const ofServer =
+  /\b(?:pg_is_in_recovery|pg_last_\w+|inet_(?:server|client)_port|pg_backend_pid|pg_postmaster_start_time|pg_stat_\w+)\b/i;
+const byChance = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btablesample\b/i;
+
+export function namePgRead({ wording, bytes }: PgStatement, encoding: string): ReadName {
+  return { statement: wording.text, pattern: wording.pattern, text: decodePgText(bytes, encoding) };
+}
+
+/** Such as `select pg_sleep(1)`. The locks cannot tell, because a transaction keeps those of its earlier statements. */
+export function readsNoPgTable(statement: PgStatement, { text }: ReadName): boolean {
+  return statement.words[0] === 'select' && !/\b(?:from|table)\b/i.test(text) && !mayPgWrite(statement);
+}
+
+export function findPgRepeatObstacle({ words }: PgStatement, { text }: ReadName): string | null {
+  return (
+    obstacles[words[0]!] ??
+    (actingCall.test(text) ? 'it calls a function that could change the leader' : null)
+  );
+}
+
+/** See `ReplicaRead.doubt`. */
+export function findPgDoubt({ text }: ReadName): string | null {
+  if (ofServer.test(text)) return 'its answer depends on the server that gives it';
+  return byChance.test(text) ? 'it chooses rows at random' : null;
+}
+
+/**
+ * The messages that repeat `request` without names, or a reason. Even a Query becomes a Parse, which takes only one
+ * statement: so no text can end the read-only transaction around it. `limit` is the field of the client's Execute.
+ */
+export function buildPgRepeat(
+  { type, sql, bind }: PgRequest,
+  limit: Uint8Array | undefined,
+): Uint8Array | string {
+  if ([sql!.message, bind].some((one) => one !== null && readPgInt(one, 1) + 1 !== one.length))
+    return 'it is too long';
+  const messages = new PgBuffer();
+  messages.add(
+    type === 'Q'
+      ? buildPgMessage('P', '', sql!.bytes, 3)
+      : buildPgMessage('P', '', skipNames(sql!.message, 1)),
+  );
+  if (type === 'P') return messages.take();
+  messages.add(buildPgMessage('B', '', '', bind === null ? 6 : skipNames(bind, 2)));
+  messages.add(buildPgMessage('D', 'P'));
+  if (type !== 'B') messages.add(buildPgMessage('E', '', limit ?? 4));
+  return messages.take();
+}
+
+function skipNames(message: Uint8Array, names: number): Uint8Array {
+  let at = pgHeaderBytes;
+  for (let left = names; left > 0; left -= 1) at = message.indexOf(0, at) + 1;
+  return message.subarray(at);
+}
