@@ -5,6 +5,7 @@ import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { finishOpening, useAndClose } from '../../cluster/servers/closing.ts';
+import { PgRawRequest } from './raw-request.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */
 export interface PgResult {
@@ -88,7 +89,17 @@ export class PgConnection {
     return this.#submit(new ByteRequest(sql, rows));
   }
 
-  #submit(request: TextRequest): Promise<PgAnswer> {
+  /** Sends messages of the extended protocol and a Sync. The answer is null if it has more than `mostBytes`. */
+  async sendMessages(
+    messages: Uint8Array,
+    mostBytes: number,
+  ): Promise<Pick<PgAnswer, 'error'> & Pick<PgRawRequest, 'answer'>> {
+    const request = new PgRawRequest(messages, mostBytes);
+    const { error } = await this.#submit(request);
+    return { error, answer: request.answer };
+  }
+
+  #submit(request: TextRequest | PgRawRequest): Promise<PgAnswer> {
     return this.#requests.run(async () => {
       const notices: PgNotice[] = [];
       this.#notices = notices;

@@ -55,6 +55,7 @@ export const pgLeaderMode: ServerMode = {
       ? null
       : `PostgreSQL ${installation.version} cannot ${lack}; that needs version ${needed} or newer.`;
   },
+  repeatsReads: (options) => options['log'] !== 'logical',
   omitsSchema: (options) => options['log'] === 'logical',
   loadRecipe: async (options) =>
     options['log'] === 'logical'

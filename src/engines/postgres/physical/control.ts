@@ -24,6 +24,8 @@ import { within } from '../../../cluster/servers/server-prober.ts';
 import { readDatabaseFacts } from './tail/fork-catalog.ts';
 import { readWalTail } from './tail/wal-tail.ts';
 import { fitStandbySlots } from './slots.ts';
+import type { Repeated, SuspectRead } from '../../../wire/reads/read.ts';
+import { PgReadRepeater } from './read-repeater.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -37,6 +39,7 @@ export class PhysicalControl implements LeaderControl {
   readonly #view: ServerView;
   readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
   readonly #probe: PhysicalProbe;
+  readonly #repeater: PgReadRepeater;
   #started: ServerNode | null = null;
   #source: NodeId | null = null;
   #hold: 'read-only' | 'closed' | null = null;
@@ -52,6 +55,7 @@ export class PhysicalControl implements LeaderControl {
     this.#view = view;
     this.#lines = { probe: new PgLine(endpoint), digest: new PgLine(endpoint), steps: new PgLine(endpoint) };
     this.#probe = new PhysicalProbe(view, this.#lines.probe);
+    this.#repeater = new PgReadRepeater(endpoint);
     this.baseline = {
       prepareCopy: () => preparePgCopy(this.#lines.steps),
       inPlace: createTemplateReset(this.#lines.steps, view.endpoint.database!),
@@ -117,7 +121,12 @@ export class PhysicalControl implements LeaderControl {
     return { read: () => readWalTail(this.#node, last, fork, facts), waitsForFollowers: true };
   }
 
+  repeatRead(read: SuspectRead): Promise<Repeated> {
+    return this.#repeater.repeat(read);
+  }
+
   close(): void {
+    this.#repeater.close();
     for (const line of Object.values(this.#lines)) line.close();
   }
 
