@@ -3,6 +3,7 @@ import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { startOptions } from './up-options.ts';
+import { checkOptions } from './run/check-options.ts';
 
 const runOptions = {
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
@@ -18,12 +19,13 @@ export const runProgramCommand = defineCommand({
   notes: [
     "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS), REPLICA_URL and the variables of the engine's own client. It can call `replab kill @leader` and every other command, because REPLAB_CLUSTER names its cluster.",
     'replab ends with the exit code of the command, and says on standard error what the program went through. With --json, that is the last line of standard output.',
+    'With --check stale-reads, it exits 1 if a read at a replica missed an earlier write of the program, and 2 if it cannot decide that: see `replab help stale-reads`.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the variables, the signals and replab.yaml.',
   ],
   args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
   takesModeOptions: true,
   readsOptionsFile: true,
-  options: withModeFlags({ ...startOptions, ...runOptions }),
+  options: withModeFlags({ ...startOptions, ...runOptions, ...checkOptions }),
   examples: [
     { run: 'replab run -- printenv REDIS_URL', does: 'run a program on three built-in nodes' },
     {

@@ -6,7 +6,7 @@ import {
   toReplabError,
   type ReplabError,
 } from '../../../../cluster/control/errors/errors.ts';
-import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
+import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import type { PageRun } from '../../../page/page-data.ts';
@@ -28,8 +28,13 @@ import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
 import type { Snapshot } from '../../../../model/snapshot.ts';
+import type { ReadReport } from '../../../../model/read-report.ts';
+import type { CheckValues } from './check-options.ts';
+import { describeReads } from './read-report-text.ts';
+import { judgeReads } from './read-verdict.ts';
+import { requireCheckable, startCheck } from './start-check.ts';
 
-type RunValues = ProgramValues;
+type RunValues = ProgramValues & CheckValues;
 
 interface Ended {
   readonly exit: number;
@@ -39,6 +44,8 @@ interface Ended {
 
 interface Review {
   readonly summary: ProgramSummary | null;
+  /** Only with `--check stale-reads`. Null if the cluster could not give it. */
+  readonly staleReads?: ReadReport | null;
   readonly report: string | null;
   /** Sentences about the parts that are missing. */
   readonly problems: readonly string[];
@@ -52,33 +59,60 @@ export async function runOnNewCluster(
   options: RunValues,
 ): Promise<DocumentResult> {
   await checkProgram(outer, 'run', command[0]!, options);
+  requireCheckable(outer, options);
   const cluster = nameNewCluster(outer, 'run');
   const context = { ...outer, cluster };
   const started = await startInTime(context, cluster, options);
   let leftUp = false;
   try {
+    await startCheck(context, started, options);
     const { before, ...ended } = await runUntilEnd(context, command, options);
     context.logLine(cluster);
     const heading = { title: `${basename(command[0]!)} on ${nameNodes(started)}`, verdict: judgeEnd(ended) };
-    const { unwritten, ...review } = await reviewRun(context, before, options.report, heading);
-    leftUp = ended.exit !== 0 && options['leave-up'] && (await started.release());
-    const json = { schema: 'replab.run/1', cluster, command, ...ended, ...review, leftUp };
+    const { unwritten, ...review } = await reviewRun(context, before, options, heading);
+    const checked = review.staleReads === undefined ? exitCodes.ok : judgeReads(review.staleReads).exit;
+    const exit = chooseExit(ended, checked, unwritten);
+    leftUp =
+      (ended.exit !== 0 || checked === exitCodes.violated) &&
+      options['leave-up'] &&
+      (await started.release());
+    const json = {
+      schema: 'replab.run/1',
+      cluster,
+      command,
+      ...ended,
+      commandExit: ended.exit,
+      ...review,
+      leftUp,
+    };
     return {
       kind: 'document',
       json,
       text: () => '',
-      ...(unwritten !== null && ended.exit === 0
-        ? { exit: exitCodeOf(unwritten) }
-        : { programExit: ended.exit }),
+      ...(exit === null ? { programExit: ended.exit } : { exit }),
       // --quiet must hide neither the cause of an exit code, nor a cluster that is still up.
       closing: (style, isQuiet) =>
-        isQuiet && !ended.timedOut && unwritten === null && !leftUp ? '' : describeEnd(started, json, style),
+        isQuiet && !ended.timedOut && unwritten === null && exit === null && !leftUp
+          ? ''
+          : describeEnd(started, json, style),
       ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
     };
   } finally {
     if (leftUp) started.client.close();
     else await endStarted(context, started);
   }
+}
+
+/** Null: that of the command. A timeout or a signal says more than a finding, because the run is not complete. */
+function chooseExit(
+  { exit, timedOut }: Ended,
+  checked: ExitCode,
+  unwritten: ReplabError | null,
+): ExitCode | null {
+  if (checked === exitCodes.violated && !timedOut && exit <= 128) return checked;
+  if (exit !== 0) return null;
+  if (unwritten !== null) return exitCodeOf(unwritten);
+  return checked === exitCodes.ok ? null : checked;
 }
 
 async function runUntilEnd(
@@ -112,7 +146,7 @@ async function runUntilEnd(
 async function reviewRun(
   context: Context,
   before: Snapshot,
-  file: string | null,
+  { report: file, check }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
   const problems: string[] = [];
@@ -130,16 +164,43 @@ async function reviewRun(
       return null;
     },
   );
-  if (file === null) return { summary, problems, report: null, unwritten: null };
+  const stopCheck = (): Promise<ReadReport | null> =>
+    withCluster(context, (cluster) => cluster.request('reads-stop', {})).catch((error: unknown) => {
+      addProblem('replab cannot say which reads were stale.', error);
+      return null;
+    });
+  const found = { summary, problems, ...(check === 'stale-reads' && { staleReads: await stopCheck() }) };
+  if (file === null) return { ...found, report: null, unwritten: null };
   try {
+    const lines = describeFindings(found, plain, true);
     await writePage(context, 'run', file, {
       ...heading,
-      ...(summary && { summary: describeRun(summary, plain, true) }),
+      ...(found.staleReads !== undefined && { verdict: addReadVerdict(heading.verdict!, found.staleReads) }),
+      ...(lines.length > 0 && { summary: lines.join('\n') }),
     });
-    return { summary, problems, report: resolve(file), unwritten: null };
+    return { ...found, report: resolve(file), unwritten: null };
   } catch (error) {
-    return { summary, problems, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
+    return { ...found, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
   }
+}
+
+function addReadVerdict(end: NonNullable<PageRun['verdict']>, reads: ReadReport | null): PageRun['verdict'] {
+  const { text, tone } = judgeReads(reads);
+  return {
+    text: `${end.text}; ${text}`,
+    tone: end.tone === 'bad' ? 'bad' : tone === 'caution' ? 'warn' : tone,
+  };
+}
+
+function describeFindings(
+  { summary, staleReads }: Pick<Review, 'summary' | 'staleReads'>,
+  style: Style,
+  isForPage = false,
+): readonly string[] {
+  return [
+    ...(summary === null ? [] : [describeRun(summary, style, isForPage)]),
+    ...(staleReads === undefined ? [] : describeReads(staleReads, summary?.faults.length !== 0, style)),
+  ];
 }
 
 function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly tone: 'good' | 'bad' } {
@@ -157,7 +218,7 @@ function describeEnd(
   const { text, tone } = judgeEnd(run);
   return [
     `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${nameNodes(started)}`,
-    ...(run.summary === null ? [] : [describeRun(run.summary, style)]),
+    ...describeFindings(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
     ...(run.leftUp ? [style.caution(`The cluster ${started.spec.name} is still up.`)] : []),
