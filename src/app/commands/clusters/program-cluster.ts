@@ -1,4 +1,4 @@
-/** What `run` and `sweep` share: a cluster that exists only for a program of the user. */
+/** `run` and `sweep` both start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
@@ -88,6 +88,6 @@ export async function writePage(
   await writeReportFile(command, file, [{ ...run, ...head, timelines }], null);
 }
 
-export function nameNodes({ spec, kind }: StartedCluster): string {
+export function countStartedNodes({ spec, kind }: StartedCluster): string {
   return count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
 }

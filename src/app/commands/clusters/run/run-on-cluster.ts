@@ -17,7 +17,7 @@ import { buildProgramEnv } from '../program-env.ts';
 import {
   checkProgram,
   nameNewCluster,
-  nameNodes,
+  countStartedNodes,
   startInTime,
   writePage,
   type ProgramValues,
@@ -68,7 +68,7 @@ export async function runOnNewCluster(
     await startCheck(context, started, options);
     const { before, ...ended } = await runUntilEnd(context, command, options);
     context.logLine(cluster);
-    const heading = { title: `${basename(command[0]!)} on ${nameNodes(started)}`, verdict: judgeEnd(ended) };
+    const heading = { title: `${basename(command[0]!)} on ${countStartedNodes(started)}`, verdict: judgeEnd(ended) };
     const { unwritten, ...review } = await reviewRun(context, before, options, heading);
     const checked = review.staleReads === undefined ? exitCodes.ok : judgeReads(review.staleReads).exit;
     const exit = chooseExit(ended, checked, unwritten);
@@ -217,7 +217,7 @@ function describeEnd(
 ): string {
   const { text, tone } = judgeEnd(run);
   return [
-    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${nameNodes(started)}`,
+    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${countStartedNodes(started)}`,
     ...describeFindings(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),

@@ -12,15 +12,15 @@ import {
   type ProgramSetting,
 } from './captured-run.ts';
 import type { Target } from './plan.ts';
-import type { Judgement, SweepResult } from './result.ts';
+import type { RunJudgement, SweepResult } from './result.ts';
 
 /** The time to read all data once. */
 const readMs = 300_000;
 
 export interface Judge {
   /** Call this after each clean run. */
-  learn(list: CommitList): Promise<Pick<Judgement, 'verify'>>;
-  judge(target: Target, list: CommitList): Promise<Judgement>;
+  learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
+  judge(target: Target, list: CommitList): Promise<RunJudgement>;
   /** Adds what the judge did not see. Call this after the last run. */
   addLimits(result: SweepResult): void;
 }

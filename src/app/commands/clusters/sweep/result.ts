@@ -3,7 +3,7 @@ import type { LeftOut } from '../../../../verify/datasets/clean-runs.ts';
 import type { CapturedRun } from './captured-run.ts';
 import type { Plan, Target } from './plan.ts';
 
-/** What a run with a trap can show, in the order of the report. `open` keeps a sweep from saying that it found nothing. */
+/** The results of a run with a trap, in the order of the report. `open` keeps a sweep from saying that it found nothing. */
 export const verdicts = {
   twice: { weight: 'finding', label: 'written twice' },
   absent: { weight: 'finding', label: 'write absent' },
@@ -16,7 +16,7 @@ export const verdicts = {
   passed: { weight: 'passed', label: 'passed' },
 } as const;
 
-export interface Judgement {
+export interface RunJudgement {
   readonly verdict: keyof typeof verdicts;
   readonly details: readonly string[];
   /** The number of differences beyond `details`. */
@@ -25,7 +25,7 @@ export interface Judgement {
   readonly verify?: CapturedRun;
 }
 
-export interface TrappedRun extends Judgement {
+export interface TrappedRun extends RunJudgement {
   readonly target: Target;
   /** The commit that the trap hit; if it did not fire, the one that it waited for. */
   readonly statement: string;
@@ -52,7 +52,7 @@ export interface SweepResult {
   readonly warnings: string[];
 }
 
-export function isFinding({ verdict }: Judgement): boolean {
+export function isFinding({ verdict }: RunJudgement): boolean {
   return verdicts[verdict].weight === 'finding';
 }
 
@@ -63,7 +63,7 @@ export function findCleanFailure({ cleanRuns }: SweepResult): CapturedRun | unde
 
 /** Why these runs do not show that the program is right. */
 export function listRunDoubts(runs: readonly TrappedRun[]): readonly string[] {
-  const having = (verdict: Judgement['verdict']): readonly TrappedRun[] =>
+  const having = (verdict: RunJudgement['verdict']): readonly TrappedRun[] =>
     runs.filter((run) => run.verdict === verdict);
   const keyOf = ({ target }: TrappedRun): string => `${target.trap.effect} ${target.group}`;
   // A loop that polls has fewer commits in some runs. It is enough that the trap hit another one of them.

@@ -17,7 +17,13 @@ import type { Context, DocumentResult } from '../../command.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
 import { replaceUserFile } from '../../status/user-file.ts';
 import { plain } from '../../style.ts';
-import { checkProgram, nameNewCluster, nameNodes, startInTime, writePage } from '../program-cluster.ts';
+import {
+  checkProgram,
+  nameNewCluster,
+  countStartedNodes,
+  startInTime,
+  writePage,
+} from '../program-cluster.ts';
 import { buildProgramEnv } from '../program-env.ts';
 import { endStarted } from '../start-cluster.ts';
 import { formatAgain } from './again-line.ts';
@@ -44,7 +50,7 @@ export async function sweepOnNewCluster(
     const { result, interrupted } = await sweepUntilSignal(context, command, options);
     const report: SweepReport = {
       ...result,
-      title: `${basename(command[0]!)} on ${nameNodes(started)}`,
+      title: `${basename(command[0]!)} on ${countStartedNodes(started)}`,
       seed: context.chance.seed,
       tookMs: Math.round(performance.now() - beganMs),
       again: (target) => formatAgain(context, command, target, result.orderVaries),

@@ -108,10 +108,14 @@ export function listDetails(
   ];
 }
 
-/** A program without a retry fails in the same way at each commit, and its output would bury the findings. */
+/** A program without a retry fails alike at each commit, apart from durations. Its output would bury the findings. */
 function joinEqualFailures(runs: readonly TrappedRun[]): readonly (readonly TrappedRun[])[] {
   const keyOf = (run: TrappedRun): unknown =>
-    run.verdict === 'failed' ? [run.program.exit, ...excerptRun(run)].join('\n') : run;
+    run.verdict === 'failed'
+      ? `${run.program.exit} ${excerptRun(run)
+          .join('\n')
+          .replaceAll(/[\d.]+ ?m?s\b/g, '')}`
+      : run;
   return [
     ...Map.groupBy(
       runs.filter(({ verdict }) => verdict !== 'passed'),

@@ -12,7 +12,7 @@ import {
 import type { Judge } from './judges.ts';
 import type { SweepValues } from './options.ts';
 import { countMatches, planSweep, type Plan, type Target } from './plan.ts';
-import { isFinding, listRunDoubts, type Judgement, type SweepResult, type TrappedRun } from './result.ts';
+import { isFinding, listRunDoubts, type RunJudgement, type SweepResult, type TrappedRun } from './result.ts';
 import { nameRun } from './sweep-text.ts';
 
 interface SweepParts {
@@ -127,7 +127,7 @@ export class Sweeper {
     return { target, statement, tables, program: run.program, ...(await this.#judgeRun(target, run, trap)) };
   }
 
-  async #judgeRun(target: Target, run: ListedRun, trap: TrapView | undefined): Promise<Judgement> {
+  async #judgeRun(target: Target, run: ListedRun, trap: TrapView | undefined): Promise<RunJudgement> {
     const { judge, options } = this.#parts;
     const { program, commits } = run;
     const end = `the program ${describeEnd(program)}`;
