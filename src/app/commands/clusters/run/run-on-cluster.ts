@@ -68,7 +68,10 @@ export async function runOnNewCluster(
     await startCheck(context, started, options);
     const { before, ...ended } = await runUntilEnd(context, command, options);
     context.logLine(cluster);
-    const heading = { title: `${basename(command[0]!)} on ${countStartedNodes(started)}`, verdict: judgeEnd(ended) };
+    const heading = {
+      title: `${basename(command[0]!)} on ${countStartedNodes(started)}`,
+      verdict: judgeEnd(ended),
+    };
     const { unwritten, ...review } = await reviewRun(context, before, options, heading);
     const checked = review.staleReads === undefined ? exitCodes.ok : judgeReads(review.staleReads).exit;
     const exit = chooseExit(ended, checked, unwritten);

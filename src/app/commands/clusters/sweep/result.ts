@@ -56,9 +56,12 @@ export function isFinding({ verdict }: RunJudgement): boolean {
   return verdicts[verdict].weight === 'finding';
 }
 
-/** The program or `--verify`, if it has failed without a trap. */
+/** The program or `--verify`, if it has failed without a trap. A program without a commit may say why, too. */
 export function findCleanFailure({ cleanRuns }: SweepResult): CapturedRun | undefined {
-  return cleanRuns.map(({ program, verify }) => verify ?? program).find(({ exit }) => exit !== 0);
+  const idle = cleanRuns.find(({ commits }) => commits === 0);
+  return (
+    idle?.program ?? cleanRuns.map(({ program, verify }) => verify ?? program).find(({ exit }) => exit !== 0)
+  );
 }
 
 /** Why these runs do not show that the program is right. */

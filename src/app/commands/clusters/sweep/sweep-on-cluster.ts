@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { readRecord } from '../../../../cluster/control/cluster-record.ts';
 import {
   exitCodeOf,
+  hasErrorCode,
   ReplabError,
   summarizeError,
   toReplabError,
@@ -128,6 +129,8 @@ async function sweepUntilSignal(
   } catch (error) {
     outer.signal.throwIfAborted();
     if (signal.aborted) result.doubts.add('A signal interrupted the sweep.');
+    else if (hasErrorCode(error, 'supervisor-gone'))
+      result.doubts.add('The cluster went down during the sweep.');
     else if (error instanceof ReplabError && result.runs.length > 0)
       result.doubts.add(`The sweep ended early. ${summarizeError(error)}`);
     else throw error;
