@@ -18,6 +18,8 @@ const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8
 const keptByType: Readonly<Record<string, number>> = { Q: 65_536, P: 2 ** 20, B: 65_536, E: 128, C: 128 };
 const clientTypes = 'PBDESQCHFdcfpX';
 const maxSessionBytes = 64 * 2 ** 20;
+/** A longer pipeline waits. Its replies overflow the server's buffer, so they come without a Flush. */
+const maxOpenRequests = 20_000;
 const noEncryption = Uint8Array.of('N'.charCodeAt(0));
 
 /** Finds the commits on a connection to PostgreSQL. README.md has the rules. */
@@ -41,7 +43,10 @@ export class PgConversation implements Conversation {
   }
 
   get backlogBytes(): number {
-    return this.#isOver || this.#chunk === null ? 0 : this.#chunk.length - this.#at + this.#later.length;
+    if (this.#isOver || this.#exchange === null) return 0;
+    const { count, bytes, isCopying } = this.#exchange.session.requests;
+    const unread = this.#chunk === null ? 0 : this.#chunk.length - this.#at + this.#later.length;
+    return unread + (count > maxOpenRequests && !isCopying ? bytes : 0);
   }
 
   get isBusy(): boolean {

@@ -73,6 +73,8 @@ export class PgExchange {
   *ask(sql: string): PgSteps<PgRequest> {
     const request = this.sendOwn(sql);
     yield* this.drain();
+    // A cancel request can also hit the Close behind it.
+    request.error ??= this.session.requests.skipsAfter;
     return request;
   }
 

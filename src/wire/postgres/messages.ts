@@ -76,6 +76,11 @@ export function readPgField(message: Uint8Array, code: string): string | null {
   return at === null ? null : decodePgText(slicePgText(message, at));
 }
 
+/** The error comes from a cancel request, or from `statement_timeout`. */
+export function isPgCancel(error: Uint8Array): boolean {
+  return readPgField(error, 'C') === '57014';
+}
+
 /** Moves the position that an error or a notice names in the text of the query. */
 export function shiftPgPosition(message: Uint8Array, characters: number): Uint8Array {
   const at = findField(message, 'P');

@@ -10,9 +10,9 @@ export interface PgNamed {
   readonly isDone: boolean;
 }
 
-/** An estimate of the memory that an entry or a request takes. */
-export function measurePgNamed({ sql, index, bind }: PgNamed): number {
-  return 256 + (bind?.length ?? (index === 0 ? sql?.message.length : 0) ?? 0);
+/** An estimate of the memory that an entry keeps in use. */
+function measure({ sql, bind }: PgNamed): number {
+  return 256 + (bind?.length ?? 0) + (sql?.message.length ?? 0);
 }
 
 /** The server ignores the rest of a name. */
@@ -30,7 +30,7 @@ export class PgNames {
   /** Without an entry, it removes the name. */
   set(name: string, entry?: PgNamed): void {
     const old = this.get(name);
-    this.bytes += (entry ? measurePgNamed(entry) : 0) - (old ? measurePgNamed(old) : 0);
+    this.bytes += (entry ? measure(entry) : 0) - (old ? measure(old) : 0);
     if (entry === undefined) this.#entries.delete(name.slice(0, maxName));
     else this.#entries.set(name.slice(0, maxName), entry);
   }

@@ -1,7 +1,7 @@
 import { escapeControls } from '../../lib/controls.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { PgExchange, PgSteps } from './exchange.ts';
-import { readPgField } from './messages.ts';
+import { isPgCancel } from './messages.ts';
 import type { PgStatement } from './statements.ts';
 
 /** The client's `search_path` may put its own functions and operators before those of the system. */
@@ -22,8 +22,6 @@ export const askForPgTables = (modes: string): string => `select distinct n.nspn
   and c.relkind ${is} any ('{r,p,f}') and c.relpersistence ${is} any ('{p,u}')
   and (c.oid operator(pg_catalog.>=) '16384' or c.oid ${is} '2613')
   order by 1, 2 limit 200`;
-
-const queryCanceled = '57014';
 
 /** Reads the answer to `askForPgTables`. */
 export function namePgTables(rows: readonly (readonly (string | null)[])[]): string[] {
@@ -73,7 +71,6 @@ export function describeOpaquePgCommit({ session }: PgExchange, { wording }: PgS
 
 function showFailure({ replies, host }: PgExchange, error: Uint8Array): 'failed' {
   replies.show(error);
-  if (readPgField(error, 'C') !== queryCanceled)
-    host.noteUnread('the server refused to say whether a transaction wrote');
+  if (!isPgCancel(error)) host.noteUnread('the server refused to say whether a transaction wrote');
   return 'failed';
 }

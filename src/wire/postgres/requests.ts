@@ -1,4 +1,3 @@
-import { measurePgNamed } from './names.ts';
 import type { PgSql } from './statements.ts';
 
 /**
@@ -53,6 +52,8 @@ interface Link {
 
 /** The requests that the server has not answered yet. */
 export class PgRequests {
+  count = 0;
+  /** An estimate of their memory. */
   bytes = 0;
   /** The number of ReadyForQuery messages to come. */
   readyCount = 0;
@@ -74,10 +75,12 @@ export class PgRequests {
       : this.isCopying && request.type === 'S';
     if (request.endsCopy) this.isCopying = false;
     if (isIgnored || this.skipsAfter !== null) return refuse(request, this.skipsAfter);
-    const link = { request, bytes: request.type === 'E' ? 256 : measurePgNamed(request), next: null };
+    const own = request.type === 'E' ? null : (request.bind ?? request.sql?.message);
+    const link = { request, bytes: 256 + (own?.length ?? 0), next: null };
     if (this.#first === null) this.#first = link;
     else this.#last!.next = link;
     this.#last = link;
+    this.count += 1;
     this.bytes += link.bytes;
     if (request.endsReady) this.readyCount += 1;
   }
@@ -112,6 +115,7 @@ export class PgRequests {
     if (before === null) this.#first = next;
     else before.next = next;
     if (next === null) this.#last = before;
+    this.count -= 1;
     this.bytes -= bytes;
     if (request.endsReady) this.readyCount -= 1;
     request.isDone = true;

@@ -136,7 +136,8 @@ export class PgSessionState {
     if (tag === 'BEGIN' || tag === 'START TRANSACTION') this.status = 'T';
     else if (tag === 'COMMIT' || tag === 'ROLLBACK' || tag === 'PREPARE TRANSACTION') {
       const statement = sql?.statements[index];
-      const goesOn = statement?.kind === 'savepoint';
+      // The end of a long text is unknown, and a needless question is better than a missed commit.
+      const goesOn = statement === undefined ? tag === 'ROLLBACK' : statement.kind === 'savepoint';
       this.status = goesOn || statement?.chains ? 'T' : 'I';
       if (!goesOn) this.transaction = null;
     } else if (tag !== 'COMMIT PREPARED') {

@@ -1,5 +1,5 @@
 import { hiddenPgName, type PgExchange, type PgSteps } from './exchange.ts';
-import { buildPgMessage, pgHeaderBytes, readPgField, spellPgBytes } from './messages.ts';
+import { buildPgMessage, isPgCancel, pgHeaderBytes, readPgField, spellPgBytes } from './messages.ts';
 import { askForPgCommit, describeOpaquePgCommit } from './question.ts';
 import type { PgRequest, PgView } from './requests.ts';
 import { PgSql, type PgStatement } from './statements.ts';
@@ -97,7 +97,10 @@ function* hasValidSyntax(exchange: PgExchange, sql: PgSql): PgSteps<boolean> {
     yield* exchange.finish(
       exchange.send(buildPgMessage('Q', `rollback to ${savepoint}; release ${savepoint}`), 'hidden'),
     );
-  return parse.error !== null && readPgField(parse.error, 'R') === 'exec_parse_message';
+  if (parse.error !== null && !isPgCancel(parse.error))
+    return readPgField(parse.error, 'R') === 'exec_parse_message';
+  exchange.host.noteUnread('the proxy could not split a query into its statements');
+  return false;
 }
 
 function listStretches(statements: readonly PgStatement[]): Stretch[] {
@@ -185,9 +188,12 @@ function* runWrapped(exchange: PgExchange, run: (view: PgView) => PgSteps<PgRequ
 
 function* rollBack(exchange: PgExchange): PgSteps<false> {
   exchange.sendSync();
-  if (exchange.session.status !== 'I') exchange.sendOwn('rollback');
-  else exchange.sendCloses();
-  yield* exchange.finish(exchange.sendSync());
+  // A cancel request can hit the ROLLBACK too.
+  do {
+    if (exchange.session.status === 'I') exchange.sendCloses();
+    else exchange.sendOwn('rollback');
+    yield* exchange.finish(exchange.sendSync());
+  } while (exchange.session.status !== 'I');
   return false;
 }
 

@@ -24,7 +24,7 @@ export function wordPgStatement(sql: string, hasEscapes: boolean, isCut: boolean
     const shown = escapeControls(open.replaceAll(/\s+/g, ' '));
     text += shown;
     if (text.length > maxLength) break;
-    const isConstant = /^(?:null|true|false|-)$/i.test(token) && /^[(,=[]$/.test(previous);
+    const isConstant = /^(?:null|true|false)$/i.test(token) && /^[(,=[]$/.test(previous);
     // Comments often hold the id of a request.
     pattern += isText || isConstant || /^(?:\d|--|\/\*)/.test(token) ? '*' : shown;
     if (isSpace) continue;
@@ -40,9 +40,10 @@ export function wordPgStatement(sql: string, hasEscapes: boolean, isCut: boolean
   return { text: `${start}…`, pattern: foldLists(`${stable}*`) };
 }
 
-/** The number of values in a list, and of equal rows, is not part of a pattern. */
+/** The sign of a value, the length of a list and the number of rows are not part of a pattern. */
 function foldLists(pattern: string): string {
   return pattern
+    .replaceAll(/(?<![\w)"\]])-\*/g, '*')
     .replaceAll(/\*(?:[ ,]*\*)+/g, '*')
     .replaceAll(/\(\*\)(?: ?, ?\(\*\))+/g, '(*)')
     .trim()

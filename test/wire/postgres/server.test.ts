@@ -29,9 +29,9 @@ async function open(talk?: Talk, first = startup()) {
       const replies = listMessages(Buffer.concat(received).subarray(seen));
       if (!talk?.hasFired && replies.filter((one) => one[0] === awaited[0]).length < awaited.length) continue;
       seen += replies.reduce((sum, one) => sum + one.length + 4, 0);
-      // A notification names the process that has sent it. The server has the warning about a COMMIT without a
-      // transaction in two lines of its source.
-      return replies.map((one) => one.replace(/^A[^]{4}/, 'A').replace(/L\d+(?=.REndTransactionBlock)/, ''));
+      // A notification names the process that has sent it. The server reports a missing transaction block
+      // from several lines of its source.
+      return replies.map((one) => one.replace(/^A[^]{4}/, 'A').replace(/(C25P01.*Fxact\.c).*/, '$1'));
     }
   };
   await say(first);
