@@ -41,6 +41,7 @@ export function gatherEvidence(
         isPromised,
       })),
     ),
+    firedTraps: recording.events.filter(({ name }) => name === 'trap-fired'),
     countedLosses: snapshots
       .map(({ tMs }, i) => ({ atMs: tMs, more: lost[i]! - (lost[i - 1] ?? 0) }))
       .filter(({ more }) => more > 0),

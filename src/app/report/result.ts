@@ -1,6 +1,8 @@
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { joinWithAnd, beginSentence } from '../../lib/text.ts';
+import { describeEvent } from '../../model/event-sentences/describe-event.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { isSiblings } from '../../verify/history/value.ts';
 import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
@@ -38,6 +40,7 @@ export interface RunEvidence {
   }[];
   /** The moments at which the supervisor counted more lost writes. It also knows those of other clients. */
   readonly countedLosses: readonly { readonly atMs: number; readonly more: number }[];
+  readonly firedTraps: readonly ClusterEvent[];
   /** The committed changes of all clients that failovers have dropped. */
   readonly drops?: readonly { readonly atMs: number; readonly count: number; readonly isExact: boolean }[];
 }
@@ -84,6 +87,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
     ...worst,
     tellDoubts(part) ?? (hadTrouble ? tellSafety(part) : null),
     failures ?? tellSplitBrains(part),
+    failures === null ? tellFiredTraps(part) : null,
     tellMessages(part, 'overtaking', 'warn'),
     tellConflict(part) ?? tellOverwritten(part),
     isRepairFirst ? tellMessages(part, 'read repair', 'good') : null,
@@ -107,8 +111,15 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     outages: whole.outages.filter(overlaps),
     violations: whole.violations.filter(({ atMs }) => has(atMs)),
     drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
+    firedTraps: whole.firedTraps.filter(({ tMs }) => has(tMs)),
     countedLosses: whole.countedLosses.filter(({ atMs }) => has(atMs)),
   };
+}
+
+/** The operations of a user's program are not recorded, so only the trap tells of the one that it hit. */
+function tellFiredTraps({ firedTraps: [first, ...more] }: RunEvidence): News {
+  if (first === undefined) return null;
+  return ['warn', `${describeEvent(first)}${more.length === 0 ? '' : `, and ${more.length} more fired`}`];
 }
 
 function isTyped({ historyName }: TimedOperation): boolean {

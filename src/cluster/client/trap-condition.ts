@@ -8,6 +8,7 @@ export const trapCondition: ConditionRow = {
   describe: ({ faults }) =>
     faults
       .flatMap(({ id, trap }) => (trap === undefined ? [] : `${id} ${describeTrapState(trap)}`))
+      .concat('trapped')
       .join('\n'),
   remedy: ({ cluster }) => advise('faults', cluster),
 };

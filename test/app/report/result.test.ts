@@ -264,3 +264,17 @@ test.each([
   );
   expect([result.text, counts.areLostWritesComplete]).toEqual([expect.stringMatching(text), isKnown]);
 });
+
+test("a trap that hit a user's program is the news, and its band ends there", async () => {
+  const fired = { id: 'f1', effect: 'lose-reply', statement: 'select pay($1)' };
+  const { result, faults } = await tell(
+    'single-leader',
+    ['al write x 1 n1'],
+    [
+      [2000, null, 'trap', { id: 'f1', text: 'trap lose-reply' }],
+      [3000, 'n1', 'trap-fired', fired],
+    ],
+  );
+  expect(result).toEqual({ tone: 'warn', text: "The trap f1 dropped n1's reply to select pay($1)." });
+  expect(faults).toMatchObject([{ fromMs: 2000, toMs: 3000 }]);
+});
