@@ -19,7 +19,7 @@ export class RequestJudge {
   readonly #request: RequestScanner;
   readonly #session: RespSession;
   readonly #scripts: ScriptNames;
-  /** What the server has said about commands that are not in the table, such as those of modules. */
+  /** The server's answers about commands that are not in the table, such as those of modules. */
   readonly #learned = new Map<string, CommandKind>();
   #isFirst = true;
   /** The last command applies to the next one, so no question may come between them. */

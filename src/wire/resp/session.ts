@@ -4,11 +4,11 @@ import type { PendingCommit } from '../conversation.ts';
 import type { ReplyScanner } from './reply-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
 import { describeWrite, type WriteCommand } from './statement.ts';
-import { Subscriptions } from './subscriptions.ts';
+import { RespSubscriptions } from './subscriptions.ts';
 
 const mostStatements = 100;
 
-/** What the next replies of the server answer. */
+/** A command whose reply is still to come. */
 export type Awaited =
   /** Commands in a row whose replies say nothing that matters. */
   | { readonly type: 'plain'; count: number }
@@ -16,13 +16,13 @@ export type Awaited =
   | { readonly type: 'blocking-pop'; readonly command: WriteCommand }
   /** The proxy's own `COMMAND INFO`. */
   | { readonly type: 'question'; readonly name: string }
-  | { readonly type: 'multi'; readonly transaction: Transaction }
+  | { readonly type: 'multi'; readonly transaction: MultiBlock }
   | { readonly type: 'select'; readonly database: string }
   /** The server confirms each name by itself. `names` is 0 for all that the connection has. */
   | { readonly type: 'subscription'; readonly verb: string; names: number }
   | { readonly type: 'endless-read' | 'monitor' | 'reset' };
 
-export interface Transaction {
+export interface MultiBlock {
   readonly writes: WriteCommand[];
   /** `asked`: the server may still refuse MULTI. `doomed`: it has refused a command, and so it will refuse EXEC. */
   state: 'asked' | 'open' | 'doomed';
@@ -31,13 +31,13 @@ export interface Transaction {
 /** The state of a connection at the server, and the commands that it has not answered yet. */
 export class RespSession {
   /** The transaction to which the client's next command belongs. */
-  transaction: Transaction | null = null;
+  transaction: MultiBlock | null = null;
   readonly #scripts: ScriptNames;
   readonly #awaited = new Fifo<Awaited>();
   #last: Awaited | undefined;
   #blocking = 0;
   #database = '0';
-  #subscriptions = new Subscriptions();
+  #subscriptions = new RespSubscriptions();
   #isMonitor = false;
 
   constructor(scripts: ScriptNames) {
@@ -76,7 +76,7 @@ export class RespSession {
     else this.expect({ type: 'plain', count: 1 });
   }
 
-  /** Adds a write to the open transaction. Of a long one, only the first writes are kept. */
+  /** Adds a write to the open transaction. A long one keeps only its first writes. */
   queue(command: WriteCommand): void {
     const { writes } = this.transaction!;
     if (writes.length < mostStatements) writes.push(command);
@@ -139,7 +139,7 @@ export class RespSession {
     else if (awaited.type === 'reset') {
       this.#database = '0';
       this.#isMonitor = false;
-      this.#subscriptions = new Subscriptions();
+      this.#subscriptions = new RespSubscriptions();
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { ReplyScanner } from './reply-scanner.ts';
 
 /** Follows the subscriptions of a connection, to tell messages from replies. */
-export class Subscriptions {
+export class RespSubscriptions {
   readonly #counts = { channels: 0, patterns: 0, shards: 0 };
   #isResp2 = false;
 
