@@ -60,7 +60,8 @@ function endsTransaction({ kind }: PgStatement): boolean {
 function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): string | null {
   if (sql.hasTooMany) return 'a query has 50,000 statements or more';
   const { statements } = sql;
-  const canAsk = !isSplit && statements.some(({ kind }) => /^(?:data|begin|commit|rollback)$/.test(kind));
+  // Any other Query commits an open pipeline in PostgreSQL 15, but not in 18.
+  const canAsk = statements.length === 1 && /^(?:begin|commit|rollback)$/.test(statements[0]!.kind);
   if (session.status === 'I' && session.transaction?.touchesData && !canAsk)
     return 'a client ends a pipeline with a query in place of a Sync';
   if (ambiguousEncoding.test(session.lexing.encoding) && /[\x80-\xFF]\\/.test(spellPgBytes(sql.bytes)))

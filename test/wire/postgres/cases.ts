@@ -85,7 +85,7 @@ export const cases: readonly Case[] = [
   ['one Sync for several writes', [batch(put(1), put(2)), batch(put(3), put(3), 'commit')], wrote(1)],
   ['transactions in one batch', [batch('begin', put(1), 'commit', put(2), 'commit', put(3))], wrote(1, 2, 3)],
   ['a Flush before the Sync', [[join(unsynced(put(1)), flush), 'C'], sync], wrote(1)],
-  ['a Query in place of the Sync', [join(unsynced(put(1)), query('select 1'))], wrote(1)],
+  ['COMMIT in place of the Sync', [join(unsynced(put(1)), query('commit'))], wrote(1)],
   ['a Query that the server skips', [join(unsynced('selec'), query(put(1)), sync)], []],
   ['the unnamed statement', [batch('select pay(count::int) from v'), join(bind(), execute(), sync)], Array<string>(2).fill('t: select pay(count::int) from v')],
   ['a name that is taken', [join(parse('commit', 'c'), sync), join(parse('select 1', 'c'), sync), 'begin', put(1), join(bind('c', 'p'), execute('p'), sync)], wrote(1)],

@@ -168,6 +168,12 @@ describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
     expect((await play(steps, new Talk())).seen).toEqual((await play(steps)).seen);
   });
 
+  test('a query in place of a Sync passes unread', async () => {
+    const [talk, steps] = [new Talk(), [join(unsynced(put(1)), query('select 1'))]];
+    expect((await play(steps, talk)).seen).toEqual((await play(steps)).seen);
+    expect(talk.unread).toEqual(['a client ends a pipeline with a query in place of a Sync']);
+  });
+
   test('a question that fails is an error of the commit, and the session goes on', async () => {
     await admin!.say('revoke execute on function pg_current_xact_id_if_assigned from public');
     const talk = new Talk();
