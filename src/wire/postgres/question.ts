@@ -13,14 +13,14 @@ const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(),
   and pg_catalog.has_table_privilege('pg_catalog.pg_class', 'select')
   and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')`;
 
-/** Objects of users have ids from 16384, and 2613 is `pg_largeobject`. */
+/** An id below 16384 does not prove that a table is the system's: replab creates its table of keys in single-user mode. */
 export const askForPgTables = (modes: string): string => `select distinct n.nspname, c.relname
   from pg_catalog.pg_lock_status() l
   join pg_catalog.pg_class c on c.oid ${is} l.relation
   join pg_catalog.pg_namespace n on n.oid ${is} c.relnamespace
   where l.pid ${is} pg_catalog.pg_backend_pid() and l.mode ${is} any ('{${modes}}')
   and c.relkind ${is} any ('{r,p,f}') and c.relpersistence ${is} any ('{p,u}')
-  and (c.oid operator(pg_catalog.>=) '16384' or c.oid ${is} '2613')
+  and (not n.nspname ${is} 'pg_catalog' or c.relname ${is} 'pg_largeobject')
   order by 1, 2 limit 200`;
 
 /** Reads the answer to `askForPgTables`. */
