@@ -11,7 +11,7 @@ export interface ReadGroup {
   readonly nodes: readonly NodeId[];
   /** For the first of these reads: the difference, the error, or the reason why there is no verdict. */
   readonly detail: string;
-  /** The program's writes to the tables of the read that the replica lacked. The most frequent is first, then the newest. */
+  /** The program's writes to the tables of the read that the replica lacked. The most frequent is first, then the likeliest. */
   readonly missed: readonly MissedWrite[];
 }
 
@@ -39,4 +39,12 @@ export interface ReadReport {
   /** The patterns of `--allow` that matched no read at a replica. */
   readonly unusedPatterns: readonly string[];
   readonly unread: readonly UnreadTraffic[];
+}
+
+/** The query of an ORM begins with a long list of columns. Its table and its conditions are at the end. */
+export function cutOutMiddle(text: string, length: number): string {
+  const head = Math.floor(length / 4);
+  return text.length <= length
+    ? text
+    : `${text.slice(0, head)} … ${text.slice(head - length)}`.toWellFormed();
 }

@@ -79,7 +79,7 @@ function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): st
 function needsLook({ session, probe }: PgExchange, statements: readonly PgStatement[]): boolean {
   const { status, transaction, wasStandby } = session;
   const working = statements.filter(({ kind }) => /^(?:data|procedure|commit-prepared)$/.test(kind));
-  if (probe.isOn && statements.some((one) => probe.watches(one))) return true;
+  if (probe.isOn && statements.some((one) => probe.watches(one, statements.length > 1))) return true;
   if (status !== 'I' && !statements.some(endsTransaction)) return false;
   if (transaction?.touchesData) return true;
   return working.some((one) => !wasStandby || one.kind !== 'data' || mayPgWrite(one));

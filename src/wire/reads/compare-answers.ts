@@ -1,17 +1,19 @@
 import { count } from '../../lib/text.ts';
+import type { Repeated } from './read.ts';
 
 type Row = readonly (string | null)[];
 
 export interface AnswerColumn {
   readonly name: string;
+  /** It is a column of a table or view, and no expression such as `count(*)`. */
+  readonly isStored: boolean;
   /** The value for a sentence; null if it has no readable form. */
   show(value: string): string | null;
 }
 
-export type Compared =
-  | { readonly kind: 'same'; readonly hasVaried: boolean }
-  | { readonly kind: 'differs'; readonly detail: string }
-  | { readonly kind: 'unknown'; readonly reason: string };
+type WithoutTables<T> = T extends unknown ? Omit<T, 'tables'> : never;
+type Compared = WithoutTables<Repeated>;
+type Differs = Extract<Compared, { kind: 'differs' }>;
 
 const varying = { kind: 'unknown', reason: 'its answer changes each time, also at the leader' } as const;
 
@@ -22,7 +24,10 @@ export function compareAnswers(
   columns: readonly AnswerColumn[],
 ): Compared {
   if (first.length !== second.length) return varying;
-  if (replica.length !== first.length) return contrast(countRows(replica), countRows(first));
+  if (replica.length !== first.length) {
+    const cause = replica.length < first.length ? 'insert' : 'delete';
+    return { ...contrast(countRows(replica), countRows(first)), cause };
+  }
   if (replica.some((row) => row.length !== columns.length))
     return contrast(count(replica[0]!.length, 'column'), String(columns.length));
   const steady = [...columns.keys()].filter((at) => subtractRows(first, second, [at]).length === 0);
@@ -38,12 +43,14 @@ export function compareAnswers(
   );
   if (old.length > 1)
     return { kind: 'differs', detail: `${old.length} of ${countRows(replica)} differed from the leader's` };
-  return was === null || is === null || was === is
-    ? { kind: 'differs', detail: `the replica gave another value of ${column.name} than the leader` }
-    : contrast(`${column.name} = ${was}`, is!);
+  const difference: Differs =
+    was === null || is === null || was === is
+      ? { kind: 'differs', detail: `the replica gave another value of ${column.name} than the leader` }
+      : contrast(`${column.name} = ${was}`, is!);
+  return column.isStored ? { ...difference, cause: 'update' } : difference;
 }
 
-function contrast(replica: string, leader: string): Compared {
+function contrast(replica: string, leader: string): Differs {
   return { kind: 'differs', detail: `the replica gave ${replica}; the leader had ${leader}` };
 }
 

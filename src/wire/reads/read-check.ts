@@ -105,9 +105,12 @@ export class ReadCheck {
     if (moment === null || missed.length === 0)
       return leaveOpen('the replica lacked more commits than replab remembers');
     if (this.ledger.hasLaterWrite(moment, repeated.tables))
-      return leaveOpen('the leader gave other rows, but a write during the read may be the cause');
+      return leaveOpen('the program wrote to its tables meanwhile, which may explain the difference');
     if (repeated.kind === 'same') return null;
-    return doubt === null ? { list: 'stale', detail: repeated.detail, missed } : leaveOpen(doubt);
+    if (doubt !== null) return leaveOpen(doubt);
+    const { detail, cause = '' } = repeated;
+    const fits = ({ statement }: Commit): number => Number(statement.toLowerCase().startsWith(cause));
+    return { list: 'stale', detail, missed: missed.toSorted((a, b) => fits(b) - fits(a)) };
   }
 }
 

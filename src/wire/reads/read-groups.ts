@@ -1,5 +1,5 @@
 import type { Commit } from '../../model/commit.ts';
-import type { MissedWrite, ReadGroup } from '../../model/read-report.ts';
+import { cutOutMiddle, type MissedWrite, type ReadGroup } from '../../model/read-report.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ReadName } from './read.ts';
 
@@ -7,7 +7,7 @@ export interface Finding {
   readonly name: ReadName;
   readonly node: NodeId;
   readonly detail: string;
-  /** The newest first. */
+  /** The likeliest first. */
   readonly missed: readonly Commit[];
 }
 
@@ -18,7 +18,7 @@ interface Group extends Pick<ReadGroup, 'statement' | 'pattern' | 'detail'> {
 }
 
 /** The report travels in one line of the control socket. */
-const most = { groups: 100, writes: 5 };
+const most = { groups: 100, writes: 5, tables: 10, statement: 2000, text: 600 };
 
 /** Counts findings by statement, in bounded memory. */
 export class ReadGroups {
@@ -44,8 +44,8 @@ export class ReadGroups {
     group.nodes.add(node);
     for (const [key, [newest]] of Map.groupBy(missed, (commit) => commit.pattern)) {
       const write = group.missed.get(key) ?? {
-        statement: newest!.statement,
-        tables: newest!.tables,
+        statement: cutOutMiddle(newest!.statement, most.text),
+        tables: newest!.tables.slice(0, most.tables),
         times: 0,
       };
       if (write.times > 0 || group.missed.size < most.writes)
@@ -55,7 +55,10 @@ export class ReadGroups {
 
   list(): readonly ReadGroup[] {
     return [...this.#groups.values()].map(({ nodes, missed, ...group }) => ({
-      ...group,
+      statement: cutOutMiddle(group.statement, most.statement),
+      pattern: group.pattern.slice(0, most.text).toWellFormed(),
+      detail: cutOutMiddle(group.detail, most.text),
+      times: group.times,
       nodes: [...nodes],
       missed: [...missed.values()].toSorted((a, b) => b.times - a.times),
     }));

@@ -41,7 +41,13 @@ export interface SuspectRead {
 /** The result of the repeat at the leader. `tables`: those that the statement read there. */
 export type Repeated =
   | { readonly kind: 'same'; readonly tables: readonly string[]; readonly hasVaried: boolean }
-  | { readonly kind: 'differs'; readonly tables: readonly string[]; readonly detail: string }
+  | {
+      readonly kind: 'differs';
+      readonly tables: readonly string[];
+      readonly detail: string;
+      /** The kind of write that the difference suggests. */
+      readonly cause?: 'insert' | 'update' | 'delete';
+    }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 export interface ReplicaRead {

@@ -17,7 +17,7 @@ export interface PgRawAnswer {
 
 /** Reads the complete replies to one statement. Each line of a COPY is a row with one column. */
 export function readPgAnswer(bytes: Uint8Array): PgRawAnswer {
-  let columns: readonly AnswerColumn[] = [{ name: 'a line', show: () => null }];
+  let columns: readonly AnswerColumn[] = [{ name: 'a line', isStored: false, show: () => null }];
   const rows: (string | null)[][] = [];
   for (let at = 0; at < bytes.length;) {
     const message = bytes.subarray(at, at + 1 + readPgInt(bytes, at + 1));
@@ -30,20 +30,39 @@ export function readPgAnswer(bytes: Uint8Array): PgRawAnswer {
   return { columns, rows };
 }
 
-/** After its name, a column has 18 bytes, which end with its format. */
+/** After its name, a column has 18 bytes: its table at 0, its type at 6, and its format at 16. */
 function readColumns(message: Uint8Array): readonly AnswerColumn[] {
   const columns: AnswerColumn[] = [];
   for (let at = pgHeaderBytes + 2; at < message.length;) {
     const bytes = slicePgText(message, at);
     const name = decodePgText(bytes);
-    at += bytes.length + 1 + 18;
-    const isShown = message[at - 1] === 0 && !/passw|secret|token/i.test(name);
-    columns.push({ name, show: isShown ? showText : () => null });
+    at += bytes.length + 1;
+    const show = message[at + 17] === 0 ? showText : showByBinaryType[readPgInt(message, at + 6)];
+    const isShown = show !== undefined && !/passw|secret|token/i.test(name);
+    columns.push({ name, isStored: readPgInt(message, at) !== 0, show: isShown ? show : () => null });
+    at += 18;
   }
   return columns;
 }
 
+/** `bigint`, `smallint`, `integer`, `text` and `varchar`. */
+const showByBinaryType: Readonly<Record<number, AnswerColumn['show']>> = {
+  20: showInteger,
+  21: showInteger,
+  23: showInteger,
+  25: showText,
+  1043: showText,
+};
+
+function showInteger(value: string): string {
+  const unsigned = toBytes(value).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
+  return String(BigInt.asIntN(8 * value.length, unsigned));
+}
+
+function toBytes(value: string): Uint8Array {
+  return Uint8Array.from(value.slice(0, 400), (char) => char.charCodeAt(0));
+}
+
 function showText(value: string): string {
-  const bytes = Uint8Array.from(value.slice(0, 400), (char) => char.charCodeAt(0));
-  return shortenToCells(decodePgText(bytes), 40) || "''";
+  return shortenToCells(decodePgText(toBytes(value)), 40) || "''";
 }

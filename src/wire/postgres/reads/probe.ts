@@ -74,10 +74,10 @@ export class PgReadProbe {
     return isOn && (type === 'P' || type === 'B');
   }
 
-  /** Whether the statement is a read that works the same between hidden questions. */
-  watches(statement: PgStatement | undefined): statement is PgStatement {
+  /** Whether the statement is a read that works the same between hidden questions. Neighbours in a Query form a block. */
+  watches(statement: PgStatement | undefined, hasNeighbours = false): statement is PgStatement {
     if (statement === undefined || !this.#isRead(statement)) return false;
-    const isInBlock = this.#exchange.session.status !== 'I';
+    const isInBlock = hasNeighbours || this.#exchange.session.status !== 'I';
     return (
       statement.kind === 'data' || isInBlock || /^declare .* with hold /i.test(statement.wording.pattern)
     );

@@ -2,14 +2,13 @@ import { escapeControls } from '../../../../lib/controls.ts';
 import { fold, foldWords } from '../../../../lib/fold.ts';
 import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../../lib/text.ts';
-import type { ReadGroup, ReadReport } from '../../../../model/read-report.ts';
+import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../../model/read-report.ts';
 import type { Style } from '../../style.ts';
 import { judgeReads } from './read-verdict.ts';
-import { shortenStatement } from '../../../../model/trap-words.ts';
 
 const labelWidth = 15;
 /** `--json` has more. */
-const most = { groups: 20, writes: 3, cells: 400 };
+const most = { groups: 20, writes: 3, characters: 300 };
 
 /** The findings of `--check stale-reads`, in the columns of the summary. */
 export function describeReads(
@@ -23,7 +22,7 @@ export function describeReads(
 
 function listFindings(report: ReadReport, hadFaults: boolean, style: Style): readonly string[] {
   const row = (label: string, text: string, tone: keyof Style = 'dim'): readonly string[] =>
-    foldWords(shortenStatement(text, most.cells).split(' '), 80 - labelWidth, 0).map(
+    foldWords(escapeControls(cutOutMiddle(text, most.characters)).split(' '), 80 - labelWidth, 0).map(
       (line, i) => style[tone](`  ${i === 0 ? label : ''}`.padEnd(labelWidth)) + line,
     );
   const list = (label: string, groups: readonly ReadGroup[], tone: keyof Style): readonly string[] => [
