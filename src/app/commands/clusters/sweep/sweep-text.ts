@@ -29,15 +29,7 @@ export interface SweepReport extends SweepResult {
 export function describeSweep(report: SweepReport, style: Style, columns?: number): string {
   const { runs, plan, doubts, warnings, leftOut, seed } = report;
   const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
-    labelLines(
-      label,
-      sentences.flatMap((one) =>
-        columns === undefined
-          ? escapeControls(one)
-          : fold(escapeControls(one), textWidth(columns) - labelCells),
-      ),
-      paint,
-    );
+    labelLines(label, foldSentences(sentences, columns), paint);
   const byVerdict = Object.entries(verdicts)
     .map(([verdict, { label }]) => ({ label, some: runs.filter((run) => run.verdict === verdict) }))
     .filter(({ some }) => some.length > 0);
@@ -46,7 +38,7 @@ export function describeSweep(report: SweepReport, style: Style, columns?: numbe
   const blocks = [
     ...byVerdict
       .flatMap(({ some }) => joinEqualFailures(some))
-      .map((equal) => describeRuns(equal, report, style)),
+      .map((equal) => describeRuns(equal, report, style, columns)),
     labelLines('clean run', excerptOutput(findCleanFailure(report)?.output ?? '', 30), style.caution),
     [
       ...row('runs', runs.length === 0 ? [] : [tally]),
@@ -128,12 +120,15 @@ function describeRuns(
   equal: readonly TrappedRun[],
   { plan, again }: SweepReport,
   style: Style,
+  columns: number | undefined,
 ): readonly string[] {
   const run = equal[0]!;
   const { label, weight } = verdicts[run.verdict];
   const lines = [
-    ...equal.map((one) => nameRun(one, plan!.commits)),
-    ...listDetails(run, shownDetails),
+    ...foldSentences(
+      [...equal.map((one) => nameRun(one, plan!.commits)), ...listDetails(run, shownDetails)],
+      columns,
+    ),
     ...excerptRun(run).map((line) => style.dim(line)),
     `again: ${again(run.target)}`,
   ];
@@ -169,4 +164,9 @@ function labelLines(
   return lines.map(
     (line, at) => `${at === 0 ? paint(label.padEnd(labelCells)) : ' '.repeat(labelCells)}${line}`,
   );
+}
+
+function foldSentences(sentences: readonly string[], columns: number | undefined): readonly string[] {
+  const lines = sentences.map(escapeControls);
+  return columns === undefined ? lines : lines.flatMap((line) => fold(line, textWidth(columns) - labelCells));
 }
