@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { runCaptured } from '../../../../src/app/commands/clusters/sweep/captured-run.ts';
+import { planSweep } from '../../../../src/app/commands/clusters/sweep/plan.ts';
+import { tempDir } from '../../../support/until.ts';
+
+const commitsOf = (...texts: string[]) =>
+  texts.map((statement) => ({
+    statement,
+    pattern: statement.replaceAll(/\d+/g, '*'),
+    statements: [statement],
+    tables: [],
+  }));
+const wishes = { only: [{ commit: null, effect: 'lose-reply' }], match: null, sample: 3 } as const;
+
+test('a sample has each statement with its first and last commit, and the seed decides the rest', () => {
+  const commits = commitsOf(...Array.from({ length: 50 }, (_, at) => `SET a ${at}`), 'DEL a');
+  const numbers = (seed: number) =>
+    planSweep(commits, commits, wishes, seed).targets.map(({ number }) => number);
+  expect(numbers(1)).toEqual([1, expect.any(Number), 50, 51]);
+  expect(numbers(1)).toEqual(numbers(1));
+  expect(numbers(1)).not.toEqual(numbers(2));
+  expect(planSweep(commits, commits, wishes, 1).unsampled).toBe(47);
+  const only = [{ commit: 7, effect: null }];
+  expect(planSweep(commits, commits, { ...wishes, only }, 1)).toMatchObject({
+    unsampled: 0,
+    targets: [{ number: 7 }, { number: 7 }],
+  });
+});
+
+test('a trap counts all commits that its pattern matches, and finds a random name by its position', () => {
+  const run = (name: string) => commitsOf('INCR abc', 'DEL b', 'INCR a', `SET ${name} 1`);
+  const { targets } = planSweep(run('qx'), run('zk'), wishes, 1);
+  expect(targets.map(({ trap }) => [trap.match, trap.nth])).toEqual([
+    ['INCR abc', 1],
+    ['DEL b', 1],
+    ['INCR a', 2],
+    [null, 4],
+  ]);
+});
+
+test('a run keeps the end of both streams in their order, and ends at its limit', async () => {
+  const setting = { variables: {}, dir: tempDir(), signal: new AbortController().signal };
+  const { output } = await runCaptured(
+    ['sh', '-c', String.raw`seq 99999; printf '\033[31ma' >&2; echo b`],
+    setting,
+    null,
+  );
+  expect(output).toMatch(/^….{16000,16384}99999\nab\n$/s);
+  expect(await runCaptured(['sleep', '300'], setting, 1)).toMatchObject({ exit: null });
+});
