@@ -85,6 +85,42 @@ test.for(programs)(
   },
 );
 
+test(
+  'a sweep, a trap and the check of reads report the checkout as docs/testing.md shows, and accept its fix',
+  { timeout: 400_000 },
+  async ({ skip }) => {
+    if (!(await isEngineInstalled('postgres')) || !hasPython) skip();
+    const cwd = copyProgram('checkout');
+    const { run } = shell();
+    const examine = async () => {
+      // The trap and the check share a cluster.
+      const both = ['sh', '-c', `${python} checkout.py && ${python} -m pytest`];
+      const runs = [
+        await run(['sweep', '--timeout', '3m', '--', python, 'checkout.py'], { cwd }),
+        await run(['run', '--lag', '1m', '--check', 'stale-reads', '--', ...both], { cwd }),
+      ];
+      return {
+        exits: runs.map(({ exit }) => exit),
+        text: runs.map((one) => one.stdout + one.stderr).join(''),
+      };
+    };
+
+    const broken = await examine();
+    expect(broken.exits, broken.text).toEqual([1, 1]);
+    expect(broken.text).toContain('assert 20 == 10');
+    const shown = codeBlocksOf('docs/testing.md', 'text');
+    expect(shown).toHaveLength(3);
+    // The trap has another id here, because the lag is a fault too.
+    for (const line of shown.join('\n').split('\n'))
+      expect(broken.text).toContain(line.replace(/^traps +f1|…/g, '').trim());
+
+    await execa('git', ['apply', 'fix.patch'], { cwd });
+    const fixed = await examine();
+    expect(fixed.exits, fixed.text).toEqual([0, 0]);
+    expect(fixed.text).toContain('2 failed honestly, 2 passed');
+  },
+);
+
 test.for(['python', 'js', 'diff'])('the %s of docs/testing.md is that of the programs', (language) => {
   const files = [...sourcesIn('test/example-apps', /\.(py|js|patch)$/).values()];
   const blocks = codeBlocksOf('docs/testing.md', language);

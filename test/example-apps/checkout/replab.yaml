@@ -1,0 +1,3 @@
+engine: postgres
+nodes: 2
+init: schema.sql
