@@ -7,7 +7,7 @@ import { CleanChanges, weighCommits, type WriteDirection } from './direction.ts'
 import { IgnoreList } from './ignore-list.ts';
 import { listDataItems, type DataItem } from './items.ts';
 import { DataMasks, leftOutReasons, soonExpiryMs, type LeftOutReason, type ListedData } from './masks.ts';
-import { findShiftedIds } from './sequences.ts';
+import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
 
 export interface Comparison {
@@ -90,7 +90,7 @@ export class CleanRuns {
     const counted = commits && weighCommits(this.#commits, commits);
     const likely = effect === 'lose-request' ? 'less' : 'more';
     const lean = counted === undefined ? likely : counted;
-    const differences = this.#findDifferences({ data, items }).filter(
+    const differences = this.#findDifferences({ data, items }, counted === 'less').filter(
       (one) => lean === 'less' || !isNewTime(one),
     );
     if (differences.length === 0) return { verdict: 'equal', differences: [], count: 0 };
@@ -112,8 +112,10 @@ export class CleanRuns {
     return { data, items: listDataItems(data).filter(({ owner }) => !this.#unread.has(owner)) };
   }
 
-  #findDifferences({ data, items }: ListedData): readonly DataDifference[] {
-    const { ids, counters } = findShiftedIds(this.#start, this.#end.data, data);
+  #findDifferences({ data, items }: ListedData, lacksCommit: boolean): readonly DataDifference[] {
+    const { all, shifted, counters } = findNewIds(this.#start, this.#end.data, data);
+    // A lost update from `step 1` to `step 2` must not pass for two swapped ids.
+    const ids = lacksCommit ? shifted : all;
     const skipped = new Map<string, LeftOutReason>(Array.from(counters, (name) => [name, 'sequence']));
     // A key of the baseline keeps its deadline, which may pass in the middle of a sweep.
     for (const { name, expiresAtMs = Infinity } of this.#start.keys)

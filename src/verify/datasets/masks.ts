@@ -2,7 +2,7 @@ import type { Dataset } from '../../model/dataset.ts';
 import type { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, listLeaves, type DataItem, type TwoSides } from './items.ts';
 import { RandomNames } from './random-names.ts';
-import { findSequenceColumns, mayHoldIds, type SequenceColumn } from './sequences.ts';
+import { findNewIds, findSequenceColumns, mayHoldIds, type SequenceColumn } from './sequences.ts';
 import { createTextMask, timeMark, uuidMark } from './text-mask.ts';
 
 /** An item without the parts that may differ between correct runs. */
@@ -17,6 +17,8 @@ export interface MaskedItem {
 }
 
 export interface MaskedLeaf {
+  /** The same for the whole family, such as `order:*.total`. */
+  readonly name: string;
   readonly field: string;
   readonly value: string;
   readonly original: string;
@@ -83,20 +85,21 @@ export class DataMasks {
           this.#expiring.add(this.#findFamily(item));
     const sides = cancelEqual([first.items, second.items], ({ text }) => text);
     const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
+    const ids = findNewIds(start.data, first.data, second.data).all;
     for (const family of new Set([...here!.keys(), ...there!.keys()]))
-      this.#learn(family, [here!.get(family) ?? [], there!.get(family) ?? []]);
+      this.#learn(family, [here!.get(family) ?? [], there!.get(family) ?? []], ids);
   }
 
-  /** The items that only one side has. `ids`: numbers that sequences gave out differently. */
+  /** The items that only one side has. `ids`: numbers that may come from a sequence. */
   subtract(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
     const [left, right] = cancelEqual(sides, ({ text }) => text);
-    const masked: TwoSides<MaskedItem> = [this.apply(left, ids), this.apply(right, ids)];
+    const masked: TwoSides<MaskedItem> = [this.#apply(left, ids), this.#apply(right, ids)];
     // Among rows that look alike, those with the same id go first. So a sentence names the row that has changed.
     const rest = cancelEqual(masked, ({ text, item }) => text + identifyItem(item));
     return cancelEqual(rest, ({ text }) => text);
   }
 
-  apply(items: readonly DataItem[], ids: ReadonlySet<string> = noIds): readonly MaskedItem[] {
+  #apply(items: readonly DataItem[], ids: ReadonlySet<string>): readonly MaskedItem[] {
     return items.flatMap((item) => this.#mask(item, ids) ?? []);
   }
 
@@ -126,11 +129,13 @@ export class DataMasks {
       if (this.#ignore.covers(item.owner, isRow, path)) return [];
       const parts = path.map(this.#maskText);
       const field = (this.#paths.get(family)?.mask(parts) ?? parts).join('.');
-      const value = this.#maskValue(nameField(family, field), original);
+      const name = nameField(family, field);
+      const value = this.#maskValue(name, original);
       if (value === null) return [];
       const hasIds = mayHoldIds(field, value) || (item.kind === 'member' && field === '');
       return [
         {
+          name,
           field: isRow && path.length === 1 ? field : hideIds(field),
           value: hasIds ? hideIds(value) : value,
           original,
@@ -158,7 +163,7 @@ export class DataMasks {
   }
 
   /** Admits one field after the other, as long as the clean runs stay equal. So they are equal in the end. */
-  #learn(family: string, items: TwoSides<DataItem>): void {
+  #learn(family: string, items: TwoSides<DataItem>, ids: ReadonlySet<string>): void {
     const [here, there] = items.map((side) =>
       side.flatMap(listLeaves).map(({ path }) => path.map(this.#maskText)),
     );
@@ -167,7 +172,7 @@ export class DataMasks {
       .flat()
       .flatMap(({ kind, fields }) => (kind === 'row' ? fields.map(([name]) => [name]) : []));
     this.#paths.set(family, new RandomNames(columns, here!, there!));
-    const sides = this.subtract(items);
+    const sides = this.subtract(items, ids);
     const all = sides.flat();
     let seen = new Map(all.map((one) => [one, '']));
     const admit = (show: (one: MaskedItem) => string): boolean => {
@@ -182,9 +187,7 @@ export class DataMasks {
       return;
     }
     // Concurrent requests get their ids in any order, so the values say more than the numbers in the names of keys.
-    const fields = new Map(
-      all.map((one) => [one, Map.groupBy(one.leaves, ({ field }) => nameField(family, field))]),
-    );
+    const fields = new Map(all.map((one) => [one, Map.groupBy(one.leaves, ({ name }) => name)]));
     for (const name of new Set([...fields.values()].flatMap((byName) => [...byName.keys()]))) {
       const pick = (one: MaskedItem): readonly MaskedLeaf[] => fields.get(one)!.get(name) ?? [];
       if (admit((one) => joinLeaves(pick(one)))) continue;

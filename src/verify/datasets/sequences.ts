@@ -28,39 +28,60 @@ function readColumn(tables: readonly DataTable[], table: string, column: string)
   return new Set(rows.flatMap((row) => cellToText(row[at] ?? null) ?? []));
 }
 
-/** The sequences that gave out other numbers than in the clean run. */
-export interface ShiftedIds {
-  /** Their numbers in both runs. */
-  readonly ids: ReadonlySet<string>;
+/** The numbers that sequences gave out in a run and in the clean run. */
+export interface NewIds {
+  /** Concurrent requests may have swapped any of these. */
+  readonly all: ReadonlySet<string>;
+  /** Those of the sequences that went further than in the clean run. */
+  readonly shifted: ReadonlySet<string>;
   /** The keys that serve as such a sequence. */
-  readonly counters: ReadonlySet<string>;
+  readonly counters: readonly string[];
 }
 
-export function findShiftedIds(start: Dataset, clean: Dataset, found: Dataset): ShiftedIds {
-  const ids = new Set<string>();
-  for (const { name, serial } of clean.tables)
-    for (const column of serial) {
-      const [here, there] = [readColumn(found.tables, name, column), readColumn(clean.tables, name, column)];
-      if ([...here].every((id) => there.has(id))) continue;
-      const old = readColumn(start.tables, name, column);
-      for (const id of [...here, ...there]) if (!old.has(id)) ids.add(id);
-    }
-  const counters = new Set<string>();
+interface SequenceUse {
+  readonly ids: readonly string[];
+  readonly isShifted: boolean;
+  readonly counter?: string;
+}
+
+export function findNewIds(start: Dataset, clean: Dataset, found: Dataset): NewIds {
+  const uses = [...listColumnUses(start, clean, found), ...listCounterUses(start, clean, found)];
+  const shifted = uses.filter(({ isShifted }) => isShifted);
+  return {
+    all: new Set(uses.flatMap(({ ids }) => ids)),
+    shifted: new Set(shifted.flatMap(({ ids }) => ids)),
+    counters: shifted.flatMap(({ counter }) => counter ?? []),
+  };
+}
+
+function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
+  return clean.tables.flatMap(({ name, serial }) =>
+    serial.map((column) => {
+      const read = ({ tables }: Dataset): ReadonlySet<string> => readColumn(tables, name, column);
+      const [old, there, here] = [read(start), read(clean), [...read(found)]];
+      const ids = [...here, ...there].filter((id) => !old.has(id));
+      return { ids, isShifted: here.some((id) => !there.has(id) && !old.has(id)) };
+    }),
+  );
+}
+
+/** A counter is a sequence if a new key has its value in the name in both runs: `order:3` here, and `order:2` there. */
+function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
   const [before, expected] = [readCounters(start), readCounters(clean)];
-  const cleanNames = new Set(clean.keys.map(({ name }) => name));
-  const newNames = found.keys.map(({ name }) => name).filter((name) => !cleanNames.has(name));
-  for (const [counter, now] of readCounters(found)) {
-    const then = expected.get(counter) ?? now;
-    if (now <= then) continue;
-    // A counter is a sequence if the name of a key has followed it: `order:3` in place of `order:2`.
-    const renumber = (name: string): string =>
-      name.replace(new RegExp(`(?<!\\d)${now}(?!\\d)`), String(then));
-    if (!newNames.some((name) => cleanNames.has(renumber(name)))) continue;
-    counters.add(counter);
-    const old = Math.max(before.get(counter) ?? 0, now - mostIds);
-    for (let id = old + 1; id <= now; id += 1) ids.add(String(id));
-  }
-  return { ids, counters };
+  const [oldNames, cleanNames] = [start, clean].map(({ keys }) => new Set(keys.map(({ name }) => name)));
+  const numbered = found.keys.flatMap(({ name }) => (oldNames!.has(name) ? [] : [...name.matchAll(/\d+/g)]));
+  const byNumber = Map.groupBy(numbered, ([number]) => Number(number));
+  return [...readCounters(found)].flatMap(([counter, now]) => {
+    const [old = 0, then = 0] = [before.get(counter), expected.get(counter)];
+    if (then <= old || now < then || now - old > mostIds) return [];
+    const isShifted = now > then;
+    const namesKey = byNumber.get(now)?.some(({ 0: number, index, input: name }) => {
+      const twin = name.slice(0, index) + then + name.slice(index + number.length);
+      return cleanNames!.has(twin) && !(isShifted && cleanNames!.has(name));
+    });
+    if (namesKey !== true) return [];
+    return [{ counter, isShifted, ids: Array.from({ length: now - old }, (_, i) => String(old + i + 1)) }];
+  });
 }
 
 const mostIds = 100_000;

@@ -73,6 +73,28 @@ describe('no alarm', () => {
     ]);
   });
 
+  test('from ids that concurrent requests have swapped, which hide neither an amount nor a lost update', () => {
+    const run = (a: number, b: number, step = 'step 2'): Dataset =>
+      data(
+        table('orders', 'id', [1], [2]),
+        table('lines', 'order_id amount note', [1, a, step], [2, b, step]),
+      );
+    const keys = (a: number, b: number): Dataset =>
+      data(text('next', 2), text('order:1', a), text('order:2', b));
+    for (const make of [run, keys]) {
+      expect(tell(learn(make(10, 20)), make(20, 10), 'lose-reply')).toBe('equal');
+      expect(learn(make(10, 20), { second: make(20, 10) }).compare(make(10, 40), 'lose-reply').verdict).toBe(
+        'twice',
+      );
+    }
+    const lost = learn(run(10, 20), { made: 'a b' }).compare(
+      run(10, 20, 'step 1'),
+      'lose-request',
+      commits('a'),
+    );
+    expect(lost.verdict).toBe('absent');
+  });
+
   test('from random names and values, whose neighbours and number still count', () => {
     const run = (token: string, visits = 1, ...more: DataKey[]): Dataset =>
       data(
