@@ -121,8 +121,8 @@ export class CleanRuns {
     for (const { name, expiresAtMs = Infinity } of this.#start.keys)
       if (expiresAtMs <= data.readAtMs + soonExpiryMs) skipped.set(name, 'expires');
     for (const [name, reason] of skipped) this.#masks.leftOut.set(name, reason);
-    const keep = (all: readonly DataItem[]) =>
-      all.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
+    const keep = (side: readonly DataItem[]) =>
+      side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
     return listDifferences(this.#masks.subtract([keep(items), keep(this.#end.items)], ids)).filter(
       ({ kind, one }) => {
         const isFleeting =

@@ -116,7 +116,7 @@ function describeChange({ one: { item }, field, found, expected }: FieldChange):
   return `${subject} is ${found.length === 0 ? absent : show(here)}; the clean run left ${expected.length === 0 ? none : show(there)}`;
 }
 
-/** Of the hidden values, only a short primary key helps to find the row. */
+/** Hidden values do not help to find the row, except for a short primary key. */
 function showItem({ item, leaves }: MaskedItem): string {
   const values = leaves.filter((leaf) => !isTtl(leaf));
   const telling = values.filter(
