@@ -5,7 +5,7 @@ import { HoldQueue } from './hold-queue.ts';
 import type { Scanner } from './scanner.ts';
 import { ShapedStream, type ShapedStreamHost } from './shaped-stream.ts';
 import type { Room } from './room.ts';
-import { isBlocked, readBytes, type Sink, type Source } from './socket.ts';
+import { isBlocked, readBytes, type PipeSink, type PipeSource } from './socket.ts';
 import type { Passed } from './traffic.ts';
 
 /** Counts the chunks of all connections. A connection's latest number shows how long it has been quiet. */
@@ -62,8 +62,8 @@ export class Pipe implements Timed, ShapedStreamHost {
   #shaped: ShapedStream | null = null;
   /** The source's FIN or RST is in `#shaped` too. */
   #endEntered = false;
-  #source: Source | null = null;
-  #sink: Sink | null = null;
+  #source: PipeSource | null = null;
+  #sink: PipeSink | null = null;
   #resetSink: (() => void) | null = null;
   #reading = false;
   #end: End = 'open';
@@ -106,14 +106,14 @@ export class Pipe implements Timed, ShapedStreamHost {
     return this.#end === 'ended' || this.#end === 'passed';
   }
 
-  readFrom(source: Source): void {
+  readFrom(source: PipeSource): void {
     this.#source = source;
     this.#reading = true;
     source.on('data', (chunk: Buffer) => this.#receive(chunk));
     source.on('end', () => this.#onSourceEnd());
   }
 
-  writeTo(sink: Sink, reset: () => void): void {
+  writeTo(sink: PipeSink, reset: () => void): void {
     this.#resetSink = reset;
     this.#sink = sink;
     sink.on('drain', () => this.release());
@@ -213,7 +213,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     return this.#shaped;
   }
 
-  #releaseShaped(sink: Sink, now: number): void {
+  #releaseShaped(sink: PipeSink, now: number): void {
     const shaped = this.#ensureShaped();
     this.#fillShaped(shaped, now);
     const { shaping } = this.#flow;
@@ -244,7 +244,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     shaped.finish(this.#end === 'ended' ? 'fin' : 'reset', now);
   }
 
-  #writeDue(shaped: ShapedStream, sink: Sink, now: number): void {
+  #writeDue(shaped: ShapedStream, sink: PipeSink, now: number): void {
     while (!isBlocked(sink)) {
       sink.cork?.();
       let written = 0;
@@ -260,7 +260,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     }
   }
 
-  #sendEnd(end: 'fin' | 'reset', sink: Sink): void {
+  #sendEnd(end: 'fin' | 'reset', sink: PipeSink): void {
     if (end === 'reset') {
       this.stop();
       return this.#resetSink?.();

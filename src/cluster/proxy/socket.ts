@@ -14,14 +14,14 @@ export const readBytes = 64 * 1024;
 export const socketOptions = { noDelay: true, allowHalfOpen: true, highWaterMark: 1 } as const;
 
 /** The part of a socket that a pipe reads from. */
-export interface Source {
+export interface PipeSource {
   on(event: 'data' | 'end', listener: (chunk: Buffer) => void): unknown;
   pause(): void;
   resume(): void;
 }
 
 /** The part of a socket that a pipe writes to. */
-export interface Sink {
+export interface PipeSink {
   readonly writableLength: number;
   readonly writableNeedDrain: boolean;
   on(event: 'drain', listener: () => void): unknown;
@@ -32,7 +32,7 @@ export interface Sink {
 }
 
 /** True while the kernel has not taken everything that was written. The event `drain` follows. */
-export function isBlocked(socket: Sink): boolean {
+export function isBlocked(socket: PipeSink): boolean {
   return socket.writableNeedDrain && socket.writableLength > 0;
 }
 

@@ -1,4 +1,3 @@
-import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { Commit } from '../../model/commit.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -6,7 +5,7 @@ import type { CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts'
 import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
 import type { StartConversation } from '../../wire/protocols.ts';
 import type { Room } from './room.ts';
-import { isBlocked, resetSocket, type Sink, type Source } from './socket.ts';
+import { isBlocked, resetSocket, type PipeSink, type PipeSource } from './socket.ts';
 import type { ReadWatch } from '../../wire/reads/read.ts';
 
 /** The part of a link that its taps use. */
@@ -15,6 +14,15 @@ export interface TapLink {
   readonly commits: CommitWatch;
   readonly startConversation: StartConversation;
   room(): Room;
+}
+
+/** The events of a socket that pipes use. Each has one listener. */
+interface TapListeners {
+  data(chunk: Buffer): void;
+  end(): void;
+  drain(): void;
+  /** The tap ends the client's stream itself. */
+  broken(): void;
 }
 
 const readerFailed = 'the reader of the protocol has failed, which is a bug in replab';
@@ -26,11 +34,12 @@ const readerFailed = 'the reader of the protocol has failed, which is a bug in r
  *        back pipe <──     <──              <──
  *
  * It gathers what the conversation sends, and writes it after the call. So the pieces of a chunk leave together, and no
- * pipe calls back into a conversation that is still at work. It emits `broken` when it ends the client's stream itself.
+ * pipe calls back into a conversation that is still at work.
  */
-export class Tap extends EventEmitter implements Source, Sink, ConversationHost, WatchedConnection {
+export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConnection {
   readonly #server: Socket;
   readonly #link: TapLink;
+  readonly #listeners: Partial<TapListeners> = {};
   /** Null when it has stepped aside or is over. */
   #conversation: Conversation | null;
   #state: 'open' | 'hung' | 'breaking' | 'broken' = 'open';
@@ -42,11 +51,12 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   #willFlush = false;
   #owesDrain = false;
   #hasClientEnded = false;
+  /** The bytes that the back pipe has got since it asked for a pause; null while it has room. */
+  #excessBytes: number | null = null;
   /** Only a conversation that was asked for commits holds bytes back or adds its own. */
   #mayHaveChangedBytes = false;
 
   constructor(server: Socket, link: TapLink) {
-    super();
     this.#server = server;
     this.#link = link;
     this.#conversation = link.startConversation(this);
@@ -56,7 +66,7 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
     server.on('end', () => {
       this.#endConversation();
       if (this.isCutOff) server.destroy();
-      else this.emit('end');
+      else this.#listeners.end?.();
     });
   }
 
@@ -73,20 +83,26 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
     return this.isCutOff ? 0 : this.#server.writableLength + this.#backlogBytes;
   }
 
-  /**
-   * Some clients send a whole pipeline before they read. Their unread answers stop the conversation, so both sides would wait
-   * for ever if the backlog had no more room then.
-   */
   get #backlogBytes(): number {
-    const bytes = this.#conversation?.backlogBytes ?? 0;
-    return bytes > 0 && this.#server.isPaused() ? Math.max(0, bytes - this.#link.room().inFlight) : bytes;
+    return this.#conversation?.backlogBytes ?? 0;
   }
 
   get writableNeedDrain(): boolean {
+    return !this.isCutOff && (isBlocked(this.#server) || this.#isBacklogFull);
+  }
+
+  get #isBacklogFull(): boolean {
     const backlog = this.#backlogBytes;
-    return (
-      !this.isCutOff && (isBlocked(this.#server) || (backlog > 0 && backlog >= this.#link.room().waiting))
-    );
+    return backlog > 0 && backlog >= this.#link.room().waiting;
+  }
+
+  /** So many answers wait for the client that the conversation has to let its backlog go. */
+  get #isFlooded(): boolean {
+    return this.#excessBytes !== null && this.#excessBytes > this.#link.room().inFlight;
+  }
+
+  on<E extends keyof TapListeners>(event: E, listener: TapListeners[E]): void {
+    this.#listeners[event] = listener;
   }
 
   write(chunk: Buffer): void {
@@ -106,13 +122,13 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   }
 
   pause(): void {
-    this.#server.pause();
-    this.#flushSoon();
+    this.#excessBytes = 0;
+    this.#pauseOrResume();
   }
 
   resume(): void {
-    this.#server.resume();
-    this.#flushSoon();
+    this.#excessBytes = null;
+    this.#pauseOrResume();
   }
 
   toServer(bytes: Uint8Array): void {
@@ -124,10 +140,11 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   }
 
   get wantsCommits(): boolean {
-    return this.#link.commits.wantsCommits;
+    return this.#link.commits.wantsCommits && !this.#isFlooded;
   }
 
   get reads(): ReadWatch | undefined {
+    if (this.#isFlooded) return undefined;
     return this.#link.commits.reads?.watchAt(this.node, (resume) => {
       try {
         if (this.#conversation !== null) resume();
@@ -153,7 +170,7 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   }
 
   noteUnread(reason: string): void {
-    if (this.wantsCommits) this.#link.commits.noteUnread(this, reason);
+    if (this.#link.commits.wantsCommits) this.#link.commits.noteUnread(this, reason);
   }
 
   stepAside(reason: string | null): void {
@@ -177,6 +194,7 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
   #feed(side: 'fromClient' | 'fromServer', chunk: Buffer, onward: Uint8Array[]): void {
     if (this.isCutOff) return;
     this.#willFlush = true;
+    if (this.#isFlooded) this.noteUnread('a client sends a huge pipeline before it reads the answers');
     this.#mayHaveChangedBytes ||= this.wantsCommits;
     try {
       if (this.#conversation === null) onward.push(chunk);
@@ -229,20 +247,37 @@ export class Tap extends EventEmitter implements Source, Sink, ConversationHost,
     this.#willFlush = false;
     if (!server.writable) this.#toServer.length = 0;
     if (this.#toServer.length > 0) server.write(takeJoined(this.#toServer));
-    if (this.#toClient.length > 0) this.emit('data', takeJoined(this.#toClient));
+    if (this.#toClient.length > 0) this.#passToClient(takeJoined(this.#toClient));
+    if (this.#excessBytes !== null) this.#pauseOrResume();
     if (this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded)) this.#break();
     else if (this.#hasClientEnded && server.writable && this.#conversation?.isBusy !== true) server.end();
     const owedDrain = this.#owesDrain;
     this.#owesDrain = this.writableNeedDrain;
-    if (owedDrain && !this.#owesDrain) queueMicrotask(() => this.emit('drain'));
+    if (owedDrain && !this.#owesDrain) queueMicrotask(() => this.#listeners.drain?.());
+  }
+
+  #passToClient(bytes: Buffer): void {
+    if (this.#excessBytes !== null) this.#excessBytes += bytes.length;
+    this.#listeners.data?.(bytes);
+  }
+
+  /**
+   * Some clients, such as redis-py, read only when they have written a whole pipeline. A full backlog blocks them, and only
+   * answers can empty it. So the tap then reads on, although the back pipe has no room.
+   */
+  #pauseOrResume(): void {
+    const excess = this.#excessBytes;
+    if (excess === null || (this.#isBacklogFull && excess < 2 * this.#link.room().inFlight))
+      this.#server.resume();
+    else this.#server.pause();
   }
 
   /** The client gets FIN, because RST would drop the answers to its earlier requests. */
   #break(): void {
     this.#state = 'broken';
     resetSocket(this.#server);
-    this.emit('broken');
-    this.emit('end');
+    this.#listeners.broken?.();
+    this.#listeners.end?.();
   }
 }
 

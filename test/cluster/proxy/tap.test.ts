@@ -185,6 +185,23 @@ test('the tap stops reading while much waits behind a commit', async () => {
   expect(readers[0]!.mostBacklog).toBeLessThanOrEqual(holdBytes + readBytes);
 });
 
+test.each([
+  [16, 0],
+  [96, 1],
+])(
+  'a client that writes %i MiB before it reads gets all answers, with %i warnings',
+  async (mebibytes, warnings) => {
+    const { client, server, notices } = await startTapped('trap hang --nth 100000');
+    const request = Buffer.alloc(mebibytes * 2 ** 20, 'A'.padEnd(128 * 1024, 'x'));
+    server.socket.removeAllListeners('data').on('data', (chunk) => server.socket.write(chunk));
+    client.socket.removeAllListeners('data').pause();
+    await new Promise((resolve) => client.socket.write(request, resolve));
+    client.socket.resume();
+    await until('all answers', () => client.socket.bytesRead === request.length, { deadlineMs: 50_000 });
+    expect(notices).toHaveLength(warnings);
+  },
+);
+
 test('when the server ends, the client gets what was held, and the commit is no longer in flight', async () => {
   const { client, server, connect } = await startTapped('trap lose-request --nth 2');
   client.socket.write('A');
