@@ -60,7 +60,12 @@ describe('garbage', () => {
       sql.map((one) => batch(one)),
       framed('PBDESQCHFdcf'),
     ),
-    fromServer: fc.oneof(tag, fc.constantFrom(...'ITE').map(ready), framed('E'), framed('123nTDCIsVGZNSA')),
+    fromServer: fc.oneof(
+      tag,
+      fc.constantFrom('I', 'T', 'E').map(ready),
+      framed('E'),
+      framed('123nTDCIsVGZNSA'),
+    ),
   };
   const inputs = fc.array(
     fc.constantFrom('fromClient', 'fromServer').chain((side) =>
@@ -109,7 +114,7 @@ describe('garbage', () => {
 describe('memory', () => {
   const mebibyte = Buffer.alloc(2 ** 20, 'x');
 
-  test.each([...'QPBEd'])('a message %s of 2 GiB passes as it arrives', (type) => {
+  test.each('QPBEd'.split(''))('a message %s of 2 GiB passes as it arrives', (type) => {
     const { conversation, sent, unread } = logIn();
     conversation.fromClient(join(Buffer.from(type), int(2 ** 31 - 1)));
     const before = process.memoryUsage().arrayBuffers;
@@ -120,7 +125,7 @@ describe('memory', () => {
     expect(conversation).toMatchObject({ isBusy: false, backlogBytes: 0 });
   });
 
-  test.each([...'DCE'])('a reply %s of 2 GiB passes while a Sync waits', (type) => {
+  test.each('DCE'.split(''))('a reply %s of 2 GiB passes while a Sync waits', (type) => {
     const { conversation, received } = logIn();
     conversation.fromClient(join(batch('table t'), sync));
     conversation.fromServer(join(Buffer.from(type), int(2 ** 31 - 1)));
@@ -181,7 +186,7 @@ describe('the wording of a statement', () => {
 
   test('matches its own pattern, and has no control characters', () => {
     const unit = fc.constantFrom(
-      ...`'"(),*-=1 \n\u001B\u202Eä😀\\`,
+      ...Array.from(`'"(),*-=1 \n\u001B\u202Eä😀\\`),
       '$$',
       '/*',
       '*/',
