@@ -12,10 +12,10 @@ export interface ReadGroup {
   /** For the first of these reads: the difference, the error, or the reason why there is no verdict. */
   readonly detail: string;
   /** The program's writes to the tables of the read that the replica lacked. The most frequent is first, then the likeliest. */
-  readonly missed: readonly MissedWrite[];
+  readonly missed: readonly UnseenWrite[];
 }
 
-export interface MissedWrite extends Pick<Commit, 'statement' | 'tables'> {
+export interface UnseenWrite extends Pick<Commit, 'statement' | 'tables'> {
   /** The number of reads that missed it. */
   readonly times: number;
 }

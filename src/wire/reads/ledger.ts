@@ -47,7 +47,11 @@ export class CommitLedger {
    * The commits that the replica lacked, the newest first. A commit without an id counts until the replica has a later one.
    * A last null stands for commits that the ledger no longer has.
    */
-  *listLacking({ acknowledged, database, replay }: ReadMoment): Generator<Commit | null> {
+  *listLacking({
+    acknowledged,
+    database,
+    replay,
+  }: ReadMoment): Generator<Commit | null, undefined, undefined> {
     let replayed = this.#undone;
     for (let at = acknowledged - 1; at >= replayed; at -= 1) {
       if (at < this.#first) return yield null;

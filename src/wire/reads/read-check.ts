@@ -3,10 +3,10 @@ import type { ReadReport } from '../../model/read-report.ts';
 import { matchesStatement } from '../../model/statement-pattern.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { CommitLedger, mayHaveWritten } from './ledger.ts';
-import { ReadGroups, type Finding } from './read-groups.ts';
+import { ReadGroups, type ReadFinding } from './read-groups.ts';
 import type { ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
 
-interface Verdict extends Pick<Finding, 'detail' | 'missed'> {
+interface Verdict extends Pick<ReadFinding, 'detail' | 'missed'> {
   readonly list: 'stale' | 'failed' | 'unjudged';
 }
 

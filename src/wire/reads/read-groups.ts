@@ -1,9 +1,9 @@
 import type { Commit } from '../../model/commit.ts';
-import { cutOutMiddle, type MissedWrite, type ReadGroup } from '../../model/read-report.ts';
+import { cutOutMiddle, type UnseenWrite, type ReadGroup } from '../../model/read-report.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ReadName } from './read.ts';
 
-export interface Finding {
+export interface ReadFinding {
   readonly name: ReadName;
   readonly node: NodeId;
   readonly detail: string;
@@ -14,7 +14,7 @@ export interface Finding {
 interface Group extends Pick<ReadGroup, 'statement' | 'pattern' | 'detail'> {
   times: number;
   readonly nodes: Set<NodeId>;
-  readonly missed: Map<string, MissedWrite>;
+  readonly missed: Map<string, UnseenWrite>;
 }
 
 /** The report travels in one line of the control socket. */
@@ -25,7 +25,7 @@ export class ReadGroups {
   unlisted = 0;
   readonly #groups = new Map<string, Group>();
 
-  add({ name: { statement, pattern }, node, detail, missed }: Finding): void {
+  add({ name: { statement, pattern }, node, detail, missed }: ReadFinding): void {
     if (!this.#groups.has(pattern) && this.#groups.size < most.groups)
       this.#groups.set(pattern, {
         statement,

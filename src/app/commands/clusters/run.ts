@@ -3,7 +3,7 @@ import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { startOptions } from './up-options.ts';
-import { checkOptions } from './run/check-options.ts';
+import { readCheckOptions } from './run/check-options.ts';
 
 const runOptions = {
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
@@ -25,7 +25,7 @@ export const runProgramCommand = defineCommand({
   args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
   takesModeOptions: true,
   readsOptionsFile: true,
-  options: withModeFlags({ ...startOptions, ...runOptions, ...checkOptions }),
+  options: withModeFlags({ ...startOptions, ...runOptions, ...readCheckOptions }),
   examples: [
     { run: 'replab run -- printenv REDIS_URL', does: 'run a program on three built-in nodes' },
     {

@@ -1,7 +1,7 @@
 import type { ValuesOf } from '../../command.ts';
 import { choice, repeated, text, UsageError } from '../../params.ts';
 
-export const checkOptions = {
+export const readCheckOptions = {
   check: choice(
     'stale-reads|none',
     "name the statements that missed the program's own write at a PostgreSQL replica, and exit 1",
@@ -15,4 +15,4 @@ export const checkOptions = {
   ),
 };
 
-export type CheckValues = ValuesOf<typeof checkOptions>;
+export type CheckValues = ValuesOf<typeof readCheckOptions>;

@@ -4,7 +4,7 @@ import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../../lib/text.ts';
 import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../../model/read-report.ts';
 import type { Style } from '../../style.ts';
-import { judgeReads } from './read-verdict.ts';
+import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;
 /** `--json` has more. */
@@ -16,7 +16,7 @@ export function describeReads(
   hadFaults: boolean,
   style: Style,
 ): readonly string[] {
-  const { text, tone } = judgeReads(report);
+  const { text, tone } = judgeReadReport(report);
   return [`replab: ${style[tone](text)}`, ...(report === null ? [] : listFindings(report, hadFaults, style))];
 }
 

@@ -9,7 +9,7 @@ export interface ReadVerdict {
 }
 
 /** `report` is null if the cluster could not give it. */
-export function judgeReads(report: ReadReport | null): ReadVerdict {
+export function judgeReadReport(report: ReadReport | null): ReadVerdict {
   if (report === null) return leaveUndecided('the check has no result');
   const { stale, failed, unjudged, allowed, reads, commits, unread } = report;
   const among = `${count(reads, 'read')} at replicas`;

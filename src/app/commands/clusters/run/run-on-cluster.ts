@@ -31,7 +31,7 @@ import type { Snapshot } from '../../../../model/snapshot.ts';
 import type { ReadReport } from '../../../../model/read-report.ts';
 import type { CheckValues } from './check-options.ts';
 import { describeReads } from './read-report-text.ts';
-import { judgeReads } from './read-verdict.ts';
+import { judgeReadReport } from './read-verdict.ts';
 import { requireCheckable, startCheck } from './start-check.ts';
 
 type RunValues = ProgramValues & CheckValues;
@@ -73,7 +73,7 @@ export async function runOnNewCluster(
       verdict: judgeEnd(ended),
     };
     const { unwritten, ...review } = await reviewRun(context, before, options, heading);
-    const checked = review.staleReads === undefined ? exitCodes.ok : judgeReads(review.staleReads).exit;
+    const checked = review.staleReads === undefined ? exitCodes.ok : judgeReadReport(review.staleReads).exit;
     const exit = chooseExit(ended, checked, unwritten);
     leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
@@ -188,7 +188,7 @@ async function reviewRun(
 }
 
 function addReadVerdict(end: NonNullable<PageRun['verdict']>, reads: ReadReport | null): PageRun['verdict'] {
-  const { text, tone } = judgeReads(reads);
+  const { text, tone } = judgeReadReport(reads);
   return {
     text: `${end.text}; ${text}`,
     tone: end.tone === 'bad' ? 'bad' : tone === 'caution' ? 'warn' : tone,
