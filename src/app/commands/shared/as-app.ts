@@ -29,17 +29,17 @@ export async function writeAmongTraps<T>(
 
 /** The outcome stays unknown: a program could not know it, and another client may have fired the trap. */
 async function addFiredTraps(
-  error: unknown,
+  thrown: unknown,
   cluster: ClusterConnection,
   armed: readonly FaultView[],
 ): Promise<unknown> {
-  if (!hasErrorCode(error, 'connection-lost', 'no-answer')) return error;
+  if (!hasErrorCode(thrown, 'connection-lost', 'no-answer')) return thrown;
   // After a silence, the command has no time left for a new round of probes.
-  const asked = error.code === 'no-answer' ? cluster.recentSnapshot() : cluster.freshSnapshot();
+  const asked = thrown.code === 'no-answer' ? cluster.recentSnapshot() : cluster.freshSnapshot();
   const fired = ((await asked.catch(() => null))?.faults ?? [])
-    .filter(({ id, trap }) => trap?.fired?.node === error.given.node && armed.some((one) => one.id === id))
+    .filter(({ id, trap }) => trap?.fired?.node === thrown.given.node && armed.some((one) => one.id === id))
     .map(({ id, text }) => `${id} (${text})`);
-  if (fired.length === 0) return error;
+  if (fired.length === 0) return thrown;
   const because = `${joinWithAnd(fired)} fired. A client cannot tell whether its write was done`;
-  return new ReplabError(error.code, { ...error.given, because }, { cause: error });
+  return new ReplabError(thrown.code, { ...thrown.given, because }, { cause: thrown });
 }
