@@ -27,6 +27,7 @@ const refused = [
   'reset',
   'isolate n2',
   'cut n1:n2',
+  'trap lose-reply',
   'wait converged',
   'url',
 ];

@@ -106,6 +106,21 @@ async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promis
   expect((await json<Snapshot>('status')).faults).toEqual([]);
 }
 
+async function expectTrapOrRefusal({ ok, say, json }: Shell, { wire }: Engine): Promise<void> {
+  const armed = await say(['trap', 'lose-reply']);
+  if (wire === undefined) {
+    expect(armed).toMatchObject({ exit: 8, stderr: expect.stringContaining('do not work on') });
+    return;
+  }
+  const readCounts = async () => (await json<Snapshot>('status')).faults[0]!.hit.counts;
+  await ok('put', 'trap', 'own');
+  expect(await readCounts()).toEqual({ fired: 0 });
+  expect((await say(['put', 'trap', 'unanswered', '--as-app'])).exit).toBe(9);
+  expect(await readCounts()).toEqual({ fired: 1 });
+  expect(await ok('get', 'trap')).toContain('unanswered');
+  await ok('heal');
+}
+
 async function expectLagToFollowRole(own: Shell, { modes }: Engine): Promise<void> {
   const { ok, json, say } = own;
   const { leader, follower, other } = await readRoles(own);
@@ -205,6 +220,9 @@ for (const engine of engines) {
     test('del, diff, lost and log read a healthy cluster', long, () => expectLooksAtData(own));
     test('faults hit the traffic between servers and count it, or are refused', long, () =>
       expectFaultsToCount(own, engine),
+    );
+    test('a trap takes only the commit of a program, or is refused', long, () =>
+      expectTrapOrRefusal(own, engine),
     );
     test('pause and kill reach every process of a node', long, () => expectSignalsToReachAll(own));
     test('a write survives the death of the leader, which then follows', long, () =>
