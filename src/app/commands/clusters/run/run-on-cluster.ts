@@ -190,7 +190,7 @@ async function reviewRun(
 function addReadVerdict(end: NonNullable<PageRun['verdict']>, reads: ReadReport | null): PageRun['verdict'] {
   const { text, tone } = judgeReadReport(reads);
   return {
-    text: `${end.text}; ${text}`,
+    text: end.tone === 'good' ? text : `${end.text}; ${text}`,
     tone: end.tone === 'bad' ? 'bad' : tone === 'caution' ? 'warn' : tone,
   };
 }
@@ -202,7 +202,10 @@ function describeFindings(
 ): readonly string[] {
   return [
     ...(summary === null ? [] : [describeRun(summary, style, isForPage)]),
-    ...(staleReads === undefined ? [] : describeReads(staleReads, summary?.faults.length !== 0, style)),
+    // The page has the verdict in its heading.
+    ...(staleReads === undefined
+      ? []
+      : describeReads(staleReads, summary?.faults.length !== 0, style).slice(isForPage ? 1 : 0)),
   ];
 }
 
