@@ -1,0 +1,193 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import pg from 'pg';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { ReadGroup, ReadReport } from '../../../src/model/read-report.ts';
+import { tempDir, until } from '../../support/until.ts';
+import { shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const schema = `
+  create table users (id int primary key, balance int); insert into users values (1, 100), (2, 100);
+  create table orders (id int, item text); create table quiet as select 1 id; create table feed (id int);
+  create view mine as select * from users where id = current_setting('app.user')::int;
+  create function balance_of(int) returns int language sql as 'select balance from users where id = $1';
+  create function sneak() returns int language plpgsql as
+    'begin if not pg_is_in_recovery() then delete from quiet; end if; return 1; end';
+  create schema other; create table other.users as table users;
+  create role app; create table notes (id int); alter table notes enable row level security;
+  grant select on all tables in schema public to app;`;
+
+const pay = 'update users set balance = balance - $1 where id = 1';
+const old = 'the replica gave balance = 100; the leader had 90';
+const absent = 'the replica gave no row; the leader had 1 row';
+
+/** Statements for one session, and the finding about the last one. */
+// prettier-ignore
+const cases: readonly (readonly [statements: readonly string[], list?: string, detail?: string])[] = [
+  [['select balance from users where id = 1'], 'stale', old],
+  [['select now(), random(), balance from users'], 'stale', old],
+  [['select balance_of(1) balance'], 'stale', old],
+  [['table orders'], 'stale', absent],
+  [['copy orders to stdout'], 'stale', absent],
+  [['set "app.user" = 1', 'table mine'], 'stale', old],
+  [['begin', 'set transaction isolation level repeatable read', 'table users'], 'stale', old],
+  [['select pg_advisory_lock(7), balance from users'], 'stale', old],
+  [['select now(), * from users where id = 2']],
+  [['select id from users order by random()']],
+  [['select random() from quiet']],
+  [['begin', 'select id from users', 'select pg_last_wal_replay_lsn() from quiet']],
+  [['set search_path = other', 'select * from users']],
+  [['set "app.user" = 2', 'select * from mine']],
+  [['set role app', "set timezone = 'Asia/Tokyo'", 'select user, to_timestamp(id) from users']],
+  [["set client_encoding = 'LATIN1'", 'select chr(233), id from users']],
+  [['table nowhere']],
+  [['delete from users']],
+  [['table added'], 'failed', 'relation "added" does not exist'],
+  [['select 1 / count(*) from orders'], 'failed', 'division by zero'],
+  [['select * from feed'], 'allowed', absent],
+  [['set role app', 'table notes'], 'unjudged', 'row-level security filters its rows'],
+  [['begin', 'declare q cursor for table quiet', 'fetch all from q', 'declare c cursor for table users'], 'unjudged', 'it reads through a cursor'],
+  [['prepare p as table users', 'execute p'], 'unjudged', 'it runs a statement of PREPARE'],
+  [['select pg_is_in_recovery(), id from users'], 'unjudged', 'its answer depends on the server that gives it'],
+  [['select random() from users'], 'unjudged', 'its answer changes each time, also at the leader'],
+  [['set default_transaction_read_only = off', 'select sneak() from users'], 'unjudged', 'the leader could not repeat it: cannot execute DELETE in a read-only transaction'],
+];
+
+async function connect(url: string): Promise<pg.Client> {
+  const client = new pg.Client({ connectionString: new URL(url).href }).on('error', () => {});
+  onTestFinished(() => client.end());
+  await client.connect();
+  return client;
+}
+
+const awaitLag = (client: pg.Client, condition: string) =>
+  until('the lag', async () => (await client.query(`select where ${condition}`)).rowCount, {
+    deadlineMs: 60_000,
+  });
+
+/** Runs statements in both protocols and as one query, and returns what the client sees of them. */
+async function play(client: pg.Client, statements: readonly string[]): Promise<unknown[]> {
+  const seen: unknown[] = [];
+  for (const [texts, queryMode] of [
+    [statements],
+    [statements, 'extended'],
+    [[statements.join('; ')]],
+  ] as const) {
+    for (const text of [...texts, 'rollback', 'discard all'])
+      await client.query({ text, queryMode } as pg.QueryConfig).then(
+        (results) => seen.push([results].flat().map(({ command, rows }) => [command, rows.length])),
+        (error: unknown) => seen.push([String(error), (error as pg.DatabaseError).position]),
+      );
+  }
+  return seen;
+}
+
+/** The command only waits, and the test takes the part of the program. */
+async function startRun() {
+  const [own, dir] = [shell(), tempDir()];
+  const [file, page] = [join(dir, 'replab.yaml'), join(dir, 'run.html')];
+  writeFileSync(join(dir, 'schema.sql'), schema);
+  writeFileSync(
+    file,
+    'engine: postgres\nnodes: 2\ninit: schema.sql\nlag: 1h\ncheck: stale-reads\nallow: [FROM feed, typo]',
+  );
+  const script = 'trap "exit 0" USR1; sleep 900 & echo $DATABASE_URL $REPLICA_URL; wait';
+  const run = own.start(['run', '--json', '--file', file, '--report', page, '--', 'sh', '-c', script]);
+  await until('the URLs', () => run.seen.stdout.includes('\n'), { deadlineMs: 90_000, show: () => run.seen });
+  const urls = run.seen.stdout.trim().split(' ');
+  return {
+    own,
+    connectBoth: () => Promise.all([connect(urls[0]!), connect(urls[1]!)]),
+    async end() {
+      run.child.kill('SIGUSR1');
+      const { exit, stdout } = await run.ended;
+      const json = JSON.parse(stdout.trim().split('\n').at(-1)!) as { staleReads: ReadReport };
+      return { exit, json, page: readFileSync(page, 'utf8') };
+    },
+  };
+}
+
+describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads', () => {
+  test(
+    'names the wrong reads and no right one, also after a reset and a new leader',
+    { timeout: 240_000 },
+    async () => {
+      const { own, connectBoth, end } = await startRun();
+      let [leader, replica] = await connectBoth();
+      const direct = await connect((await own.ok('url', 'n2', '--direct')).trim());
+
+      await awaitLag(direct, "current_setting('recovery_min_apply_delay') = '1h'");
+
+      // At the leader, this transaction would not see the writes either.
+      await replica.query('begin isolation level repeatable read; table quiet');
+      await leader.query(pay, [10]);
+      await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
+      await leader.query(
+        'insert into notes values (1); insert into other.users values (3, 0); delete from other.users where id = 3',
+      );
+      await leader.query('insert into users values (3, 0); create table added ()');
+      await leader.query('delete from users where id = 3');
+      await replica.query('select balance as before from users; commit');
+
+      for (const [statements] of cases)
+        expect(await play(replica, statements)).toEqual(await play(direct, statements));
+      const prepared = { name: 'p', text: 'select balance from users where id = $1', binary: true };
+      for (const id of [2, 1, 2]) await replica.query({ ...prepared, values: [id] });
+      const traces = "select count(*)::int locks, (table quiet) from pg_locks where locktype = 'advisory'";
+      expect((await leader.query(traces)).rows).toEqual([{ locks: 0, id: 1 }]);
+
+      await own.ok('heal');
+      await own.ok('wait', 'caught-up');
+      await replica.query('select balance as replayed from users');
+      await own.ok('reset');
+      await own.ok('heal');
+      await own.ok('switchover', 'n2');
+      await own.ok('wait', 'caught-up');
+      await own.ok('lag', 'n1', '--pause');
+      [leader] = await connectBoth();
+      replica = await connect((await own.ok('url', 'n1')).trim());
+      await awaitLag(replica, 'pg_is_wal_replay_paused()');
+      await own.ok('sql', 'update users set balance = 0');
+      await replica.query('select balance as of_others from users');
+      await leader.query('insert into orders values (2)');
+      await replica.query('select item from orders');
+
+      const { exit, json, page } = await end();
+      const { stale, failed, unjudged, allowed } = json.staleReads;
+      const found = Object.entries<readonly ReadGroup[]>({ stale, failed, unjudged, allowed }).flatMap(
+        ([list, groups]) =>
+          groups.map(({ statement, detail, times }) => `${statement}: ${list} ${times}: ${detail}`),
+      );
+      expect(found.toSorted()).toEqual(
+        [
+          ...cases.flatMap(([texts, list, detail]) =>
+            list ? [`${texts.at(-1)}: ${list} 3: ${detail}`] : [],
+          ),
+          `${prepared.text}: stale 1: ${old}`,
+          `select item from orders: stale 1: ${absent}`,
+        ].toSorted(),
+      );
+      expect([0, 3, -1].map((at) => stale.at(at))).toMatchObject([
+        { nodes: ['n2'], missed: [{ statement: pay }, { statement: 'delete from users where id = 3' }, {}] },
+        { missed: [{ statement: "insert into orders values (1, 'lamp')" }] },
+        { nodes: ['n1'], missed: [{ statement: 'insert into orders values (2)' }] },
+      ]);
+      expect(exit).toBe(1);
+      expect(json).toMatchObject({
+        outcome: 'violated',
+        commandExit: 0,
+        staleReads: { unusedPatterns: ['typo'], unread: [] },
+      });
+      expect(page).toContain('select item from orders');
+    },
+  );
+});
+
+test.each([[[]], [['--engine', 'postgres', '--log', 'logical']]])(
+  'the check refuses %j before the start',
+  async (flags) => {
+    const { exit, stderr } = await shell().say(['run', ...flags, '--check', 'stale-reads', '--', 'true']);
+    expect([exit, stderr]).toEqual([3, expect.stringContaining('needs --engine postgres')]);
+  },
+);

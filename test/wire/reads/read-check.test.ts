@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import { describeReads } from '../../../src/app/commands/clusters/run/read-report-text.ts';
+import { judgeReadReport } from '../../../src/app/commands/clusters/run/read-verdict.ts';
+import { plain } from '../../../src/app/commands/style.ts';
+import { CommitLedger } from '../../../src/wire/reads/ledger.ts';
+import { ReadCheck } from '../../../src/wire/reads/read-check.ts';
+import type { Repeated, SuspectRead } from '../../../src/wire/reads/read.ts';
+
+const write = (id?: number) => ({
+  statement: `write ${id}`,
+  pattern: 'write *',
+  statements: [],
+  tables: ['t'],
+  database: 'app',
+  ...(id && { transaction: String(id) }),
+});
+const now = ({ acknowledged }: CommitLedger, next: number, open: number[] = []) => ({
+  acknowledged,
+  database: 'app',
+  replay: { next, open },
+});
+const listLacking = (...given: Parameters<typeof now>) =>
+  [...given[0].listLacking(now(...given))].map((commit) => commit?.statement ?? 'unknown');
+
+test('a replica may lack a commit with a lower id and an earlier answer', () => {
+  const ledger = new CommitLedger();
+  for (const end of [1, 2].map((id) => ledger.begin(write(id)))) end(true);
+  ledger.begin(write(3))(false);
+  expect(listLacking(ledger, 3, [1])).toEqual(['write 1']);
+});
+
+test('a commit without an id is replayed when a later one is', () => {
+  const ledger = new CommitLedger();
+  for (const id of [undefined, 5]) ledger.begin(write(id))(true);
+  expect([5, 6].map((next) => listLacking(ledger, next).length)).toEqual([2, 0]);
+});
+
+test('a full ledger says what it does not know, until a reset', () => {
+  const ledger = new CommitLedger(2);
+  for (const id of [1, 2, 3]) ledger.begin(write(id))(true);
+  expect(listLacking(ledger, 1)).toEqual(['write 3', 'write 2', 'unknown']);
+  ledger.forget();
+  expect(listLacking(ledger, 1)).toEqual([]);
+});
+
+async function checkOneRead(repeated: Repeated, meanwhile?: (ledger: CommitLedger) => unknown) {
+  const check = new ReadCheck([], () => Promise.resolve(repeated));
+  check.ledger.begin(write(1))(true);
+  const name = { statement: 'read 1', pattern: 'read *', text: 'read 1' };
+  const read = { name, moment: now(check.ledger, 1), tables: ['t'], error: null, doubt: null };
+  check.watchAt('n2', () => {}).judge({ ...read, repeat: {} as SuspectRead }, () => {});
+  meanwhile?.(check.ledger);
+  return { ...(await check.report()), unread: [] };
+}
+
+const differs = { kind: 'differs', tables: ['t'], detail: 'other \u001B[2J rows' } as const;
+
+test('the report names the read and the write, without control characters', async () => {
+  expect(describeReads(await checkOneRead(differs), true, plain)).toEqual([
+    'replab: 1 stale of 1 read at replicas',
+    '  stale        read 1',
+    String.raw`               once at n2: other \u001b[2J rows`,
+    '    missed     write 1',
+    "If a statement may read old rows, accept it with `--allow 'read *'`.",
+  ]);
+});
+
+test('the check passes only if it knows that no read was stale', async () => {
+  const right = await checkOneRead({ kind: 'same', tables: ['t'], hasVaried: false });
+  const open = [
+    await checkOneRead(differs, (ledger) => ledger.begin(write(2))),
+    await checkOneRead({ kind: 'unknown', reason: 'no leader' }),
+    { ...right, reads: 0 },
+    { ...right, commits: 0 },
+    { ...right, unread: [{ reason: 'a client speaks TLS', connections: 1 }] },
+    null,
+  ];
+  expect([right, ...open].map((report) => judgeReadReport(report).exit)).toEqual([0, 2, 2, 2, 2, 2, 2]);
+});
