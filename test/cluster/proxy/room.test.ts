@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import { Readable, Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
@@ -44,8 +43,8 @@ test.for([readBytes, 29_696, 1000])(
       highWaterMark: 1,
       write: (_chunk, _encoding, done) => void unsent.push(done),
     });
-    pipe.writeTo(sink as Socket, () => {});
-    pipe.readFrom(source as Socket);
+    pipe.writeTo(sink, () => {});
+    pipe.readFrom(source);
     const change = async (texts: readonly string[]): Promise<void> => {
       const faults = faultsOf(['n1', 'n2'], ...texts).map(({ since, params }, i) => ({
         id: texts[i]!,
