@@ -2,11 +2,19 @@ import { escapeControls } from '../../lib/controls.ts';
 import { compareText } from '../../lib/text.ts';
 import type { CommitList, TrapEffect } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { describeDifference, listDifferences, type DataDifference } from './differences.ts';
-import { CleanChanges, weighCommits, type WriteDirection } from './direction.ts';
+import {
+  alternatePlaces,
+  describeDifference,
+  listDifferences,
+  namePlace,
+  type DataDifference,
+} from './differences.ts';
+import { CleanChanges, listLackingTables, weighCommits, type WriteDirection } from './direction.ts';
+import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
 import { listDataItems, type DataItem } from './items.ts';
 import { DataMasks, leftOutReasons, soonExpiryMs, type LeftOutReason, type ListedData } from './masks.ts';
+import { isRetryCount } from './recovery.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
 
@@ -17,6 +25,8 @@ export interface Comparison {
   readonly differences: readonly string[];
   /** The number of differences, including those without a sentence. */
   readonly count: number;
+  /** Where they are, as names for `ignore`. */
+  readonly places?: readonly string[];
 }
 
 export interface LeftOut {
@@ -40,6 +50,7 @@ export class CleanRuns {
   /** The reasons why `equal` may hide a difference, as sentences. */
   readonly doubts: readonly string[];
   readonly #start: Dataset;
+  readonly #ends: CleanData['ends'];
   readonly #end: ListedData;
   readonly #commits: readonly CommitList[];
   readonly #ignore: IgnoreList;
@@ -49,6 +60,7 @@ export class CleanRuns {
 
   constructor({ start, ends, commits = [], ignore }: CleanData) {
     this.#start = start;
+    this.#ends = ends;
     this.#commits = commits;
     this.#ignore = new IgnoreList(ignore);
     const unread = [start, ...ends].flatMap((data) => data.unread);
@@ -93,18 +105,41 @@ export class CleanRuns {
     const differences = this.#findDifferences({ data, items }, counted === 'less').filter(
       (one) => lean === 'less' || !isNewTime(one),
     );
-    if (differences.length === 0) return { verdict: 'equal', differences: [], count: 0 };
-    const weighed = Map.groupBy(differences, (one) => this.#changes.weigh(one, lean, counted !== undefined));
-    const direction: WriteDirection =
-      weighed.has('more') === weighed.has('less') ? null : weighed.has('more') ? 'more' : 'less';
-    const ordered = [...new Set([...(weighed.get(direction) ?? []), ...differences])];
+    const excess = (lean === 'more' ? listFleetingExcess(this.#ends, data) : []).filter(
+      ({ name }) => !this.#ignore.covers(name, false),
+    );
+    const count = differences.length + excess.length;
+    if (count === 0) return { verdict: 'equal', differences: [], count };
+    const weighed = this.#changes.weigh(differences, {
+      lean,
+      isSure: counted !== undefined,
+      mayLack: this.#locateLack(commits),
+    });
+    const hasMore = weighed.has('more') || excess.length > 0;
+    const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
+    const ordered = alternatePlaces([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
     const countPeers = (item: DataItem) =>
       [this.#countPeers(item, items), this.#countPeers(item, this.#end.items)] as const;
     return {
       verdict: direction === null ? 'differs' : direction === 'more' ? 'twice' : 'absent',
-      differences: ordered.slice(0, mostSentences).map((one) => describeDifference(one, countPeers)),
-      count: differences.length,
+      differences: [
+        ...excess.map(({ sentence }) => sentence),
+        ...ordered.slice(0, mostSentences).map((one) => describeDifference(one, countPeers)),
+      ].slice(0, mostSentences),
+      count,
+      places: [...new Set([...excess.map(({ name }) => name), ...ordered.map(namePlace)])].slice(
+        0,
+        mostSentences,
+      ),
     };
+  }
+
+  #locateLack(commits: CommitList | undefined): (owner: string) => boolean {
+    const [clean] = this.#commits;
+    const tables = clean && commits && listLackingTables(clean, commits);
+    const known = new Set(this.#end.data.tables.map(({ name }) => name));
+    // A commit may name a partition, whose rows the dataset has under another name.
+    return tables?.every((name) => known.has(name)) ? (owner) => tables.includes(owner) : () => true;
   }
 
   #list(data: Dataset): ListedData {
@@ -124,7 +159,12 @@ export class CleanRuns {
     const keep = (side: readonly DataItem[]) =>
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
     return listDifferences(this.#masks.subtract([keep(items), keep(this.#end.items)], ids)).filter(
-      ({ kind, one }) => {
+      (difference) => {
+        if (isRetryCount(difference)) {
+          this.#masks.leftOut.set(namePlace(difference), 'retries');
+          return false;
+        }
+        const { kind, one } = difference;
         const isFleeting =
           kind === 'extra' && (one.item.expiresAtMs ?? Infinity) <= data.readAtMs + soonExpiryMs;
         if (isFleeting) this.#masks.leftOut.set(one.family, 'expires');

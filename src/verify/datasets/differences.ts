@@ -2,7 +2,7 @@ import { shortenToCells } from '../../lib/cells.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
 import { ttlField, type DataItem, type TwoSides } from './items.ts';
-import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { identifyItem, joinLeaves, nameField, type MaskedItem, type MaskedLeaf } from './masks.ts';
 
 export type DataDifference = { readonly kind: 'extra' | 'missing'; readonly one: MaskedItem } | FieldChange;
 
@@ -65,6 +65,20 @@ function listChanges(one: MaskedItem, clean: MaskedItem): readonly FieldChange[]
   });
 }
 
+/** The table, the keys or the field of a difference, as `--ignore` takes them. */
+export function namePlace(difference: DataDifference): string {
+  const field = difference.kind === 'changed' ? difference.field : '';
+  return nameField(difference.one.family, field).replaceAll(/<\w+>/g, '*');
+}
+
+/** Takes one difference of each table or key in turn, so that a long log does not push the others out of a report. */
+export function alternatePlaces(differences: readonly DataDifference[]): readonly DataDifference[] {
+  return [...Map.groupBy(differences, ({ one }) => one.family).values()]
+    .flatMap((group) => [...group.entries()])
+    .toSorted(([a], [b]) => a - b)
+    .map(([, difference]) => difference);
+}
+
 /** `countPeers` gives the size of an item's table or list, in this run and in the clean run. */
 export function describeDifference(
   difference: DataDifference,
@@ -99,7 +113,9 @@ function describeChange({ one: { item }, field, found, expected }: FieldChange):
   const key = item.fields.filter(([name]) => item.key.includes(name));
   // Without a primary key, the other columns show which row is meant.
   const naming =
-    key.length > 0 || item.kind === 'key' ? key : item.fields.filter(([name]) => name !== field).slice(0, 2);
+    key.length > 0 || item.kind === 'key' || item.fields.length === 1
+      ? key
+      : item.fields.filter(([name]) => name !== field).slice(0, 2);
   const place = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
   const subject = field === '' ? place : `${place}: ${showName(field)}`;
   if (found.length !== expected.length && Math.max(found.length, expected.length) > 1)

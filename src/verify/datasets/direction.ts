@@ -1,7 +1,8 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
-import type { TwoSides } from './items.ts';
+import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { isAttemptCount, isNewCount } from './recovery.ts';
 
 /** Whether a run did more or less than the clean run. Null: the evidence does not tell. */
 export type WriteDirection = 'more' | 'less' | null;
@@ -15,9 +16,28 @@ export function weighCommits(clean: readonly CommitList[], found: CommitList): W
   if (first === undefined) return undefined;
   const steady = [...first].filter(([pattern, { length }]) => second?.get(pattern)?.length === length);
   const surplus = steady.map(([pattern, { length }]) => (now!.get(pattern)?.length ?? 0) - length);
-  const [hasMore, hasLess] = [surplus.some((one) => one > 0), surplus.some((one) => one < 0)];
+  const hasMore = surplus.some((one) => one > 0);
+  // A worker that waits for data may stop just before its last pop.
+  const hasLess = surplus.some((one, at) => one < 0 && !steady[at]![1][0]!.isBlocking);
   if (hasMore !== hasLess) return hasMore ? 'more' : 'less';
-  return hasMore || steady.length < first.size ? undefined : null;
+  return surplus.some((one) => one !== 0) || steady.length < first.size ? undefined : null;
+}
+
+/** The tables of the statements that a run committed less often. Null if the server does not name them all. */
+export function listLackingTables(clean: CommitList, found: CommitList): readonly string[] | null {
+  const [lacking] = cancelEqual([clean.commits, found.commits], ({ pattern, tables }) =>
+    [pattern, ...tables].join('\n'),
+  );
+  const isKnown = lacking.every(({ tables, isOpaque }) => tables.length > 0 && !isOpaque);
+  return isKnown ? lacking.flatMap(({ tables }) => tables) : null;
+}
+
+interface CommitEvidence {
+  /** The direction that the commits show (`isSure`), or else the one that the trap makes likely. */
+  readonly lean: WriteDirection;
+  readonly isSure: boolean;
+  /** False for a table that no lacking commit writes. */
+  mayLack(owner: string): boolean;
 }
 
 /** Weighs differences against the changes that the clean run made to the start. */
@@ -40,9 +60,30 @@ export class CleanChanges {
       for (const { family } of side) this.#growth.set(family, (this.#growth.get(family) ?? 0) + step);
   }
 
-  /** `lean`: the direction that the commits show (`isSure`), or else the one that the trap makes likely. */
-  weigh(difference: DataDifference, lean: WriteDirection, isSure: boolean): WriteDirection {
-    if (isSure && lean === 'less') return 'less';
+  weigh(
+    differences: readonly DataDifference[],
+    evidence: CommitEvidence,
+  ): ReadonlyMap<WriteDirection, readonly DataDifference[]> {
+    // A blind retry writes only what the clean run wrote. A refund or a new kind of event shows that the program has noticed.
+    const noticed = new Set(differences.filter((one) => this.#isNovel(one)).map(({ one }) => one.item.owner));
+    return Map.groupBy(differences, (difference) => {
+      if (isAttemptCount(difference)) return null;
+      const direction = this.#weighOne(difference, evidence);
+      return direction === 'more' && noticed.has(difference.one.item.owner) ? null : direction;
+    });
+  }
+
+  #isNovel(difference: DataDifference): boolean {
+    return difference.kind === 'extra'
+      ? this.#weighData(difference, null, false) === null
+      : isNewCount(difference);
+  }
+
+  #weighOne(difference: DataDifference, { lean, isSure, mayLack }: CommitEvidence): WriteDirection {
+    if (isSure && lean === 'less')
+      return mayLack(difference.one.item.owner) || this.#weighData(difference, null, false) === 'less'
+        ? 'less'
+        : null;
     const own = this.#weighData(difference, lean, isSure);
     // A run that has made all commits lacks none. It may have popped twice.
     return isSure && lean === 'more' && own === 'less' ? null : own;

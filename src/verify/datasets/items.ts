@@ -30,14 +30,20 @@ const deepestJson = 32;
 export function listDataItems({ tables, keys }: Dataset): readonly DataItem[] {
   const ofKeys = keys.flatMap(({ name, expiresAtMs, ...value }) => {
     const expiry: DataFields = expiresAtMs === undefined ? [] : [[ttlField, 'set']];
-    const fields = [...('fields' in value ? value.fields : []), ...expiry];
-    const members = 'members' in value ? value.members : [];
+    const own = 'fields' in value ? value.fields : [];
+    const fields = [...own.filter((field) => !isNumberedRecord(field)), ...expiry];
+    const members = 'members' in value ? value.members : own.filter(isNumberedRecord).map((field) => [field]);
     return [
       ...(fields.length === 0 ? [] : [makeItem('key', name, fields, [], expiresAtMs)]),
       ...members.map((member) => makeItem('member', name, member, [''], expiresAtMs)),
     ];
   });
   return [...tables.flatMap(listRows), ...ofKeys];
+}
+
+/** A hash of JSON objects by their ids serves as a table, so each object is an item. */
+function isNumberedRecord([name, value]: DataFields[number]): boolean {
+  return /^(?:\d+|[\da-f-]{36})$/.test(name) && value?.startsWith('{') === true;
 }
 
 function listRows({ name, columns, key, rows }: DataTable): readonly DataItem[] {

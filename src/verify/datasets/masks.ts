@@ -36,6 +36,7 @@ export const leftOutReasons = {
   timestamp: 'timestamps',
   uuid: 'UUIDs',
   varies: 'different in the clean runs',
+  retries: 'counts of retries',
   expires: 'about to expire',
   ignored: 'by --ignore',
 } as const;
@@ -214,7 +215,7 @@ export function joinLeaves(leaves: readonly MaskedLeaf[]): string {
     .join();
 }
 
-function nameField(family: string, field: string): string {
+export function nameField(family: string, field: string): string {
   return field === '' ? family : `${family}.${field.replaceAll(/(?<=^|[.:])\d+(?=$|[.:])/g, '*')}`;
 }
 

@@ -65,7 +65,10 @@ function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonl
   );
 }
 
-/** A counter is a sequence if a new key has its value in the name in both runs: `order:3` here, and `order:2` there. */
+/**
+ * A counter is a sequence if its name says so, or if a new key has its value in the name in both runs: `order:3` here, and
+ * `order:2` there.
+ */
 function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
   const [before, expected] = [readCounters(start), readCounters(clean)];
   const [oldNames, cleanNames] = [start, clean].map(({ keys }) => new Set(keys.map(({ name }) => name)));
@@ -79,14 +82,16 @@ function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readon
       const twin = name.slice(0, index) + then + name.slice(index + number.length);
       return cleanNames!.has(twin) && !(isShifted && cleanNames!.has(name));
     });
-    if (namesKey !== true) return [];
+    if (namesKey !== true && !sequenceNames.test(counter)) return [];
     return [{ counter, isShifted, ids: Array.from({ length: now - old }, (_, i) => String(old + i + 1)) }];
   });
 }
 
 const mostIds = 100_000;
+const sequenceNames = /[:.](?:id|seq|sequence)$|(?:^|[:.])next(?:\w*[_-]id|\w*Id|id)$/;
 
-function readCounters({ keys }: Dataset): ReadonlyMap<string, number> {
+/** The keys that hold a small whole number. */
+export function readCounters({ keys }: Dataset): ReadonlyMap<string, number> {
   const counters = new Map<string, number>();
   for (const key of keys) {
     const [name, value] = ('fields' in key && key.fields[0]) || [];

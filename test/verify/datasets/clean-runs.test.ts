@@ -234,6 +234,73 @@ describe('the verdict', () => {
   });
 });
 
+describe('the records of a job queue', () => {
+  const judge = (clean: Dataset, found: Dataset): string =>
+    tell(learn(clean), found, 'lose-reply', commits('a a'));
+
+  test.for([
+    ['retry_count', 0, 'equal'],
+    ['revision', 0, 'equal'],
+    ['attemptsMade', 1, 'differs'],
+    ['entries', 0, 'twice'],
+  ] as const)('%s, one above %i, gives %s', ([column, n, verdict]) => {
+    const jobs = (value: number): Dataset => data(table('jobs', `id ${column}`, [1, value]));
+    const clean = learn(jobs(n));
+    expect(clean.compare(jobs(n + 1), 'lose-reply', commits('a a')).verdict).toBe(verdict);
+    expect(clean.leftOut.some(({ reason }) => reason === 'retries')).toBe(verdict === 'equal');
+  });
+
+  test('a refused duplicate may use up an id, and an accepted one is one more record', () => {
+    const jobs = (id: number, ...names: string[]): Dataset =>
+      data(
+        text('q:id', id),
+        hash('q:jobs', Object.fromEntries(names.map((to, i) => [i + 1, JSON.stringify({ to })]))),
+      );
+    expect(judge(jobs(2, 'ann', 'bob'), jobs(3, 'ann', 'bob'))).toBe('equal');
+    expect(judge(jobs(2, 'ann', 'bob'), jobs(3, 'ann', 'ann', 'bob'))).toBe(
+      "twice | q:jobs has 3 members; the clean run left 2; extra: <id>.to='ann'",
+    );
+  });
+
+  test('a recovery is no double write, and hides none', () => {
+    const clean = data(hash('job:1', { starts: '1' }), list('events', 'active'), list('mails', 'ann'));
+    const recovered = (...mails: string[]): Dataset =>
+      data(
+        hash('job:1', { starts: '2', stalls: '1' }),
+        list('events', 'active', 'stalled', 'active'),
+        list('mails', ...mails),
+      );
+    const { verdict, places = [] } = learn(clean).compare(recovered('ann'), 'lose-reply', commits('a a'));
+    expect([verdict, ...places]).toEqual(['differs', 'job:*.starts', 'events', 'job:*.stalls']);
+    expect(tell(learn(clean, { ignore: [...places] }), recovered('ann'), 'lose-reply')).toBe('equal');
+    expect(judge(clean, recovered('ann', 'ann'))).toMatch(/^twice \| mails has 2/);
+  });
+
+  test.for([
+    [{ tables: ['workers'] }, 'absent'],
+    [{ tables: ['workers_1'] }, 'absent'],
+    [{ tables: ['beats'] }, 'differs'],
+    [{ isBlocking: true }, 'differs'],
+  ] as const)('another row of workers without the commit %j gives %s', ([facts, verdict]) => {
+    const run = (...rows: string[][]): Dataset =>
+      data(table('beats', 'at'), table('workers', 'state', ...rows));
+    const made = { ...commits('a'), commits: commits('a b').commits.map((one) => ({ ...one, ...facts })) };
+    const clean = new CleanRuns({ start: run(), ends: [run(), run()], commits: [made, made], ignore: [] });
+    expect(
+      clean.compare(run(['idle']), 'lose-request', { ...made, commits: made.commits.slice(1) }).verdict,
+    ).toBe(verdict);
+  });
+
+  test('a rate limit that is about to expire may be lower or gone, but not higher', () => {
+    const used = (points: number): Dataset => data({ ...text('limit', points), expiresAtMs: nowMs + 900 });
+    expect([data(), used(1), used(3)].map((found) => judge(used(2), found))).toEqual([
+      'equal',
+      'equal',
+      'twice | limit is 3; the clean run left 2',
+    ]);
+  });
+});
+
 test('ignores tables, columns, fields and keys, and names a name that matches nothing', () => {
   const run = (n: number): Dataset =>
     data(
