@@ -43,10 +43,11 @@ export async function createComparer(
       return {};
     },
     async judge({ trap }, list) {
-      const { verdict, differences, count } = clean.compare(await read(), trap.effect, list);
+      const { verdict, differences, count, places } = clean.compare(await read(), trap.effect, list);
       return {
         verdict: verdict === 'equal' ? 'passed' : verdict,
         details: differences,
+        ...(places && { places }),
         ...(count > differences.length && { omitted: count - differences.length }),
       };
     },

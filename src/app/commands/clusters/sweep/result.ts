@@ -21,6 +21,8 @@ export interface RunJudgement {
   readonly details: readonly string[];
   /** The number of differences beyond `details`. */
   readonly omitted?: number;
+  /** Where the data differ, as names for `--ignore`. */
+  readonly places?: readonly string[];
   /** The run of `--verify`. */
   readonly verify?: CapturedRun;
 }

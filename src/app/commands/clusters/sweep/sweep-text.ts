@@ -2,6 +2,7 @@ import { shortenToCells } from '../../../../lib/cells.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
+import { quoteWord } from '../../../../lib/shell-words.ts';
 import { count } from '../../../../lib/text.ts';
 import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
 import type { Style } from '../../style.ts';
@@ -17,6 +18,7 @@ import {
 
 const labelCells = 17;
 const shownDetails = 5;
+const shownPlaces = 12;
 
 export interface SweepReport extends SweepResult {
   /** Such as `node on 3 PostgreSQL nodes`. */
@@ -50,6 +52,7 @@ export function describeSweep(report: SweepReport, style: Style, columns?: numbe
               `${plan.commits - plan.unsampled} of ${plan.commits} commits, with --seed ${seed}; a higher --sample tries more`,
             ],
       ),
+      ...row('differences in', describePlaces(runs)),
       ...row('not compared', describeLeftOut(leftOut)),
       ...row('warning', warnings, style.caution),
       ...row('not decided', [...doubts], style.caution),
@@ -60,6 +63,18 @@ export function describeSweep(report: SweepReport, style: Style, columns?: numbe
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
+}
+
+/** Only the user knows whether a table has orders or the heartbeats of a library. */
+function describePlaces(runs: readonly TrappedRun[]): readonly string[] {
+  const all = [...new Set(runs.flatMap(({ places = [] }) => places))];
+  const names = all.filter((name) => !all.some((whole) => name.startsWith(`${whole}.`)));
+  if (names.length === 0) return [];
+  const rest = names.length > shownPlaces ? ` and ${names.length - shownPlaces} more` : '';
+  return [
+    names.slice(0, shownPlaces).map(quoteWord).join(', ') + rest,
+    '--ignore NAME leaves out a mere log or statistic',
+  ];
 }
 
 export function headSweep(result: SweepResult): {
