@@ -182,6 +182,19 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       expect(page).toContain('select item from orders');
     },
   );
+
+  test(
+    'passes a program that reads at no replica, and warns even with --quiet',
+    { timeout: 120_000 },
+    async () => {
+      const flags = ['--quiet', '--engine', 'postgres', '--nodes', '2', '--check', 'stale-reads'];
+      const { exit, stderr } = await shell().say(['run', ...flags, '--', 'true']);
+      expect([exit, stderr]).toEqual([
+        0,
+        expect.stringContaining('nothing to judge: no read went to a replica'),
+      ]);
+    },
+  );
 });
 
 test.each([[[]], [['--engine', 'postgres', '--log', 'logical']]])(

@@ -64,7 +64,8 @@ function listHints(report: ReadReport, hadFaults: boolean): readonly string[] {
   return [
     unlisted > 0 && `The lists had no room for ${count(unlisted, 'more read')}.`,
     ...unusedPatterns.map((one) => `No read at a replica matched \`--allow ${quoteLiterally(one)}\`.`),
-    reads === 0 && 'The replicas are at REPLICA_URL; `--env NAME=replicas` sets another variable.',
+    reads === 0 &&
+      'That is right if the program reads only at the leader. If not, give it REPLICA_URL, or set its own variable with `--env NAME=replicas`.',
     !hadFaults &&
       reads > 0 &&
       commits > 0 &&

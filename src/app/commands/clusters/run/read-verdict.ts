@@ -21,8 +21,10 @@ export function judgeReadReport(report: ReadReport | null): ReadVerdict {
     return { exit: exitCodes.violated, tone: 'bad', text: `${found.join(' and ')} of ${among}` };
   if (unread.length > 0) return leaveUndecided('replab could not read all traffic');
   if (unjudged.length > 0) return leaveUndecided(`${sumReads(unjudged)} of ${among} may be stale`);
-  if (reads === 0) return leaveUndecided('no read went to a replica');
-  if (commits === 0) return leaveUndecided('the program committed no write');
+  if (reads === 0 || commits === 0) {
+    const why = reads === 0 ? 'no read went to a replica' : 'the program committed no write';
+    return { exit: exitCodes.ok, tone: 'caution', text: `the check had nothing to judge: ${why}` };
+  }
   const rest = allowed.length > 0 ? `, apart from ${sumReads(allowed)} allowed` : '';
   return { exit: exitCodes.ok, tone: 'good', text: `no stale read among ${among}${rest}` };
 }

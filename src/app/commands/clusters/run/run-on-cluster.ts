@@ -73,7 +73,8 @@ export async function runOnNewCluster(
       verdict: judgeEnd(ended),
     };
     const { unwritten, ...review } = await reviewRun(context, before, options, heading);
-    const checked = review.staleReads === undefined ? exitCodes.ok : judgeReadReport(review.staleReads).exit;
+    const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
+    const checked = verdict?.exit ?? exitCodes.ok;
     const exit = chooseExit(ended, checked, unwritten);
     leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
@@ -93,9 +94,14 @@ export async function runOnNewCluster(
       json,
       text: () => '',
       ...(exit === null ? { programExit: ended.exit } : { exit }),
-      // --quiet must hide neither the cause of an exit code, nor a cluster that is still up.
+      // --quiet must not hide the cause of an exit code, a cluster that is still up, or a check that proved nothing.
       closing: (style, isQuiet) =>
-        isQuiet && !ended.timedOut && unwritten === null && exit === null && !leftUp
+        isQuiet &&
+        !ended.timedOut &&
+        unwritten === null &&
+        exit === null &&
+        !leftUp &&
+        verdict?.tone !== 'caution'
           ? ''
           : describeEnd(started, json, style),
       ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
