@@ -7,7 +7,8 @@ const wordBytes = 128;
 /** A script is kept whole, for its hash. */
 const scriptBytes = 1024 * 1024;
 const sqlBytes = 2048;
-/** The limit of Redis. */
+/** The limits of Redis. */
+const mostWords = 2 ** 31 - 1;
 const inlineBytes = 64 * 1024;
 
 /** `name`: the first word of a command is known. `end`: the command is complete. `blank`: the server will not answer it. */
@@ -88,6 +89,7 @@ export class RequestScanner {
     if (!/^-?\d+\r$/.test(line)) return 'garbage';
     const number = Number.parseInt(line, 10);
     if (this.#state === 'count') {
+      if (number > mostWords) return 'garbage';
       this.#missingWords = number;
       this.argCount = number - 1;
       this.#state = number > 0 ? 'dollar' : 'start';

@@ -186,6 +186,7 @@ test.for(['GETSET', 'EVAL'])('a gigabyte in %s and in its reply takes no memory'
 
 test.for([
   ['TLS', '\u0016\u0003\u0001', expect.stringContaining('TLS')],
+  ['too many words', '*9999999999999\r\n', expect.stringContaining('another protocol')],
   ['an endless line', 'x'.repeat(70_000), expect.stringContaining('another protocol')],
   ['a client that never reads', commands('SELECT 1').repeat(20_001), expect.stringContaining('unanswered')],
   ['CLIENT REPLY', commands('CLIENT REPLY skip', 'INCR n'), expect.stringContaining('CLIENT REPLY')],
