@@ -105,12 +105,17 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     expect(swept).toMatchObject({ exit: 2, doubts: [expect.stringContaining(doubt)] });
   });
 
+  test('a run that leaves no leader is not judged, and the sweep goes on', async () => {
+    const swept = await sweep(...script('r incr x || { [ "$(r get x)" != 1 ] || replab kill n1; }'));
+    expect(verdictsOf(swept)).toEqual(['1:lose-reply unknown', '1:lose-request absent']);
+  });
+
   test('Ctrl-C keeps the findings, and no process or cluster stays', async () => {
     const [pids, waits] = [join(tempDir(), 'pids'), join(tempDir(), 'waits')];
     const program = script(
-      `sleep 300 & echo $! >>${pids}; r incr x || r incr x; r set y 1 || { touch ${waits}; wait; }`,
+      `timeout 300 sleep 300 & echo $! >>${pids}; r incr x || r incr x; r set y 1 || { touch ${waits}; wait; }`,
     );
-    const started = own.start([...small, '--only', 'lose-reply', '--timeout', '5m', ...program]);
+    const started = own.start([...small, '--only', 'lose-reply', '--timeout', '30d', ...program]);
     await until('the program waits', () => existsSync(waits), { show: () => started.seen });
     started.child.kill('SIGINT');
     const { exit, stdout } = await started.ended;
@@ -123,6 +128,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
 });
 
 test.each([
+  [['--verify', ' '], 'expected a shell command'],
   [['--engine', 'etcd'], 'does not work with --engine etcd'],
   [['--only', '3:lose-replay'], 'Did you mean 3:lose-reply?'],
 ])('refuses %j before it starts a cluster', async (flags, message) => {

@@ -1,6 +1,6 @@
 import type { Dataset, StoredData } from '../../model/dataset.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
 import { waitFor } from './wait-for.ts';
@@ -23,11 +23,21 @@ export async function readDataset(cluster: ClusterConnection, patience: Patience
     (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
     patience.withinMs,
   );
-  const data = missing?.text ?? (await read(snapshot, cluster, patience));
+  const data = missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience)));
   const readAtMs = Date.now();
   return typeof data === 'string'
     ? { tables: [], keys: [], unread: [{ name: 'the data', reason: data }], readAtMs }
     : { ...data, readAtMs };
+}
+
+/** A program may kill or pause the leader itself. */
+async function readOrExplain(read: () => Promise<StoredData | string>): Promise<StoredData | string> {
+  try {
+    return await read();
+  } catch (error) {
+    if (hasErrorCode(error, 'no-leader')) return 'the cluster has no leader';
+    throw error;
+  }
 }
 
 export function requireWriter({ cluster, nodes, health }: Snapshot, shard = 0): NodeView {

@@ -155,14 +155,24 @@ export function listPids(): readonly number[] {
   return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? [Number(name)] : []));
 }
 
-/** proc(5): after the command name in parentheses, state is field 3, parent 4, group 5 and start (ticks since boot) 22. */
-export function readProcStat(
-  pid: number,
-): { state: string | undefined; parent: number; group: number; ticks: string | undefined } | null {
+/** proc(5): after the name in parentheses, state is field 3, parent 4, group 5, session 6 and start (ticks since boot) 22. */
+export function readProcStat(pid: number): {
+  state: string | undefined;
+  parent: number;
+  group: number;
+  session: number;
+  ticks: string | undefined;
+} | null {
   const stat = readOrNull(`/proc/${pid}/stat`);
   if (stat === null) return null;
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return { state: fields[0], parent: Number(fields[1] ?? 0), group: Number(fields[2]), ticks: fields[19] };
+  return {
+    state: fields[0],
+    parent: Number(fields[1] ?? 0),
+    group: Number(fields[2]),
+    session: Number(fields[3]),
+    ticks: fields[19],
+  };
 }
 
 export function readProcWords(pid: number, file: 'cmdline' | 'environ'): readonly string[] {

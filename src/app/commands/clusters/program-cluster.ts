@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { waitable } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import type { Context } from '../command.ts';
@@ -58,7 +59,7 @@ export async function startInTime(
   if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options, true);
   const late = new AbortController();
   const error = new ReplabError('timeout', { what: 'The set-up', ...describeLimit(timeout) });
-  const timer = setTimeout(() => late.abort(error), timeout);
+  const timer = setTimeout(() => late.abort(error), waitable(timeout));
   try {
     return await startCluster(
       { ...context, signal: AbortSignal.any([context.signal, late.signal]) },

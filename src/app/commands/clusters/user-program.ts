@@ -61,11 +61,15 @@ function programPath(): string {
   return [ownFile('bin'), process.env['PATH'] ?? '/usr/bin:/bin'].join(delimiter);
 }
 
-/** The program stays in the process group of replab, because only that group may read the terminal. */
+/**
+ * The program stays in the process group of replab, because only that group may read the terminal. A child that leaves the
+ * `scope` counts as a daemon, such as that of a build tool, and is meant to stay.
+ */
 export function startUserProgram(
   words: readonly string[],
   variables: Variables,
   stdio: StdioOptions,
+  scope: 'group' | 'session' = 'group',
 ): UserProgram {
   requireUserProgram(words[0]!);
   const mark = randomUUID();
@@ -77,9 +81,8 @@ export function startUserProgram(
   const root = child.pid === undefined ? null : identify(child.pid);
   const list = (): readonly ProcessIdentity[] => [
     ...(root === null ? [] : [root]),
-    // A daemon, such as that of a build tool, has left the group, and is meant to stay.
     ...listMarked(mark, programMarkVariable).filter(
-      ({ pid }) => pid !== child.pid && readProcStat(pid)?.group === readProcStat(process.pid)?.group,
+      ({ pid }) => pid !== child.pid && readProcStat(pid)?.[scope] === readProcStat(process.pid)?.[scope],
     ),
   ];
   const signal = (name: NodeJS.Signals): readonly ProcessIdentity[] =>

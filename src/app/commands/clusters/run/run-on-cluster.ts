@@ -8,7 +8,7 @@ import {
 } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
 import { advise } from '../../../../lib/advice.ts';
-import { formatDuration } from '../../../../lib/duration.ts';
+import { formatDuration, waitable } from '../../../../lib/duration.ts';
 import type { PageRun } from '../../../page/page-data.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
@@ -137,7 +137,7 @@ async function runUntilEnd(
   context.progress('');
   context.signal.throwIfAborted();
   const beganMs = performance.now();
-  const late = timeout === null ? new AbortController().signal : AbortSignal.timeout(timeout);
+  const late = timeout === null ? new AbortController().signal : AbortSignal.timeout(waitable(timeout));
   const program = startUserProgram(command, variables, 'inherit');
   const keepSignals = passSignals(context, program.signal);
   try {

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Variables } from '../../../../cluster/servers/client-variables.ts';
-import { formatDuration } from '../../../../lib/duration.ts';
+import { formatDuration, waitable } from '../../../../lib/duration.ts';
 import { awaitUserProgram, startUserProgram } from '../user-program.ts';
 
 const keptBytes = 16_384;
@@ -35,8 +35,9 @@ export async function runCaptured(
   try {
     rmSync(path);
     const beganMs = performance.now();
-    const late = limitMs === null ? new AbortController().signal : AbortSignal.timeout(limitMs);
-    const program = startUserProgram(words, variables, ['ignore', file, file]);
+    const late = limitMs === null ? new AbortController().signal : AbortSignal.timeout(waitable(limitMs));
+    // `timeout` and shells with job control give ordinary workers a process group of their own.
+    const program = startUserProgram(words, variables, ['ignore', file, file], 'session');
     const code = await awaitUserProgram(program, AbortSignal.any([signal, late]));
     const ended = { exit: late.aborted ? null : code, tookMs: Math.round(performance.now() - beganMs) };
     await program.end();

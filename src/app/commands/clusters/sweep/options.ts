@@ -40,6 +40,11 @@ export const sweepOptions = {
   verify: text(
     'COMMAND',
     'judge the data with this shell command, and compare nothing; exit 0 means that they are right',
+    (given) => {
+      // A shell ends a blank line with exit 0, which would accept all data.
+      if (given.trim() !== '') return given;
+      throw new UsageError('a shell command');
+    },
   ),
   junit: withCompletion(files, text('FILE', 'write the result as JUnit XML')),
   'leave-up': flag(
