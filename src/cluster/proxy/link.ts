@@ -7,7 +7,7 @@ import { distanceShape, longestDelayMs } from '../../faults/shape.ts';
 import type { Crowd, Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { CommitWatch } from '../../wire/commit-watch.ts';
-import { protocols } from '../../wire/protocols.ts';
+import { protocols } from './protocols.ts';
 import { ProxyConnection, sumLosses, type ConnectionLink } from './connection.ts';
 import { FrameScanner } from './frame-scanner.ts';
 import type { TimerQueue } from './timer-queue.ts';

@@ -3,7 +3,7 @@ import type { Commit } from '../../model/commit.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
-import type { StartConversation } from '../../wire/protocols.ts';
+import type { StartConversation } from './protocols.ts';
 import type { Room } from './room.ts';
 import { isBlocked, resetSocket, type PipeSink, type PipeSource } from './socket.ts';
 import type { ReadWatch } from '../../wire/reads/read.ts';

@@ -4,7 +4,7 @@ import { holdBytes } from '../../../src/cluster/proxy/room.ts';
 import { readBytes } from '../../../src/cluster/proxy/socket.ts';
 import { CommitWatch, type CommitNotice } from '../../../src/wire/commit-watch.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../../src/wire/conversation.ts';
-import { protocols } from '../../../src/wire/protocols.ts';
+import { protocols } from '../../../src/cluster/proxy/protocols.ts';
 import { until } from '../../support/until.ts';
 import { dial, faultsOf, listen, type End } from './support.ts';
 

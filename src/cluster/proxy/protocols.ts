@@ -1,7 +1,7 @@
-import type { Conversation, ConversationHost, WireProtocol } from './conversation.ts';
-import { PgConversation } from './postgres/conversation.ts';
-import { RespConversation } from './resp/conversation.ts';
-import { ScriptNames } from './resp/script-names.ts';
+import type { Conversation, ConversationHost, WireProtocol } from '../../wire/conversation.ts';
+import { PgConversation } from '../../wire/postgres/conversation.ts';
+import { RespConversation } from '../../wire/resp/conversation.ts';
+import { ScriptNames } from '../../wire/resp/script-names.ts';
 
 export type StartConversation = (host: ConversationHost) => Conversation;
 
