@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { Conversation, ConversationHost, WireProtocol } from '../../wire/conversation.ts';
 import { PgConversation } from '../../wire/postgres/conversation.ts';
 import { RespConversation } from '../../wire/resp/conversation.ts';
@@ -5,7 +6,7 @@ import { ScriptNames } from '../../wire/resp/script-names.ts';
 
 export type StartConversation = (host: ConversationHost) => Conversation;
 
-const scripts = new ScriptNames();
+const scripts = new ScriptNames((script) => hash('sha1', script));
 
 /** The reader of each protocol. */
 export const protocols: Readonly<Record<WireProtocol, StartConversation>> = {

@@ -4,10 +4,10 @@ import { readLatin1 } from './latin1.ts';
 import { isErrorHead, ReplyScanner } from './reply-scanner.ts';
 import { RequestJudge, type RequestVerdict } from './request-judge.ts';
 import { RequestScanner, type RequestStop } from './request-scanner.ts';
-import { ScriptNames } from './script-names.ts';
+import type { ScriptNames } from './script-names.ts';
 import { RespSession } from './session.ts';
 
-/** A row of plain commands counts once, so only a client that never reads its replies comes near this. */
+/** Consecutive plain commands count as one, so only a client that never reads its replies comes near this. */
 const mostAwaited = 20_000;
 
 /** Finds the commits on a connection to Redis or to a built-in node. The README of this folder has the rules. */
@@ -36,7 +36,7 @@ export class RespConversation implements Conversation {
   #replyStart: Uint8Array | null = null;
   #isReplyHidden = false;
 
-  constructor(host: ConversationHost, scripts: ScriptNames = new ScriptNames()) {
+  constructor(host: ConversationHost, scripts: ScriptNames) {
     this.#host = host;
     this.#session = new RespSession(scripts);
     this.#judge = new RequestJudge(host, this.#request, this.#session, scripts);

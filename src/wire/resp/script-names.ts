@@ -1,5 +1,4 @@
 import { readLatin1 } from './latin1.ts';
-import { hashScript } from './sha1.ts';
 
 const mostScripts = 1000;
 const startBytes = 300;
@@ -7,10 +6,16 @@ const startBytes = 300;
 /** How the scripts begin that clients have sent. Connections share this, because one loads a script and others run it. */
 export class ScriptNames {
   readonly #starts = new Map<string, string>();
+  readonly #sha1: (script: Uint8Array) => string;
+
+  /** Redis names a script by its SHA-1 in hex. */
+  constructor(sha1: (script: Uint8Array) => string) {
+    this.#sha1 = sha1;
+  }
 
   /** Returns the hash of the script. */
   learn(script: Uint8Array): string {
-    const hash = hashScript(script);
+    const hash = this.#sha1(script);
     if (this.#starts.has(hash)) return hash;
     if (this.#starts.size === mostScripts) this.#starts.delete(this.#starts.keys().next().value!);
     const start = readLatin1(script, 0, Math.min(script.length, startBytes));

@@ -9,7 +9,7 @@ import { RespSubscriptions } from './subscriptions.ts';
 const mostStatements = 100;
 
 /** A command whose reply is still to come. */
-export type Awaited =
+export type AwaitedReply =
   /** Commands in a row whose replies say nothing that matters. */
   | { readonly type: 'plain'; count: number }
   | { readonly type: 'commit'; readonly pending: PendingCommit; readonly failsIfEmpty: boolean }
@@ -33,8 +33,8 @@ export class RespSession {
   /** The transaction to which the client's next command belongs. */
   transaction: MultiBlock | null = null;
   readonly #scripts: ScriptNames;
-  readonly #awaited = new Fifo<Awaited>();
-  #last: Awaited | undefined;
+  readonly #awaited = new Fifo<AwaitedReply>();
+  #last: AwaitedReply | undefined;
   #blocking = 0;
   #database = '0';
   #subscriptions = new RespSubscriptions();
@@ -44,7 +44,7 @@ export class RespSession {
     this.#scripts = scripts;
   }
 
-  get next(): Awaited | undefined {
+  get next(): AwaitedReply | undefined {
     return this.#awaited.first;
   }
 
@@ -66,7 +66,7 @@ export class RespSession {
     return !this.#isMonitor && !this.#subscriptions.isListeningOnly;
   }
 
-  expect(awaited: Awaited): void {
+  expect(awaited: AwaitedReply): void {
     if (mayBlock(awaited)) this.#blocking += 1;
     this.#awaited.push((this.#last = awaited));
   }
@@ -119,7 +119,7 @@ export class RespSession {
     return true;
   }
 
-  #takeRefusal(awaited: Awaited, head: string): void {
+  #takeRefusal(awaited: AwaitedReply, head: string): void {
     // A built-in node refuses all commands up to EXEC. If Redis refuses MULTI, it runs them one by one.
     if (awaited.type === 'multi' && head.startsWith('-ERR MULTI is not'))
       awaited.transaction.state = 'doomed';
@@ -132,7 +132,7 @@ export class RespSession {
     }
   }
 
-  #takeSuccess(awaited: Awaited): void {
+  #takeSuccess(awaited: AwaitedReply): void {
     if (awaited.type === 'multi') awaited.transaction.state = 'open';
     else if (awaited.type === 'select') this.#database = awaited.database;
     else if (awaited.type === 'monitor') this.#isMonitor = true;
@@ -144,6 +144,6 @@ export class RespSession {
   }
 }
 
-function mayBlock({ type }: Awaited): boolean {
+function mayBlock({ type }: AwaitedReply): boolean {
   return type === 'blocking-pop' || type === 'endless-read';
 }

@@ -4,7 +4,6 @@ import { hasControls } from '../../../src/lib/controls.ts';
 import type { Commit } from '../../../src/model/commit.ts';
 import { matchesStatement } from '../../../src/model/statement-pattern.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
-import { hashScript } from '../../../src/wire/resp/sha1.ts';
 import { fc } from '../../support/property.ts';
 import { Transcript } from './transcript.ts';
 
@@ -17,7 +16,7 @@ function commit(...commands: readonly (readonly string[])[]): readonly Commit[] 
   return seen.commits;
 }
 
-const sha1 = (bytes: string | Uint8Array): string => createHash('sha1').update(bytes).digest('hex');
+const sha1 = (script: string): string => createHash('sha1').update(script).digest('hex');
 
 test.for([
   [['incr', 'visits'], 'INCR visits', 'INCR visits'],
@@ -48,9 +47,6 @@ test('EVAL and EVALSHA of a script have its name and one pattern', () => {
       pattern: `EVAL* ${hash} *`,
       isOpaque: true,
     })),
-  );
-  fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), (bytes) => hashScript(bytes) === sha1(bytes)),
   );
 });
 

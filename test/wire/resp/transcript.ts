@@ -1,7 +1,7 @@
+import { protocols } from '../../../src/cluster/proxy/protocols.ts';
 import type { Commit } from '../../../src/model/commit.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
-import type { ConversationHost, PendingCommit } from '../../../src/wire/conversation.ts';
-import { RespConversation } from '../../../src/wire/resp/conversation.ts';
+import type { Conversation, ConversationHost, PendingCommit } from '../../../src/wire/conversation.ts';
 
 /** Commands from lines whose words have no spaces. */
 export function commands(...lines: readonly string[]): string {
@@ -10,7 +10,7 @@ export function commands(...lines: readonly string[]): string {
 
 /** A conversation, and all that it has sent and reported. Bytes are latin1 text. */
 export class Transcript implements ConversationHost {
-  readonly conversation: RespConversation = new RespConversation(this);
+  readonly conversation: Conversation = protocols.resp(this);
   readonly commits: Commit[] = [];
   wantsCommits = true;
   atServer = '';
