@@ -32,7 +32,19 @@ export interface WatchedConnection {
   breakOff(): void;
 }
 
-interface Trap extends TrapRule {
+interface TrapAction {
+  readonly takes: 'request' | 'reply';
+  /** Otherwise the connection breaks at once. */
+  readonly hangs: boolean;
+}
+
+const actions: Readonly<Record<TrapEffect, TrapAction>> = {
+  'lose-request': { takes: 'request', hangs: false },
+  'lose-reply': { takes: 'reply', hangs: false },
+  hang: { takes: 'reply', hangs: true },
+};
+
+interface Trap extends TrapRule, TrapAction {
   passed: number;
   inFlight: number;
   fired: Fired | null;
@@ -81,7 +93,15 @@ export class CommitWatch {
     }
     for (const rule of rules) {
       if (this.#traps.has(rule.id)) continue;
-      const trap = { ...rule, passed: 0, inFlight: 0, fired: null, hung: null, unread: new UnreadTally() };
+      const trap = {
+        ...rule,
+        ...actions[rule.effect],
+        passed: 0,
+        inFlight: 0,
+        fired: null,
+        hung: null,
+        unread: new UnreadTally(),
+      };
       this.#traps.set(rule.id, trap);
       this.#armed.add(trap);
     }
@@ -139,7 +159,7 @@ export class CommitWatch {
   #passRequest(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
     // Without the commits in flight, concurrent clients could all pass before the first of them has counted.
     const due = matches.find(
-      ({ trap }) => trap.effect === 'lose-request' && trap.passed + trap.inFlight + 1 >= trap.nth,
+      ({ trap }) => trap.takes === 'request' && trap.passed + trap.inFlight + 1 >= trap.nth,
     );
     if (due !== undefined) this.#fire(due, connection, commit);
     return due === undefined;
@@ -149,12 +169,11 @@ export class CommitWatch {
   #succeed(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
     for (const listener of this.#listeners) listener.noteCommit?.({ ...commit, node: connection.node });
     const due = matches.find(
-      ({ trap }) => this.#armed.has(trap) && trap.effect !== 'lose-request' && trap.passed + 1 >= trap.nth,
+      ({ trap }) => this.#armed.has(trap) && trap.takes === 'reply' && trap.passed + 1 >= trap.nth,
     );
     if (due !== undefined) this.#fire(due, connection, commit);
     // A lost request has counted the commits that were in flight before it.
-    for (const { trap } of matches)
-      if (trap.fired === null || trap.effect === 'lose-request') trap.passed += 1;
+    for (const { trap } of matches) if (trap.fired === null || trap.takes === 'request') trap.passed += 1;
     return due === undefined;
   }
 
@@ -163,7 +182,7 @@ export class CommitWatch {
     trap.fired = { statement, tables, node: connection.node };
     this.#armed.delete(trap);
     this.#notify({ name: 'trap-fired', id, effect, ...trap.fired });
-    if (effect !== 'hang') return connection.breakOff();
+    if (!trap.hangs) return connection.breakOff();
     trap.hung = connection;
     connection.hang();
   }
