@@ -42,8 +42,6 @@ export interface Engine {
   readonly sendsFrames: boolean;
   /** The faults that cannot act on these nodes. */
   readonly faultMisfits: FaultMisfits;
-  /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
-  readonly speaksResp?: true;
   /** The protocol of its clients, if the proxy can find commits in it. Traps and `sweep` need that. */
   readonly wire?: WireProtocol;
   /** Its log consists of replab's entries, so replab can read the rows and the client of each write there. */

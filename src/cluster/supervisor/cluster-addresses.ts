@@ -135,7 +135,7 @@ export class ClusterAddresses {
       ...this.#pairs.map(({ from }) => ({ from })),
     ];
     try {
-      return await this.#proxy.openEntrances(entrances, waitMs, kind.engine.speaksResp === true);
+      return await this.#proxy.openEntrances(entrances, waitMs, kind.engine.wire === 'resp');
     } catch (error) {
       // Only the message of an error leaves the proxy's thread.
       const [, code, port] = /(EADDRINUSE|EACCES).*:(\d+)$/.exec(messageOf(error)) ?? [];

@@ -14,7 +14,6 @@ export const redisEngine = defineServerEngine({
     checkServer: async (endpoint, signal) =>
       (await import('./standalone.ts')).requireStandalone(endpoint, signal),
   },
-  speaksResp: true,
   wire: 'resp',
   variables: respVariables,
   // redis-cli sends the user of a URL even if it is empty.

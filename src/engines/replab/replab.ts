@@ -19,7 +19,6 @@ export const replabEngine: EngineRow = {
   sendsFrames: true,
   faultMisfits: {},
   namesSuspects: 'all',
-  speaksResp: true,
   wire: 'resp',
   variables: respVariables,
   logsEntries: true,
