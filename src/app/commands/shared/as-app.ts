@@ -1,5 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { isTrap } from '../../../faults/trap.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
 import { flag } from '../params.ts';
@@ -13,7 +15,7 @@ export async function writeAmongTraps<T>(
   write: () => Promise<T>,
 ): Promise<{ readonly done: T; readonly trapNote: string }> {
   // This comes first, because a failed question must not turn an acknowledged write into an error.
-  const armed = (await cluster.recentSnapshot()).faults.filter(({ trap }) => trap?.fired === null);
+  const armed = await listArmedTraps(cluster);
   if (armed.length === 0) return { done: await write(), trapNote: '' };
   if (!asApp)
     return {
@@ -25,6 +27,13 @@ export async function writeAmongTraps<T>(
   } catch (error) {
     throw await addFiredTraps(error, cluster, armed);
   }
+}
+
+/** Only the proxy knows whether a trap has fired. The record spares that question in a cluster without traps. */
+async function listArmedTraps(cluster: ClusterConnection): Promise<readonly FaultView[]> {
+  const read = readRecord(cluster.dir);
+  if (read.type !== 'record' || !read.record.faults.some(isTrap)) return [];
+  return (await cluster.recentSnapshot()).faults.filter(({ trap }) => trap?.fired === null);
 }
 
 /** The outcome stays unknown: a program could not know it, and another client may have fired the trap. */
