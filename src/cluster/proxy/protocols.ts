@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import type { Conversation, ConversationHost, WireProtocol } from '../../wire/conversation.ts';
 import { PgConversation } from '../../wire/postgres/conversation.ts';
 import { RespConversation } from '../../wire/resp/conversation.ts';
@@ -6,7 +5,8 @@ import { ScriptNames } from '../../wire/resp/script-names.ts';
 
 export type StartConversation = (host: ConversationHost) => Conversation;
 
-const scripts = new ScriptNames((script) => hash('sha1', script));
+/** Most clusters see no script, and an import of `node:crypto` would slow the start of each. */
+const scripts = new ScriptNames((script) => process.getBuiltinModule('node:crypto').hash('sha1', script));
 
 /** The reader of each protocol. */
 export const protocols: Readonly<Record<WireProtocol, StartConversation>> = {
