@@ -9,9 +9,17 @@ export const trapEffectSummaries: Readonly<Record<TrapEffect, string>> = {
   hang: 'the write commits, and no reply comes',
 };
 
+const listItem = String.raw`[\w"$.>-]+(?: as [\w".>-]+)?`;
+const longList = new RegExp(`(?<=[ (])((?:${listItem}, ?){2})${listItem}(?:, ?${listItem})+`, 'gi');
+
+/** An ORM names each column, and so buries the tables and conditions. A long statement keeps two items of each list. */
+export function shortenLists(statement: string): string {
+  return statement.length <= 80 ? statement : statement.replaceAll(longList, '$1…');
+}
+
 /** The start of a statement, on one line and fit for a terminal. */
 export function shortenStatement(statement: string, cells = 120): string {
-  return shortenToCells(escapeControls(statement.replaceAll(/\s+/g, ' ').trim()), cells);
+  return shortenToCells(escapeControls(shortenLists(statement.replaceAll(/\s+/g, ' ').trim())), cells);
 }
 
 /** `fired at n1: INCR x`, or `not fired; 2 matching commits passed`. */

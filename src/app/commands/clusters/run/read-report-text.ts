@@ -3,6 +3,7 @@ import { fold, foldWords } from '../../../../lib/fold.ts';
 import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../../lib/text.ts';
 import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../../model/read-report.ts';
+import { shortenLists } from '../../../../model/trap-words.ts';
 import type { Style } from '../../style.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
@@ -29,7 +30,7 @@ function listFindings(report: ReadReport, hadFaults: boolean, style: Style): rea
     ...groups
       .slice(0, most.groups)
       .flatMap(({ statement, times, nodes, detail, missed }) => [
-        ...row(label, statement, tone),
+        ...row(label, shortenLists(statement), tone),
         ...row('', `${times === 1 ? 'once' : `${times} times`} at ${joinWithAnd(nodes)}: ${detail}`),
         ...(tone === 'bad' ? listMissed(missed) : []).flatMap((text, i) =>
           row(i === 0 ? '  missed' : '  or', text),
@@ -53,7 +54,7 @@ function listFindings(report: ReadReport, hadFaults: boolean, style: Style): rea
 
 function listMissed(missed: ReadGroup['missed']): readonly string[] {
   const more = missed.length > most.writes ? ['another write: see --json'] : [];
-  return [...missed.slice(0, most.writes).map(({ statement }) => statement), ...more];
+  return [...missed.slice(0, most.writes).map(({ statement }) => shortenLists(statement)), ...more];
 }
 
 function listHints(report: ReadReport, hadFaults: boolean): readonly string[] {
