@@ -165,6 +165,8 @@ export interface PageOperation {
   readonly loss: string | null;
   /** A few words for its label, such as `stale`. All operations of a timeline have this field, or none. */
   readonly remark?: PageResult | null;
+  /** A trap kept it from its node. All operations of a timeline have this field, or none. */
+  readonly isRequestLost?: boolean;
   /** More for a reader who selects it, such as its position in the log; may be empty. */
   readonly detail: string;
 }

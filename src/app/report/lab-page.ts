@@ -59,11 +59,15 @@ export function addLabPage(
 
 type LabScene = Timeline['scenes'][number];
 
-/** A section that begins with `reset` would open with the trouble of the section before. Null: it has no operations. */
+/** A section that begins with `reset` would open with the trouble of the section before. Null: it shows no client. */
 function trimScene(scene: LabScene, { operations, events }: Timeline): LabScene | null {
-  const first = operations.find(({ fromMs }) => fromMs >= scene.fromMs && fromMs <= scene.toMs);
-  if (first === undefined) return null;
-  const reset = events.findLast(({ name, atMs }) => name === 'reset' && atMs <= first.fromMs);
+  // SQL is not among the operations, so only a trap may show it.
+  const firstMs = [
+    ...operations.map(({ fromMs }) => fromMs),
+    ...events.filter(({ name }) => name === 'trap-fired').map(({ atMs }) => atMs),
+  ].find((ms) => ms >= scene.fromMs && ms <= scene.toMs);
+  if (firstMs === undefined) return null;
+  const reset = events.findLast(({ name, atMs }) => name === 'reset' && atMs <= firstMs);
   return { ...scene, fromMs: Math.max(scene.fromMs, reset?.atMs ?? 0) };
 }
 

@@ -1,5 +1,6 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { compareText } from '../../lib/text.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
@@ -52,6 +53,27 @@ export function timeOperations(
 
 export function isDuring({ fromMs, toMs }: TimedOperation, range: TimeRange): boolean {
   return fromMs <= range.toMs && (toMs ?? fromMs) >= range.fromMs;
+}
+
+/** The typed commands whose requests a trap has lost. Their clients know only that no answer came. */
+export function findLostRequests(
+  operations: readonly TimedOperation[],
+  events: readonly ClusterEvent[],
+): ReadonlySet<TimedOperation> {
+  const unanswered = operations.filter(
+    ({ historyName, operation }) => historyName === manualHistory && operation.outcome === 'info',
+  );
+  return new Set(
+    events.flatMap(({ name, node, tMs, fields }) => {
+      if (name !== 'trap-fired' || fields['effect'] !== 'lose-request') return [];
+      const armed = events.find((one) => one.name === 'trap' && one.fields['id'] === fields['id']);
+      const last = unanswered.findLast((one) => isDuring(one, { fromMs: armed?.tMs ?? 0, toMs: tMs }));
+      const isNamed = String(fields['statement'])
+        .split(' ')
+        .some((word) => word === last?.operation.key);
+      return isNamed && last?.operation.node === node ? [last] : [];
+    }),
+  );
 }
 
 /** A transaction that failed has no steps for its reads, so its steps may be empty. */

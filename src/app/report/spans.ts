@@ -91,7 +91,8 @@ class NodeTracker {
   }
 
   takeEvent({ name, node, tMs, fields }: ClusterEvent): void {
-    if (name === 'reset' || name === 'up') {
+    // A reset in place restarts no server, and each keeps its role.
+    if ((name === 'reset' && fields['inPlace'] !== true) || name === 'up') {
       this.spans.end(tMs, ({ kind }) => kind !== 'down');
       this.#running.clear();
     }

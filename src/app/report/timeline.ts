@@ -9,7 +9,13 @@ import { describePageEvent, listResetScenes } from './events.ts';
 import { gatherEvidence, type TimelineContents } from './evidence.ts';
 import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
-import { describeTimed, listClientLanes, timeOperations, type TimedOperation } from './operations.ts';
+import {
+  describeTimed,
+  findLostRequests,
+  listClientLanes,
+  timeOperations,
+  type TimedOperation,
+} from './operations.ts';
 import { plotGauge, plotOperations } from './plots.ts';
 import { tellResult, type RunEvidence } from './result.ts';
 import { listFaultRanges, listNodeSpans } from './spans.ts';
@@ -107,6 +113,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
   const byId = new Map(
     drawn.operations.map(({ history, operation }, i) => [`${history} ${operation.id}`, i]),
   );
+  const lostRequests = findLostRequests(drawn.operations, recording.events);
   const telling = new Map(evidence.telling);
   const classes = [...new Set(drawn.messages.map((one) => one.class))].toSorted(
     (a, b) => messageClasses[a].number - messageClasses[b].number,
@@ -135,6 +142,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       ...describeTimed(one),
       lane: clients.findLane(one.operation),
       node: findNodeLane(one.operation.node),
+      ...(lostRequests.size > 0 && { isRequestLost: lostRequests.has(one) }),
     })),
     messageClasses: classes.map((name) => ({
       name,

@@ -59,6 +59,11 @@ describe('the states of nodes', () => {
     expect(listSplitBrains(spans, 2)).toEqual([]);
   });
 
+  test('a leader goes on leading through a reset in place', () => {
+    const events = tellEvents(['n1', 'started'], [null, 'reset', { inPlace: true }]);
+    expect(listSpans(events, [answeredAt(40, 50)]).lines).toEqual(['n1 leads 50-1000']);
+  });
+
   test('a round of probes that spans a reset shows no leader after it', () => {
     const events = tellEvents(['n1', 'started', { pid: 7 }], [null, 'reset'], ['n1', 'started', { pid: 7 }]);
     expect(listSpans(events, [answeredAt(290, 300)]).lines).toEqual([]);

@@ -58,7 +58,11 @@ export function drawOperationLines({ timeline, viewport, visible, laneYs, pen, f
     if (node !== null) {
       const [arrives, leaves] = findTurn(operation, viewport);
       const y = laneYs[node]!;
-      if (isFollowed || visible.operations.crowd.length === 0) {
+      if (operation.isRequestLost === true) {
+        const stop: PixelPoint = [arrives, start[1] + 26];
+        own.line('message lost', start, stop, subject);
+        own.mark('message lost end', 'cross', stop);
+      } else if (isFollowed || visible.operations.crowd.length === 0) {
         own.arrow(`request ${style}`, start, [arrives, y], subject);
         if (toMs !== null) own.arrow(`request reply ${style}`, [leaves, y], end, subject);
       }
