@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCaptured } from '../../../../src/app/commands/clusters/sweep/captured-run.ts';
 import { planSweep } from '../../../../src/app/commands/clusters/sweep/plan.ts';
+import { excerptOutput } from '../../../../src/app/commands/clusters/sweep/sweep-text.ts';
 import { tempDir } from '../../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -47,4 +48,10 @@ test('a run keeps the end of both streams in their order, and ends at its limit'
   );
   expect(output).toMatch(/^….{16000,16384}99999\nab\n$/s);
   expect(await runCaptured(['sleep', '300'], setting, 1)).toMatchObject({ exit: null });
+});
+
+test("the totals of a test runner do not hide the program's remark on the trap", () => {
+  const output = 'port 81\nmail not sent\npass 1\nfail 0\ntook 2.5';
+  const clean = 'port 80\npass 1\nfail 0\ntook 3';
+  expect(excerptOutput(output, 2, clean)).toEqual(['| mail not sent', '| …', '| took 2.5']);
 });

@@ -148,7 +148,7 @@ async function writeFiles(context: Context, report: SweepReport, options: SweepV
       await writePage(context, 'sweep', options.report, {
         title: `sweep of ${report.title}`,
         verdict: headSweep(report),
-        summary: describeSweep(report, plain).replaceAll(/^/gm, '  '),
+        summary: describeSweep(report, plain, 100).replaceAll(/^/gm, '  '),
       });
     return exitCodes.ok;
   } catch (thrown) {

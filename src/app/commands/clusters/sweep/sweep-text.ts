@@ -4,6 +4,7 @@ import { formatDuration } from '../../../../lib/duration.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { quoteWord } from '../../../../lib/shell-words.ts';
 import { count } from '../../../../lib/text.ts';
+import { shortenStatement } from '../../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
 import type { Style } from '../../style.ts';
 import type { Target } from './plan.ts';
@@ -99,17 +100,18 @@ export function nameRun(
   { target, statement }: Pick<TrappedRun, 'target' | 'statement'>,
   commits: number,
 ): string {
-  const line = escapeControls(statement.replaceAll(/\s+/g, ' ').trim());
-  return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenToCells(line, 120)}`;
+  return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenStatement(statement)}`;
 }
 
 export function listDetails(
-  { verdict, details, omitted = 0 }: TrappedRun,
+  { verdict, target, details, omitted = 0 }: TrappedRun,
   most = details.length,
 ): readonly string[] {
   const more = omitted + Math.max(0, details.length - most);
+  // After a lost reply, the named write itself has committed.
+  const which = target.trap.effect === 'lose-reply' ? 'a write' : 'the write';
   return [
-    ...(verdict === 'absent' ? ['the program reported success, but the write is absent'] : []),
+    ...(verdict === 'absent' ? [`the program reported success, but ${which} is absent`] : []),
     ...details.slice(0, most),
     ...(more > 0 ? [`and ${count(more, 'more difference')}`] : []),
   ];
@@ -133,7 +135,7 @@ function joinEqualFailures(runs: readonly TrappedRun[]): readonly (readonly Trap
 
 function describeRuns(
   equal: readonly TrappedRun[],
-  { plan, again }: SweepReport,
+  { plan, cleanRuns, again }: SweepReport,
   style: Style,
   columns: number | undefined,
 ): readonly string[] {
@@ -144,7 +146,7 @@ function describeRuns(
       [...equal.map((one) => nameRun(one, plan!.commits)), ...listDetails(run, shownDetails)],
       columns,
     ),
-    ...excerptRun(run).map((line) => style.dim(line)),
+    ...excerptRun(run, cleanRuns[0]?.program.output).map((line) => style.dim(line)),
     `again: ${again(run.target)}`,
   ];
   return labelLines(
@@ -154,21 +156,30 @@ function describeRuns(
   );
 }
 
-function excerptRun({ program, verify }: TrappedRun): readonly string[] {
+function excerptRun({ program, verify }: TrappedRun, cleanOutput?: string): readonly string[] {
   const { output, exit } = verify ?? program;
-  return excerptOutput(output, exit === 0 ? 3 : 6);
+  return exit === 0 ? excerptOutput(output, 3, cleanOutput) : excerptOutput(output, 6);
 }
 
-/** The last lines without stack frames. A crash or a test runner prints much after the error, so that line stays too. */
-function excerptOutput(output: string, most: number): readonly string[] {
+/**
+ * The last lines without stack frames. A crash or a test runner prints much after the error, so that line stays too. If no
+ * line looks like an error, the first one that the clean run lacks takes its place.
+ */
+export function excerptOutput(output: string, most: number, cleanOutput = output): readonly string[] {
   const lines = output.split(/[\r\n]+/).filter((line) => !/^\s*$|^\s+at \S/.test(line));
-  const error = lines.findLastIndex((line) => /(?:error|exception|fatal|panic)(?: \[\w+\])?:/i.test(line));
+  const usual = maskNumbers(cleanOutput);
+  const named = lines.findLastIndex((line) => /(?:error|exception|fatal|panic)(?: \[\w+\])?:/i.test(line));
+  const error = named >= 0 ? named : lines.findIndex((line) => !usual.includes(maskNumbers(line)));
   const from = Math.max(0, lines.length - most);
   const kept =
     error >= 0 && error < from
       ? [lines[error]!, '…', ...lines.slice(from + 1)]
       : [...(from > 0 ? ['…'] : []), ...lines.slice(from)];
   return kept.map((line) => `| ${shortenToCells(escapeControls(line.replaceAll('\t', '  ')), 200)}`);
+}
+
+function maskNumbers(text: string): string {
+  return text.replaceAll(/[\d.]+/g, '0');
 }
 
 function labelLines(

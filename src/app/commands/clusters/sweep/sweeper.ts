@@ -74,8 +74,15 @@ export class Sweeper {
       number === 1
         ? `${what} in the clean run. ${advice}`
         : `${what} in the second clean run, unlike in the first. Does it keep state outside the database?`;
+    const engineHint =
+      options.engine === null
+        ? ' If it needs PostgreSQL or a full Redis, add `--engine postgres` or `--engine redis`.'
+        : '';
     if (program.exit !== 0)
-      return blame(`The program ${describeEnd(program)}`, 'It has to pass under `replab run` first.');
+      return blame(
+        `The program ${describeEnd(program)}`,
+        `It has to pass under \`replab run\` first.${engineHint}`,
+      );
     if (cluster.life() !== life)
       return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';
     if (commits.length === 0)
