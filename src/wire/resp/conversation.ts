@@ -1,6 +1,6 @@
 import { Fifo } from '../../lib/fifo.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
-import { readLatin1 } from './latin1.ts';
+import { readLatin1 } from '../latin1.ts';
 import { isErrorHead, ReplyScanner } from './reply-scanner.ts';
 import { RequestJudge, type RequestVerdict } from './request-judge.ts';
 import { RequestScanner, type RequestStop } from './request-scanner.ts';

@@ -1,4 +1,4 @@
-import { readLatin1 } from './latin1.ts';
+import { readLatin1 } from '../latin1.ts';
 
 /** Enough for every number, and for the words that the conversation looks for. */
 const keptBytes = 20;

@@ -1,6 +1,6 @@
 import type { ConversationHost } from '../conversation.ts';
 import { commandKinds, refineKind, type CommandKind } from './command-kinds.ts';
-import { writeLatin1 } from './latin1.ts';
+import { writeLatin1 } from '../latin1.ts';
 import { hasOwnMark } from './own-mark.ts';
 import type { ReplyScanner } from './reply-scanner.ts';
 import type { RequestScanner } from './request-scanner.ts';

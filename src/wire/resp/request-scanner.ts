@@ -1,5 +1,5 @@
 import { splitInline } from './inline.ts';
-import { readLatin1, writeLatin1 } from './latin1.ts';
+import { readLatin1, writeLatin1 } from '../latin1.ts';
 
 /** The scanner keeps only the first words of a command, and only their starts. */
 const keptWords = 32;

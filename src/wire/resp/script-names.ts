@@ -1,4 +1,4 @@
-import { readLatin1 } from './latin1.ts';
+import { readLatin1 } from '../latin1.ts';
 
 const mostScripts = 1000;
 const startBytes = 300;
