@@ -1,3 +1,5 @@
+import { readLatin1 } from '../latin1.ts';
+
 /** Every runtime has these classes, and they are pure. Only their types come with those of the platform. */
 declare const TextDecoder: new (encoding: string) => { decode(bytes: Uint8Array): string };
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
@@ -10,14 +12,6 @@ export const pgHeaderBytes = 5;
 
 export function readPgInt(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-}
-
-/** One character for each byte, so that names and offsets are right in every encoding. */
-export function spellPgBytes(bytes: Uint8Array): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 4096)
-    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + 4096)) as string;
-  return text;
 }
 
 /** The name or tag at `from`, with one character for each byte. */
@@ -36,7 +30,7 @@ export function slicePgText(message: Uint8Array, from: number): Uint8Array {
 
 /** For people to read. `encoding` is a value of `client_encoding`. */
 export function decodePgText(bytes: Uint8Array, encoding = 'UTF8'): string {
-  return encoding === 'LATIN1' ? spellPgBytes(bytes) : utf8.decode(bytes);
+  return encoding === 'LATIN1' ? readLatin1(bytes) : utf8.decode(bytes);
 }
 
 /** A string gets its closing zero, and a number stands for that many zeros. */

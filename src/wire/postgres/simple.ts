@@ -1,5 +1,6 @@
+import { readLatin1 } from '../latin1.ts';
 import { hiddenPgName, type PgExchange, type PgSteps } from './exchange.ts';
-import { buildPgMessage, isPgCancel, pgHeaderBytes, readPgField, spellPgBytes } from './messages.ts';
+import { buildPgMessage, isPgCancel, pgHeaderBytes, readPgField } from './messages.ts';
 import { askForPgCommit, describeOpaquePgCommit } from './question.ts';
 import type { PgRequest, PgView } from './requests.ts';
 import { PgSql, type PgStatement } from './statements.ts';
@@ -64,7 +65,7 @@ function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): st
   const canAsk = statements.length === 1 && /^(?:begin|commit|rollback)$/.test(statements[0]!.kind);
   if (session.status === 'I' && session.transaction?.touchesData && !canAsk)
     return 'a client ends a pipeline with a query in place of a Sync';
-  if (ambiguousEncoding.test(session.lexing.encoding) && /[\x80-\xFF]\\/.test(spellPgBytes(sql.bytes)))
+  if (ambiguousEncoding.test(session.lexing.encoding) && /[\x80-\xFF]\\/.test(readLatin1(sql.bytes)))
     return 'a query has characters that the proxy cannot read in its encoding';
   // The server reads the whole text with the old settings, but would read a later part with the new ones.
   const sets = (name: RegExp): boolean =>

@@ -1,4 +1,5 @@
-import { decodePgText, slicePgText, spellPgBytes } from './messages.ts';
+import { readLatin1 } from '../latin1.ts';
+import { decodePgText, slicePgText } from './messages.ts';
 import { PgOutline, splitPgTokens } from './tokens.ts';
 import { wordPgStatement, type PgWording } from './wording.ts';
 
@@ -41,7 +42,7 @@ export class PgStatement {
 
   constructor(words: readonly string[], bytes: Uint8Array, from: number, lexing: PgLexing) {
     const head = `${words.join(' ')} `;
-    const isPlainBlock = words[0] === 'do' && !/commit|rollback|\bcall\b/i.test(spellPgBytes(bytes));
+    const isPlainBlock = words[0] === 'do' && !/commit|rollback|\bcall\b/i.test(readLatin1(bytes));
     this.kind = isPlainBlock ? 'data' : (kinds.find(([, start]) => start.test(head))?.[0] ?? 'other');
     this.words = words;
     this.bytes = bytes;
@@ -93,7 +94,7 @@ export class PgSql {
 }
 
 function splitStatements(bytes: Uint8Array, lexing: PgLexing): PgStatement[] {
-  const text = spellPgBytes(bytes);
+  const text = readLatin1(bytes);
   const lastSemicolon = text.lastIndexOf(';');
   const statements: PgStatement[] = [];
   let [outline, from, at] = [new PgOutline(), 0, 0];

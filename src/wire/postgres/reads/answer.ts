@@ -1,13 +1,7 @@
 import { shortenToCells } from '../../../lib/cells.ts';
+import { readLatin1, writeLatin1 } from '../../latin1.ts';
 import type { AnswerColumn } from '../../reads/compare-answers.ts';
-import {
-  decodePgText,
-  pgHeaderBytes,
-  readPgDataRow,
-  readPgInt,
-  slicePgText,
-  spellPgBytes,
-} from '../messages.ts';
+import { decodePgText, pgHeaderBytes, readPgDataRow, readPgInt, slicePgText } from '../messages.ts';
 
 export interface PgRawAnswer {
   readonly columns: readonly AnswerColumn[];
@@ -24,7 +18,7 @@ export function readPgAnswer(bytes: Uint8Array): PgRawAnswer {
     const type = String.fromCharCode(message[0]!);
     if (type === 'T') columns = readColumns(message);
     else if (type === 'D') rows.push(readPgDataRow(message, 'LATIN1'));
-    else if (type === 'd') rows.push([spellPgBytes(message.subarray(pgHeaderBytes))]);
+    else if (type === 'd') rows.push([readLatin1(message.subarray(pgHeaderBytes))]);
     at += message.length;
   }
   return { columns, rows };
@@ -55,14 +49,10 @@ const showByBinaryType: Readonly<Record<number, AnswerColumn['show']>> = {
 };
 
 function showInteger(value: string): string {
-  const unsigned = toBytes(value).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
+  const unsigned = writeLatin1(value).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
   return String(BigInt.asIntN(8 * value.length, unsigned));
 }
 
-function toBytes(value: string): Uint8Array {
-  return Uint8Array.from(value.slice(0, 400), (char) => char.charCodeAt(0));
-}
-
 function showText(value: string): string {
-  return shortenToCells(decodePgText(toBytes(value)), 40) || "''";
+  return shortenToCells(decodePgText(writeLatin1(value.slice(0, 400))), 40) || "''";
 }

@@ -1,3 +1,4 @@
+import { readLatin1 } from '../../latin1.ts';
 import {
   answerTooLong,
   mostAnswerBytes,
@@ -7,7 +8,7 @@ import {
 } from '../../reads/read.ts';
 import { PgBuffer } from '../buffers.ts';
 import type { PgExchange, PgSteps } from '../exchange.ts';
-import { pgHeaderBytes, readPgField, readPgName, spellPgBytes } from '../messages.ts';
+import { pgHeaderBytes, readPgField, readPgName } from '../messages.ts';
 import type { PgNamed } from '../names.ts';
 import { askForPgTables, namePgTables } from '../question.ts';
 import type { PgRequest } from '../requests.ts';
@@ -145,7 +146,7 @@ export class PgReadProbe {
     // A repeat of any other COPY would write a file, or run a program.
     if (words[0] === 'copy')
       return /\bto\s+stdout\b/i.test(
-        wording.text.endsWith('…') ? spellPgBytes(bytes.subarray(-200)) : wording.pattern,
+        wording.text.endsWith('…') ? readLatin1(bytes.subarray(-200)) : wording.pattern,
       );
     if (words[0] === 'fetch') return !this.#cursors.has(wording.text.split(' ').at(-1)!.toLowerCase());
     return reading.test(words[0]!);
