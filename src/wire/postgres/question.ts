@@ -7,11 +7,13 @@ import type { PgStatement } from './statements.ts';
 /** The client's `search_path` may put its own functions and operators before those of the system. */
 const is = 'operator(pg_catalog.=)';
 
-/** An error would end the client's transaction, so this also asks whether the second question is allowed. */
-const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(),
-  pg_catalog.has_function_privilege('pg_catalog.pg_lock_status()', 'execute')
+/** Whether the session has the rights that `askForPgTables` needs. */
+export const mayAskForPgTables = `pg_catalog.has_function_privilege('pg_catalog.pg_lock_status()', 'execute')
   and pg_catalog.has_table_privilege('pg_catalog.pg_class', 'select')
   and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')`;
+
+/** An error would end the client's transaction, so this also asks whether the second question is allowed. */
+const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(), ${mayAskForPgTables}`;
 
 /** An id below 16384 does not prove that a table is the system's: replab creates its table of keys in single-user mode. */
 export const askForPgTables = (modes: string): string => `select distinct n.nspname, c.relname

@@ -1,5 +1,6 @@
 import type { ReplayPoint, SuspectRead } from '../../reads/read.ts';
 import { decodePgText } from '../messages.ts';
+import { mayAskForPgTables } from '../question.ts';
 
 type Rows = readonly (readonly (string | null)[])[];
 
@@ -26,9 +27,7 @@ const factsAsJson = `pg_catalog.json_build_object(
     where pg_catalog.pg_xact_status(id::pg_catalog.text::pg_catalog.xid8) ${op('=')} 'in progress')),
   'sharedSnapshot', case when pg_catalog.current_setting('transaction_isolation') ${op('=')} 'repeatable read'
     then pg_catalog.concat(extract(epoch from pg_catalog.now()), ' ', pg_catalog.pg_current_snapshot()) end,
-  'seesLocks', pg_catalog.has_function_privilege('pg_catalog.pg_lock_status()', 'execute')
-    and pg_catalog.has_table_privilege('pg_catalog.pg_class', 'select')
-    and pg_catalog.has_table_privilege('pg_catalog.pg_namespace', 'select')
+  'seesLocks', ${mayAskForPgTables}
     and pg_catalog.has_table_privilege('pg_catalog.pg_proc', 'select'),
   'settings', array(
     select pg_catalog.json_build_array(name, setting) from pg_catalog.pg_show_all_settings()
