@@ -172,7 +172,7 @@ export class CommitWatch {
       ({ trap }) => this.#armed.has(trap) && trap.takes === 'reply' && trap.passed + 1 >= trap.nth,
     );
     if (due !== undefined) this.#fire(due, connection, commit);
-    // A lost request has counted the commits that were in flight before it.
+    // A trap on a request can fire while earlier commits are in flight. They still count as passed.
     for (const { trap } of matches) if (trap.fired === null || trap.takes === 'request') trap.passed += 1;
     return due === undefined;
   }

@@ -29,7 +29,7 @@ export class PgConversation implements Conversation {
   readonly #frames = new PgFrames();
   /** Null until the startup packet is complete. */
   #exchange: PgExchange | null = null;
-  /** The unread bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
+  /** The waiting bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
   #chunk: Uint8Array | null = null;
   #at = 0;
   readonly #later = new PgBuffer();
@@ -45,8 +45,8 @@ export class PgConversation implements Conversation {
   get backlogBytes(): number {
     if (this.#isOver || this.#exchange === null) return 0;
     const { count, bytes, isCopying } = this.#exchange.session.requests;
-    const unread = this.#chunk === null ? 0 : this.#chunk.length - this.#at + this.#later.length;
-    return unread + (count > maxOpenRequests && !isCopying ? bytes : 0);
+    const waiting = this.#chunk === null ? 0 : this.#chunk.length - this.#at + this.#later.length;
+    return waiting + (count > maxOpenRequests && !isCopying ? bytes : 0);
   }
 
   get isBusy(): boolean {

@@ -44,10 +44,10 @@ export class PgRequest {
   }
 }
 
-interface Link {
+interface Entry {
   readonly request: PgRequest;
   readonly bytes: number;
-  next: Link | null;
+  next: Entry | null;
 }
 
 /** The requests that the server has not answered yet. */
@@ -61,8 +61,8 @@ export class PgRequests {
   isCopying = false;
   /** After this error in the extended protocol, the server ignores all messages until the next Sync. */
   skipsAfter: Uint8Array | null = null;
-  #first: Link | null = null;
-  #last: Link | null = null;
+  #first: Entry | null = null;
+  #last: Entry | null = null;
 
   get first(): PgRequest | undefined {
     return this.#first?.request;
@@ -76,12 +76,12 @@ export class PgRequests {
     if (request.endsCopy) this.isCopying = false;
     if (isIgnored || this.skipsAfter !== null) return refuse(request, this.skipsAfter);
     const own = request.type === 'E' ? null : (request.bind ?? request.sql?.message);
-    const link = { request, bytes: 256 + (own?.length ?? 0), next: null };
-    if (this.#first === null) this.#first = link;
-    else this.#last!.next = link;
-    this.#last = link;
+    const entry = { request, bytes: 256 + (own?.length ?? 0), next: null };
+    if (this.#first === null) this.#first = entry;
+    else this.#last!.next = entry;
+    this.#last = entry;
     this.count += 1;
-    this.bytes += link.bytes;
+    this.bytes += entry.bytes;
     if (request.endsReady) this.readyCount += 1;
   }
 
@@ -110,7 +110,7 @@ export class PgRequests {
     else this.isCopying = true;
   }
 
-  #remove(before: Link | null): PgRequest {
+  #remove(before: Entry | null): PgRequest {
     const { request, bytes, next } = (before === null ? this.#first : before.next)!;
     if (before === null) this.#first = next;
     else before.next = next;

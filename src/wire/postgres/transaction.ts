@@ -23,7 +23,7 @@ const harmlessCall =
   /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
 
 const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
-const limits = { unreadRuns: 200, unreadBytes: 2 ** 20, texts: 50, entries: 250 };
+const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250 };
 
 /** False for a plain read. */
 export function mayPgWrite(statement: PgStatement): boolean {
@@ -42,8 +42,8 @@ function weigh({ pattern }: PgWording, tag: string): number {
 export class PgTransaction {
   hasTruncated = false;
   readonly #findPrepared: (word: string) => PgWording | undefined;
-  #unread: PgRun[] = [];
-  #unreadBytes = 0;
+  #deferred: PgRun[] = [];
+  #deferredBytes = 0;
   readonly #entries: { readonly wording: PgWording; weight: number }[] = [];
   #weight = evidence.none;
   #hasProcedure = false;
@@ -54,9 +54,10 @@ export class PgTransaction {
 
   add(run: PgRun): void {
     this.hasTruncated ||= run.tag === 'TRUNCATE TABLE';
-    this.#unread.push(run);
-    this.#unreadBytes += (run.sql?.message.length ?? 0) + (run.bind?.length ?? 0);
-    if (this.#unread.length > limits.unreadRuns || this.#unreadBytes > limits.unreadBytes) this.readTexts();
+    this.#deferred.push(run);
+    this.#deferredBytes += (run.sql?.message.length ?? 0) + (run.bind?.length ?? 0);
+    if (this.#deferred.length > limits.deferredRuns || this.#deferredBytes > limits.deferredBytes)
+      this.readTexts();
   }
 
   get touchesData(): boolean {
@@ -88,7 +89,7 @@ export class PgTransaction {
 
   /** Most transactions end without a need for their texts, so this waits as long as it can. */
   readTexts(): void {
-    for (const { sql, index, tag } of this.#unread) {
+    for (const { sql, index, tag } of this.#deferred) {
       const statement = sql?.statements[index];
       if (statement === undefined) this.#list(unknown, evidence.call);
       else if (statement.kind === 'other' && (statement.words[0] !== 'prepare' || tag === 'PREPARE'))
@@ -101,8 +102,8 @@ export class PgTransaction {
         this.#hasProcedure ||= kind === 'procedure';
       }
     }
-    this.#unread = [];
-    this.#unreadBytes = 0;
+    this.#deferred = [];
+    this.#deferredBytes = 0;
   }
 
   #list(wording: PgWording, weight: number): void {
