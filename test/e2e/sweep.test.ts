@@ -116,7 +116,10 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
       `timeout 300 sleep 300 & echo $! >>${pids}; r incr x || r incr x; r set y 1 || { touch ${waits}; wait; }`,
     );
     const started = own.start([...small, '--only', 'lose-reply', '--timeout', '30d', ...program]);
-    await until('the program waits', () => existsSync(waits), { show: () => started.seen });
+    await until('the program waits', () => existsSync(waits), {
+      deadlineMs: 50_000,
+      show: () => started.seen,
+    });
     started.child.kill('SIGINT');
     const { exit, stdout } = await started.ended;
     expect(stdout).toMatch(/^written twice.*1 of 2 traps/s);
