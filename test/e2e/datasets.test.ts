@@ -57,7 +57,11 @@ describe('the data that a sweep compares', { timeout: 120_000 }, () => {
       create table "Q".rest partition of "Q".jobs default; insert into "Q".jobs values ('mail');
       create unlogged table runs (id int generated always as identity, job int, queue text, foreign key (job, queue) references "Q".jobs)`);
       await app.query('create database other');
-      await app.visit('other', (other) => other.query('create table t as select 7 as n'));
+      await app.visit('other', (other) =>
+        other.query(
+          'create table t as select 7 as n; alter table t add primary key (n); create sequence free',
+        ),
+      );
       const references = [
         { column: 'job', table: 'Q.jobs', target: 'id' },
         { column: 'queue', table: 'Q.jobs', target: 'name' },
@@ -66,7 +70,7 @@ describe('the data that a sweep compares', { timeout: 120_000 }, () => {
         { name: 'Q.jobs', key: ['id', 'name'], serial: ['id'], rows: [['mail', 1]] },
         { name: 'replab_kv' },
         { name: 'runs', key: [], serial: ['id'], references },
-        { name: 'other.t', rows: [[7]] },
+        { name: 'other.t', serial: ['n'], rows: [[7]] },
       ]);
     },
   );

@@ -12,15 +12,27 @@ import { readPgValues } from './values.ts';
  */
 const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and exists (
     select from pg_attrdef where adrelid = c.oid and adnum = attnum and strpos(pg_get_expr(adbin, adrelid), 'nextval(') > 0
-  ) as serial
+  ) as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole
   from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
   where ${isOfUsers} and c.relkind in ('r', 'p') and not c.relispartition
     and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
-type ColumnRow = Record<'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial', string>;
+type ColumnRow = Record<
+  'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial' | 'whole',
+  string
+>;
 
-const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target
+/**
+ * Hibernate and others call `nextval` themselves. So if no column draws from some sequence, any primary key of one column
+ * may come from it.
+ */
+const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target,
+  contype = 'p' and cardinality(conkey) = 1 and exists (
+    select from pg_sequence where not exists (
+      select from pg_depend where refclassid = 'pg_class'::regclass and refobjid = seqrelid and classid = 'pg_attrdef'::regclass
+        or classid = 'pg_class'::regclass and objid = seqrelid and deptype = 'i')
+  ) as drawn
   from pg_constraint where connamespace <> 'pg_catalog'::regnamespace and contype in ('p', 'f')`;
-type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target', string>;
+type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target' | 'drawn', string>;
 
 /** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
 export async function readPgData(connection: PgConnection): Promise<StoredData> {
@@ -60,12 +72,15 @@ async function readDatabase(connection: PgConnection, prefix: string): Promise<O
       continue;
     }
     const own = keys.filter(({ conrelid }) => conrelid === oid);
+    const drawn = own.find((key) => key.drawn === 't')?.own;
     tables.push({
       name,
       columns,
       rows: readPgValues(results[0]!),
       key: own.flatMap((key) => (key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [])),
-      serial: all.filter(({ serial }) => serial === 't').map(({ attname }) => attname),
+      serial: all
+        .filter(({ serial, whole, attnum }) => serial === 't' || (whole === 't' && attnum === drawn))
+        .map(({ attname }) => attname),
       references: own.flatMap((key) => {
         const [column, target] = [findColumn(oid, key.own), findColumn(key.confrelid, key.target)];
         return column && target
