@@ -76,7 +76,8 @@ async function parseValue(
     };
   // The id of an entry is a time.
   if (type === 'stream') return { members: reply.items.map((entry) => listPairs(listItems(entry)[1]!)) };
-  return { members: reply.items.map((member) => [['', readText(member)]]) };
+  const texts = reply.items.map(readText);
+  return { members: (type === 'set' ? texts.toSorted() : texts).map((text) => [['', text]]) };
 }
 
 /** A lost XACK shows only here. */

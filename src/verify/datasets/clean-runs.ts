@@ -15,6 +15,7 @@ import { IgnoreList } from './ignore-list.ts';
 import { listDataItems, type DataItem } from './items.ts';
 import { DataMasks, leftOutReasons, soonExpiryMs, type LeftOutReason, type ListedData } from './masks.ts';
 import { isRetryCount } from './recovery.ts';
+import { SecondLook } from './second-look.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
 
@@ -56,6 +57,8 @@ export class CleanRuns {
   readonly #ignore: IgnoreList;
   readonly #masks: DataMasks;
   readonly #changes: CleanChanges;
+  readonly #secondLook: SecondLook;
+  readonly #writtenFields: ReadonlySet<string>;
   readonly #unread: ReadonlySet<string>;
 
   constructor({ start, ends, commits = [], ignore }: CleanData) {
@@ -67,9 +70,12 @@ export class CleanRuns {
     this.#unread = new Set(unread.map(({ name }) => name));
     const before = this.#list(start);
     this.#end = this.#list(ends[0]);
-    this.#masks = new DataMasks(before, [this.#end, this.#list(ends[1])], this.#ignore);
+    const listed = [this.#end, this.#list(ends[1])] as const;
+    this.#masks = new DataMasks(before, listed, this.#ignore);
+    this.#secondLook = new SecondLook(before, listed, this.#masks, this.#ignore);
     const changes = this.#masks.subtract([before.items, this.#end.items]);
     this.#changes = new CleanChanges(changes);
+    this.#writtenFields = new Set(changes[1].flatMap(({ leaves }) => leaves.map(({ name }) => name)));
     const doubts = [
       ...this.#describeUnread(unread),
       ...Array.from(this.#masks.unsteady, (family) => {
@@ -103,13 +109,13 @@ export class CleanRuns {
     const likely = effect === 'lose-request' ? 'less' : 'more';
     const lean = counted === undefined ? likely : counted;
     const differences = this.#findDifferences({ data, items }, counted === 'less').filter(
-      (one) => lean === 'less' || !isNewTime(one),
+      (one) => lean === 'less' || !isNewTime(one, this.#writtenFields),
     );
     const excess = (lean === 'more' ? listFleetingExcess(this.#ends, data) : []).filter(
       ({ name }) => !this.#ignore.covers(name, false),
     );
     const count = differences.length + excess.length;
-    if (count === 0) return { verdict: 'equal', differences: [], count };
+    if (count === 0) return this.#compareHidden({ data, items }, counted);
     const weighed = this.#changes.weigh(differences, {
       lean,
       isSure: counted !== undefined,
@@ -131,6 +137,19 @@ export class CleanRuns {
         0,
         mostSentences,
       ),
+    };
+  }
+
+  #compareHidden(run: ListedData, counted: WriteDirection | undefined): Comparison {
+    const changes = counted === null ? [] : this.#secondLook.list(run, counted === 'less');
+    if (changes.length === 0) return { verdict: 'equal', differences: [], count: 0 };
+    const isProven = counted !== undefined && changes.some(({ isProof }) => isProof);
+    const shown = changes.slice(0, mostSentences);
+    return {
+      verdict: isProven ? (counted === 'more' ? 'twice' : 'absent') : 'differs',
+      differences: shown.map(({ sentence }) => sentence),
+      count: changes.length,
+      places: shown.map(({ place }) => place),
     };
   }
 
@@ -160,7 +179,8 @@ export class CleanRuns {
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
     return listDifferences(this.#masks.subtract([keep(items), keep(this.#end.items)], ids)).filter(
       (difference) => {
-        if (isRetryCount(difference)) {
+        // The commit that lacks may be the one that sets the count back to 0.
+        if (!lacksCommit && isRetryCount(difference)) {
           this.#masks.leftOut.set(namePlace(difference), 'retries');
           return false;
         }
@@ -190,10 +210,14 @@ export class CleanRuns {
   }
 }
 
-/** The retry of an upsert sets `updated_at`, which its first try leaves null. */
-function isNewTime(difference: DataDifference): boolean {
+/** The retry of an upsert sets `updated_at`, which its first try leaves null. But `paid_at` in a second row counts. */
+function isNewTime(difference: DataDifference, written: ReadonlySet<string>): boolean {
   if (difference.kind !== 'changed') return false;
-  return difference.expected.length === 0 && difference.found.every(({ value }) => value === timeMark);
+  const isStamp = /updated|modified/i.test(difference.field);
+  return (
+    difference.expected.length === 0 &&
+    difference.found.every(({ name, value }) => value === timeMark && (isStamp || !written.has(name)))
+  );
 }
 
 /** One line for each reason, such as `timestamps: orders.made_at, users.seen_at`. */

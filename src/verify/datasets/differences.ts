@@ -151,6 +151,6 @@ function showValue(text: string): string {
   return /^(?:-?\d{1,30}(?:\.\d{1,30})?|true|false)$/.test(text) ? text : `'${showName(text)}'`;
 }
 
-function showName(text: string): string {
+export function showName(text: string): string {
   return shortenToCells(escapeControls(text.slice(0, 200)), 60);
 }

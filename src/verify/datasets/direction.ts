@@ -111,6 +111,8 @@ export class CleanChanges {
     if (!this.#written.has(clean.item.text)) return null;
     const [only, rival] = this.#before.get(identifyItem(clean.item)) ?? [];
     const before = rival === undefined ? only?.leaves.filter((leaf) => leaf.field === field) : undefined;
+    if (isSure && lean === 'more' && before !== undefined && isNextStep(before, expected, found))
+      return 'more';
     if (joinLeaves(before ?? []) === joinLeaves(found)) return 'less';
     if (!isNumeric) return hasGrown(found, expected) ? 'more' : lean === 'less' ? 'less' : null;
     const step = then - readNumber(before ?? []);
@@ -129,6 +131,20 @@ function withoutNumbers({ item, family, leaves }: MaskedItem): string {
     family +
     joinLeaves(leaves.map((leaf) => ({ ...leaf, field: hide(leaf.field), value: hide(leaf.value) })))
   );
+}
+
+/** The clean run has changed a flag, or a number in a date, an interval or an array, and this run has changed it again. */
+function isNextStep(
+  before: readonly MaskedLeaf[],
+  expected: readonly MaskedLeaf[],
+  found: readonly MaskedLeaf[],
+): boolean {
+  const [now, then] = [found, expected].map((leaves) =>
+    leaves
+      .map(({ value }) => value.replaceAll(/^(?:true|false)$|-?\d+(?: (?:day|mon|year)s?)?|<id>/g, '#'))
+      .join(),
+  );
+  return now === then && before.length > 0 && joinLeaves(before) !== joinLeaves(expected);
 }
 
 /** PostgreSQL prints the type `money` as `$1,000.00`. */

@@ -93,11 +93,16 @@ export class DataMasks {
 
   /** The items that only one side has. `ids`: numbers that may come from a sequence. */
   subtract(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
-    const [left, right] = cancelEqual(sides, ({ text }) => text);
-    const masked: TwoSides<MaskedItem> = [this.#apply(left, ids), this.#apply(right, ids)];
+    const masked = this.maskUnequal(sides, ids);
     // Among rows that look alike, those with the same id go first. So a sentence names the row that has changed.
     const rest = cancelEqual(masked, ({ text, item }) => text + identifyItem(item));
     return cancelEqual(rest, ({ text }) => text);
+  }
+
+  /** Unlike `subtract`, this keeps the items that differ only in hidden values. */
+  maskUnequal(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
+    const [left, right] = cancelEqual(sides, ({ text }) => text);
+    return [this.#apply(left, ids), this.#apply(right, ids)];
   }
 
   #apply(items: readonly DataItem[], ids: ReadonlySet<string>): readonly MaskedItem[] {
@@ -125,7 +130,7 @@ export class DataMasks {
       return null;
     }
     const hideIds = (text: string): string =>
-      ids.size === 0 ? text : text.replaceAll(/\d+(?:\.\d+)?/g, (id) => (ids.has(id) ? idMark : id));
+      ids.size === 0 ? text : text.replaceAll(/\d+(?:\.\d+)?/g, (id) => (ids.has(unpad(id)) ? idMark : id));
     const leaves = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
       if (this.#ignore.covers(item.owner, isRow, path)) return [];
       const parts = path.map(this.#maskText);
@@ -217,6 +222,11 @@ export function joinLeaves(leaves: readonly MaskedLeaf[]): string {
 
 export function nameField(family: string, field: string): string {
   return field === '' ? family : `${family}.${field.replaceAll(/(?<=^|[.:])\d+(?=$|[.:])/g, '*')}`;
+}
+
+/** `INV-0007` has the id 7. Two digits are more likely a part of a date. */
+function unpad(number: string): string {
+  return number.length > 2 ? number.replace(/^0+/, '') : number;
 }
 
 function hideNumbers(name: string): string {

@@ -28,3 +28,9 @@ export function createTextMask(
       .replaceAll(writtenTimes, timeMark)
       .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));
 }
+
+/** Reads a text that the mask has replaced with `timeMark`. */
+export function readTimeMs(text: string): number {
+  if (/^\d{10}/.test(text)) return Number(text.slice(0, 10)) * 1000;
+  return Date.parse(text.replace(/(?<=\d)T/, ' '));
+}

@@ -301,6 +301,79 @@ describe('the records of a job queue', () => {
   });
 });
 
+describe('a repeated or lacking commit', () => {
+  const day = 86_400;
+  const at = (seconds: number): string => new Date(nowMs + seconds * 1000).toISOString();
+  const cell = (value: string): Dataset => data(table('t', 'id v', [1, value]));
+  const made = { repeated: 'a a b', lacking: 'b', same: 'a b' };
+
+  // The values at the start, after the two clean runs, and after a run that ends 20 minutes later.
+  test.for([
+    ['repeated', [at(day), at(31 * day), at(31 * day), at(61 * day)], 'twice'],
+    ['lacking', ['', at(60 * day), at(60 * day + 1), at(30 * day)], 'absent'],
+    ['repeated', ['', at(30 * day + 1), at(30 * day + 2), at(30 * day + 1200)], 'equal'],
+    ['repeated', ['', at(0), at(0), at(3600)], 'equal'],
+    ['repeated', ['', at(day), at(day + 30), at(3 * day)], 'equal'],
+    ['repeated', ['1800000001', '1800005001', '1800005001', '1800010001'], 'twice'],
+    ['lacking', [at(-1), at(0), at(1), at(-1)], 'absent'],
+    ['lacking', ['old hash', 'xQ', 'pL', 'old hash'], 'absent'],
+    ['lacking', ['old hash', 'xQ', 'pL', 'zZ'], 'equal'],
+    ['lacking', ['[0,1]', '[1,0]', '[1,0]', '[0,1]'], 'differs'],
+    ['same', ['[]', '[1,0]', '[1,0]', '[0,1]'], 'equal'],
+    ['repeated', ['false', 'true', 'true', 'false'], 'twice'],
+    ['repeated', ['00:00:00', '1 day', '1 day', '2 days'], 'twice'],
+  ] as const)('%s, with %j, is %s', ([how, [start, first, second, found], verdict]) => {
+    const clean = learn(cell(first), { start: cell(start), second: cell(second), made: made.same });
+    const run = { ...cell(found), readAtMs: nowMs + 1_200_000 };
+    expect(
+      clean.compare(run, how === 'repeated' ? 'lose-reply' : 'lose-request', commits(made[how])).verdict,
+    ).toBe(verdict);
+  });
+
+  test('shows in a second claimed row, and in attempts that were not set back', () => {
+    const run = (paid: string | null, attempts: number): Dataset =>
+      data(table('t', 'id paid attempts', [1, at(0), attempts], [2, paid, 9]));
+    const clean = learn(run(null, 0), { start: run(null, 3), made: made.same });
+    expect(clean.compare(run(at(1), 0), 'lose-reply', commits(made.repeated)).verdict).toBe('differs');
+    expect(clean.compare(run(null, 3), 'lose-request', commits(made.lacking)).verdict).toBe('differs');
+  });
+
+  test('shows in a rotated list, but not in the order of new members', () => {
+    const judge = (options: Parameters<typeof learn>[1]): string =>
+      tell(
+        learn(data(list('q', 'b', 'a')), options),
+        data(list('q', 'a', 'b')),
+        'lose-reply',
+        commits('a a'),
+      );
+    const start = data(list('q', 'a', 'b'));
+    expect([{ start }, { start, ignore: ['q'] }, {}].map(judge)).toEqual([
+      'differs | q has another order than the clean run left',
+      'equal',
+      'equal',
+    ]);
+  });
+
+  test('shows in a short-lived key, and in the length of a TTL', () => {
+    const key = (name: string, seconds: number): DataKey => ({
+      ...text(name, 1),
+      expiresAtMs: nowMs + seconds * 1000,
+    });
+    const clean = learn(data(key('code', 5), key('session', day)), { made: made.same });
+    expect(tell(clean, data(key('session', 100)), 'lose-request', commits(made.lacking))).toBe(
+      'differs | code is absent or has expired; the clean run left it | session has another TTL than the clean run left',
+    );
+  });
+
+  test('shows in a number that only looks like an id, but not in a padded id', () => {
+    const run = (id: number, note: string): Dataset => data(table('t', 'id note', [1, ''], [id, note]));
+    expect(tell(learn(run(2, 'level 1')), run(2, 'level 2'), 'lose-reply', commits('a a'))).toBe(
+      "differs | t.note is 'level 2'; the clean run left 'level 1'",
+    );
+    expect(tell(learn(run(2, 'INV-002')), run(3, 'INV-003'), 'lose-reply', commits('a a'))).toBe('equal');
+  });
+});
+
 test('ignores tables, columns, fields and keys, and names a name that matches nothing', () => {
   const run = (n: number): Dataset =>
     data(

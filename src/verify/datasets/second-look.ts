@@ -1,0 +1,179 @@
+/** A run that repeats or lacks a commit may differ only in what the masks hide. These checks look behind them. */
+import type { DataKey, Dataset } from '../../model/dataset.ts';
+import { showName } from './differences.ts';
+import type { IgnoreList } from './ignore-list.ts';
+import { cancelEqual, type TwoSides } from './items.ts';
+import { soonExpiryMs, type DataMasks, type ListedData, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { findNewIds } from './sequences.ts';
+import { readTimeMs, timeMark } from './text-mask.ts';
+
+export interface HiddenChange {
+  /** As `--ignore` takes it. */
+  readonly place: string;
+  readonly sentence: string;
+  /** False if concurrent requests or a slow run can cause it too. */
+  readonly isProof: boolean;
+}
+
+const minuteMs = 60_000;
+
+export class SecondLook {
+  readonly #start: ListedData;
+  readonly #ends: readonly [ListedData, ListedData];
+  readonly #masks: DataMasks;
+  readonly #ignore: IgnoreList;
+  /** The items of the start that the clean run has changed. */
+  readonly #replaced: ReadonlyMap<string, readonly MaskedLeaf[]>;
+  readonly #oldKeys: ReadonlyMap<string, DataKey>;
+  readonly #unsteady: ReadonlySet<string>;
+
+  constructor(
+    start: ListedData,
+    ends: readonly [ListedData, ListedData],
+    masks: DataMasks,
+    ignore: IgnoreList,
+  ) {
+    this.#start = start;
+    this.#ends = ends;
+    this.#masks = masks;
+    this.#ignore = ignore;
+    this.#replaced = groupLeaves(masks.maskUnequal([start.items, ends[0].items])[0]);
+    this.#oldKeys = new Map(start.data.keys.map((key) => [key.name, key]));
+    this.#unsteady = new Set(this.#compare(ends[1], ends[0], true).map(({ place }) => place));
+  }
+
+  /** Takes a run that is equal under the masks. A change counts only where the clean runs agree. */
+  list(run: ListedData, lacksCommit: boolean): readonly HiddenChange[] {
+    const changes = this.#compare(run, this.#ends[0], lacksCommit).filter(
+      ({ place }) => !this.#unsteady.has(place),
+    );
+    if (changes.length === 0) return [];
+    const confirmed = new Set(this.#compare(run, this.#ends[1], lacksCommit).map(({ place }) => place));
+    return changes.filter(({ place }) => confirmed.has(place));
+  }
+
+  #compare(run: ListedData, clean: ListedData, lacksCommit: boolean): readonly HiddenChange[] {
+    return [
+      ...this.#compareFields(run, clean, lacksCommit),
+      ...this.#compareKeys(run.data, clean.data, lacksCommit),
+    ];
+  }
+
+  *#compareFields(run: ListedData, clean: ListedData, lacksCommit: boolean): Iterable<HiddenChange> {
+    const { shifted } = findNewIds(this.#start.data, clean.data, run.data);
+    const sides = this.#masks.maskUnequal([run.items, clean.items], shifted);
+    const [here, there] = sides.map(groupLeaves);
+    for (const [name, all] of here!) {
+      const both: TwoSides<MaskedLeaf> = [all, there!.get(name) ?? []];
+      const [found, expected] = cancelEqual(both, ({ original }) => original);
+      if (found.length === 0 || found.length !== expected.length) continue;
+      const old = new Set(this.#replaced.get(name)?.map(({ original }) => original));
+      const kept = found.find(({ value, original }) => value !== original && old.has(original));
+      const [now, then] = [sortTimes(found), sortTimes(expected)];
+      const moved = now.findIndex(({ ms }, i) => this.#outrunsClock(ms, then[i]?.ms ?? ms, run.data));
+      if (lacksCommit && kept !== undefined)
+        yield noteChange(name, `is still '${showName(kept.original)}'; the clean run changed it`, true);
+      else if (moved !== -1) yield noteChange(name, contrast(now[moved]!, then[moved]!), true);
+      // Requests that swap their ids use the same numbers. A step from `level 1` to `level 2` does not.
+      else if (listNumbers(both[0]) !== listNumbers(both[1]))
+        yield noteChange(name, contrast(found[0]!, expected[0]!));
+    }
+    if (!lacksCommit) return;
+    const [reordered] = cancelEqual([listArrays(sides[0]), listArrays(sides[1])], (leaves) =>
+      JSON.stringify(leaves.map(({ name, value }) => [name, value])),
+    );
+    for (const name of new Set(reordered.map((leaves) => leaves[0]!.name)))
+      yield noteChange(name, otherOrder);
+  }
+
+  *#compareKeys(run: Dataset, clean: Dataset, lacksCommit: boolean): Iterable<HiddenChange> {
+    const [here, there] = [run, clean].map(({ keys }) =>
+      Map.groupBy(
+        keys.filter(
+          (key) =>
+            ('members' in key || key.expiresAtMs !== undefined) && !this.#ignore.covers(key.name, false),
+        ),
+        ({ name }) => this.#masks.maskOwner(name),
+      ),
+    );
+    for (const [name, keys] of there!) {
+      const [expected, found] = [keys[0]!, here!.get(name)?.[0]];
+      const old = this.#oldKeys.get(expected.name);
+      // A retry may overtake other new members, but it does not move those of the start.
+      if (
+        keys.length === 1 &&
+        isReordered(found, expected) &&
+        (lacksCommit || isReordered(old, expected) || isReordered(old, found))
+      )
+        yield noteChange(name, otherOrder);
+      if (!lacksCommit || expected.expiresAtMs === undefined) continue;
+      if (found === undefined && old === undefined && expected.expiresAtMs <= clean.readAtMs + soonExpiryMs)
+        yield noteChange(name, 'is absent or has expired; the clean run left it');
+      if (
+        keys.length === 1 &&
+        found?.expiresAtMs !== undefined &&
+        this.#outrunsClock(found.expiresAtMs, expected.expiresAtMs, run)
+      )
+        yield noteChange(name, 'has another TTL than the clean run left');
+    }
+  }
+
+  /** Whether two times are further apart than the later start of the run explains. */
+  #outrunsClock(foundMs: number, cleanMs: number, run: Dataset): boolean {
+    const startMs = this.#start.data.readAtMs;
+    const stepMs = foundMs - cleanMs;
+    // A time that is rounded, say to the hour, jumps when the clock passes a boundary. Time zones move these by quarter hours.
+    const unitMs = Math.min(stepMs, 15 * minuteMs);
+    const isRounded = stepMs > 0 && stepMs <= 25 * 60 * minuteMs && cleanMs % minuteMs === 0;
+    if (isRounded && Math.floor(run.readAtMs / unitMs) > Math.floor(startMs / unitMs)) return false;
+    // The clean runs get less slack, so that a deadline with a random part shows there first.
+    const slackMs = run === this.#ends[1].data ? 1000 : minuteMs;
+    return stepMs < -slackMs || stepMs > run.readAtMs - startMs + slackMs;
+  }
+}
+
+const otherOrder = 'has another order than the clean run left';
+
+function noteChange(name: string, predicate: string, isProof = false): HiddenChange {
+  const place = name.replaceAll(/<\w+>/g, '*');
+  return { place, sentence: `${showName(place)} ${predicate}`, isProof };
+}
+
+function contrast(found: Pick<MaskedLeaf, 'original'>, expected: Pick<MaskedLeaf, 'original'>): string {
+  return `is '${showName(found.original)}'; the clean run left '${showName(expected.original)}'`;
+}
+
+function groupLeaves(items: readonly MaskedItem[]): ReadonlyMap<string, readonly MaskedLeaf[]> {
+  return Map.groupBy(
+    items.flatMap(({ leaves }) => leaves),
+    ({ name }) => name,
+  );
+}
+
+function sortTimes(
+  leaves: readonly MaskedLeaf[],
+): readonly { readonly original: string; readonly ms: number }[] {
+  return leaves
+    .filter(({ value }) => value === timeMark)
+    .map(({ original }) => ({ original, ms: readTimeMs(original) }))
+    .toSorted((a, b) => a.ms - b.ms);
+}
+
+/** The different numbers inside texts. */
+function listNumbers(leaves: readonly MaskedLeaf[]): string {
+  const numbers = leaves.flatMap(({ value }) => (Number.isNaN(Number(value)) && value.match(/\d+/g)) || []);
+  return [...new Set(numbers)].toSorted().join();
+}
+
+function listArrays(items: readonly MaskedItem[]): readonly (readonly MaskedLeaf[])[] {
+  return items
+    .flatMap(({ leaves }) => [...Map.groupBy(leaves, ({ field }) => field).values()])
+    .filter(({ length }) => length > 1);
+}
+
+function isReordered(...keys: readonly [DataKey | undefined, DataKey | undefined]): boolean {
+  const [one, other] = keys.map((key) =>
+    key && 'members' in key ? key.members.map((member) => JSON.stringify(member)) : [],
+  );
+  return one!.join() !== other!.join() && one!.toSorted().join() === other!.toSorted().join();
+}
