@@ -15,15 +15,22 @@ export const mayAskForPgTables = `pg_catalog.has_function_privilege('pg_catalog.
 /** An error would end the client's transaction, so this also asks whether the second question is allowed. */
 const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(), ${mayAskForPgTables}`;
 
+export const mostPgTables = 200;
+
+export const hasPgLock = (modes: string): string => `l.mode ${is} any ('{${modes}}')`;
+
+/** A TRUNCATE inside a function has no tag. It gives its table a new, empty file, and locks it to rebuild the indexes. */
+const wasTruncated = `${hasPgLock('ShareLock')} and c.relpages ${is} 0 and c.relkind ${is} 'r' and not c.relfilenode ${is} c.oid`;
+
 /** An id below 16384 does not prove that a table is the system's: replab creates its table of keys in single-user mode. */
-export const askForPgTables = (modes: string): string => `select distinct n.nspname, c.relname
+export const askForPgTables = (condition: string): string => `select distinct n.nspname, c.relname
   from pg_catalog.pg_lock_status() l
   join pg_catalog.pg_class c on c.oid ${is} l.relation
   join pg_catalog.pg_namespace n on n.oid ${is} c.relnamespace
-  where l.pid ${is} pg_catalog.pg_backend_pid() and l.mode ${is} any ('{${modes}}')
+  where l.pid ${is} pg_catalog.pg_backend_pid() and (${condition})
   and c.relkind ${is} any ('{r,p,f}') and c.relpersistence ${is} any ('{p,u}')
   and (not n.nspname ${is} 'pg_catalog' or c.relname ${is} 'pg_largeobject')
-  order by 1, 2 limit 200`;
+  order by 1, 2 limit ${mostPgTables}`;
 
 /** Reads the answer to `askForPgTables`. */
 export function namePgTables(rows: readonly (readonly (string | null)[])[]): string[] {
@@ -43,7 +50,7 @@ export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | '
   let tables: string[] = [];
   if (id !== null && seesLocks === 't') {
     const modes = transaction.hasTruncated ? 'RowExclusiveLock,AccessExclusiveLock' : 'RowExclusiveLock';
-    const { error, rows } = yield* exchange.ask(askForPgTables(modes));
+    const { error, rows } = yield* exchange.ask(askForPgTables(`${hasPgLock(modes)} or ${wasTruncated}`));
     if (error !== null) return showFailure(exchange, error);
     tables = namePgTables(rows);
   }

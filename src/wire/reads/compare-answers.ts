@@ -7,21 +7,28 @@ export interface AnswerColumn {
   readonly name: string;
   /** It is a column of a table or view, and no expression such as `count(*)`. */
   readonly isStored: boolean;
+  /** One value can hold whole rows, as JSON does. */
+  readonly isCompound: boolean;
   /** The value for a sentence; null if it has no readable form. */
   show(value: string): string | null;
 }
 
-type WithoutTables<T> = T extends unknown ? Omit<T, 'tables'> : never;
+type WithoutTables<T> = T extends unknown ? Omit<T, 'tables' | 'snapshot'> : never;
 type Compared = WithoutTables<Repeated>;
 type Differs = Extract<Compared, { kind: 'differs' }>;
 
 const varying = { kind: 'unknown', reason: 'its answer changes each time, also at the leader' } as const;
+const reordered = {
+  kind: 'unknown',
+  reason: 'the leader gave another order: it is stale, or its ORDER BY has ties',
+} as const;
 
-/** Compares rows in any order. Columns that differ between the leader's two answers, such as `now()`, do not count. */
+/** The leader's two answers come from one snapshot. Columns that differ between them, such as `now()`, do not count. */
 export function compareAnswers(
   replica: readonly Row[],
   [first, second]: readonly [readonly Row[], readonly Row[]],
   columns: readonly AnswerColumn[],
+  isOrdered: boolean,
 ): Compared {
   if (first.length !== second.length) return varying;
   if (replica.length !== first.length) {
@@ -34,7 +41,11 @@ export function compareAnswers(
   const hasVaried = steady.length < columns.length;
   if ((hasVaried && steady.length === 0) || subtractRows(first, second, steady).length > 0) return varying;
   const old = subtractRows(replica, first, steady);
-  if (old.length === 0) return { kind: 'same', hasVaried };
+  if (old.length === 0) {
+    if (columns.some(({ isCompound }, at) => isCompound && !steady.includes(at))) return varying;
+    const hasMoved = isOrdered && replica.some((row, i) => steady.some((at) => row[at] !== first[i]![at]));
+    return hasMoved ? reordered : { kind: 'same' };
+  }
   const [fresh] = subtractRows(first, replica, steady);
   const at = steady.find((one) => old[0]![one] !== fresh![one])!;
   const column = columns[at]!;

@@ -1,5 +1,5 @@
 import type { Commit } from '../../model/commit.ts';
-import type { ReadMoment } from './read.ts';
+import type { ReadMoment, ReplayPoint } from './read.ts';
 
 interface Entry {
   readonly commit: Commit;
@@ -56,21 +56,32 @@ export class CommitLedger {
     for (let at = acknowledged - 1; at >= replayed; at -= 1) {
       if (at < this.#first) return yield null;
       const { commit, after } = this.#entries[at - this.#first]!;
-      const id = Number(commit.transaction ?? Infinity);
-      if (id < replay.next && !replay.open.includes(id)) replayed = Math.max(replayed, after);
+      if (isVisible(commit, replay)) replayed = Math.max(replayed, after);
       else if (commit.database === database) yield commit;
     }
   }
 
-  /** Whether the leader may have a write to these tables that the program had not heard of at that moment. */
-  hasLaterWrite({ acknowledged, database }: ReadMoment, tables: readonly string[]): boolean {
+  /** Whether the leader's snapshot may have a write to these tables that the program had not heard of at that moment. */
+  hasLaterWrite(
+    { acknowledged, database }: ReadMoment,
+    tables: readonly string[] | null,
+    snapshot: ReplayPoint,
+  ): boolean {
     return (
       acknowledged < this.#first ||
       [...this.#entries.slice(acknowledged - this.#first), ...this.#inFlight].some(
-        ({ commit }) => commit.database === database && mayHaveWritten(commit, tables),
+        ({ commit }) =>
+          commit.database === database &&
+          mayHaveWritten(commit, tables) &&
+          (commit.isOpaque === true || isVisible(commit, snapshot)),
       )
     );
   }
+}
+
+function isVisible({ transaction }: Commit, { next, open }: ReplayPoint): boolean {
+  const id = Number(transaction ?? Infinity);
+  return id < next && !open.includes(id);
 }
 
 /** Null stands for all tables. */

@@ -58,7 +58,8 @@ export class ReadCheck {
     const lacking = moment === null ? [null] : [...this.ledger.listLacking(moment)];
     this.#reads += 1;
     if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
-    if (error === null && keepWriters(lacking, tables).length === 0) return null;
+    if (error === null && (this.ledger.acknowledged === 0 || keepWriters(lacking, tables).length === 0))
+      return null;
     const note = (repeated: Repeated): void => {
       const verdict = this.#decide(read, lacking, repeated);
       if (verdict !== null)
@@ -93,6 +94,7 @@ export class ReadCheck {
 
   /** Null: the read is right. */
   #decide(read: ReplicaRead, lacking: readonly (Commit | null)[], repeated: Repeated): Verdict | null {
+    if (repeated.kind === 'same') return null;
     const { moment, error, doubt } = read;
     // At the replica, a transaction also holds the locks of its earlier statements.
     const tables = repeated.kind === 'unknown' ? read.tables : repeated.tables;
@@ -100,13 +102,12 @@ export class ReadCheck {
     const missed = writers.filter((one) => one !== null).map((one) => nameWriteTo(one, tables ?? []));
     const leaveOpen = (detail: string): Verdict => ({ list: 'unjudged', detail, missed });
     if (repeated.kind === 'unknown') return leaveOpen(repeated.reason);
-    if (error !== null) return repeated.kind === 'same' ? null : { list: 'failed', detail: error, missed };
-    if (writers.length === 0 || (repeated.kind === 'same' && !repeated.hasVaried)) return null;
+    if (error !== null) return { list: 'failed', detail: error, missed };
+    if (writers.length === 0) return null;
     if (moment === null || missed.length === 0)
       return leaveOpen('the replica lacked more commits than replab remembers');
-    if (this.ledger.hasLaterWrite(moment, repeated.tables))
+    if (this.ledger.hasLaterWrite(moment, tables, repeated.snapshot))
       return leaveOpen('the program wrote to its tables meanwhile, which may explain the difference');
-    if (repeated.kind === 'same') return null;
     if (doubt !== null) return leaveOpen(doubt);
     const { detail, cause = '' } = repeated;
     const fits = ({ statement }: Commit): number => Number(statement.toLowerCase().startsWith(cause));

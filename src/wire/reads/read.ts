@@ -4,7 +4,7 @@ import type { Commit } from '../../model/commit.ts';
 export const mostAnswerBytes = 4 << 20;
 export const answerTooLong = 'its answer has more than 4 MiB';
 
-/** The transactions that a replica lacked just before a read. */
+/** The transactions that a server lacked just before a read. */
 export interface ReplayPoint {
   /** It lacked this id and all higher ones. */
   readonly next: number;
@@ -30,6 +30,7 @@ export interface SuspectRead {
   readonly database: string;
   /** The user and the settings of the session, in the order in which to set them. */
   readonly settings: readonly (readonly [string, string])[];
+  readonly text: string;
   /** The messages that run the one statement. */
   readonly request: Uint8Array;
   /** The replica's replies. */
@@ -38,12 +39,14 @@ export interface SuspectRead {
   readonly errorCode: string | null;
 }
 
-/** The result of the repeat at the leader. `tables`: those that the statement read there. */
+/** The result of the repeat at the leader. */
 export type Repeated =
-  | { readonly kind: 'same'; readonly tables: readonly string[]; readonly hasVaried: boolean }
+  | { readonly kind: 'same' }
   | {
       readonly kind: 'differs';
-      readonly tables: readonly string[];
+      /** Those that the statement read there. Null: it may have read any. */
+      readonly tables: readonly string[] | null;
+      readonly snapshot: ReplayPoint;
       readonly detail: string;
       /** The kind of write that the difference suggests. */
       readonly cause?: 'insert' | 'update' | 'delete';

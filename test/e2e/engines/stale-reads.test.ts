@@ -14,11 +14,19 @@ const schema = `
   create function balance_of(int) returns int language sql as 'select balance from users where id = $1';
   create function sneak() returns int language plpgsql as
     'begin if not pg_is_in_recovery() then delete from quiet; end if; return 1; end';
+  create function find_item() returns text language plpgsql as
+    'declare t text; begin select item into strict t from orders; return t; exception when no_data_found then return null; end';
+  create function "Re set"(int) returns int stable language sql as 'select PG_STAT_RESET(); select 1';
+  create operator !! (function = "Re set", rightarg = int); create view hiding as select !! id from users;
+  create function built() returns int language plpgsql as $$ begin execute 'select ' || 1; return 1; end $$;
+  create function gate() returns int language sql as 'select pg_advisory_xact_lock(8); select 1' set lock_timeout = 0;
+  select lo_from_bytea(7, 'a');
   create schema other; create table other.users as table users;
   create role app; create table notes (id int); alter table notes enable row level security;
   grant select on all tables in schema public to app;`;
 
 const pay = 'update users set balance = balance - $1 where id = 1';
+const gated = 'select gate(), now(), balance from users where id = $1';
 const old = 'the replica gave balance = 100; the leader had 90';
 const absent = 'the replica gave no row; the leader had 1 row';
 
@@ -33,6 +41,13 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['set "app.user" = 1', 'table mine'], 'stale', old],
   [['begin', 'set transaction isolation level repeatable read', 'table users'], 'stale', old],
   [['select pg_advisory_lock(7), balance from users'], 'stale', old],
+  [['select find_item() item'], 'stale', 'the replica gave item = null; the leader had lamp'],
+  [["select encode(lo_get(7), 'escape') file"], 'stale', 'the replica gave file = a; the leader had b'],
+  [['select id from users order by balance desc, id'], 'unjudged', 'the leader gave another order: it is stale, or its ORDER BY has ties'],
+  [['select id, json_build_array(now(), balance) from users'], 'unjudged', 'its answer changes each time, also at the leader'],
+  [['table hiding'], 'unjudged', 'it uses the function pg_stat_reset, which could change the leader'],
+  [['select built() from users'], 'unjudged', 'it uses the function built, which could change the leader'],
+  [['select id from users order by id']],
   [['select now(), * from users where id = 2']],
   [['select id from users order by random()']],
   [['select random() from quiet']],
@@ -61,8 +76,8 @@ async function connect(url: string): Promise<pg.Client> {
   return client;
 }
 
-const awaitLag = (client: pg.Client, condition: string) =>
-  until('the lag', async () => (await client.query(`select where ${condition}`)).rowCount, {
+const awaitTrue = (client: pg.Client, condition: string) =>
+  until(condition, async () => (await client.query(`select where ${condition}`)).rowCount, {
     deadlineMs: 60_000,
   });
 
@@ -117,11 +132,12 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       let [leader, replica] = await connectBoth();
       const direct = await connect((await own.ok('url', 'n2', '--direct')).trim());
 
-      await awaitLag(direct, "current_setting('recovery_min_apply_delay') = '1h'");
+      await awaitTrue(direct, "current_setting('recovery_min_apply_delay') = '1h'");
 
       // At the leader, this transaction would not see the writes either.
       await replica.query('begin isolation level repeatable read; table quiet');
       await leader.query(pay, [10]);
+      await leader.query("select lo_put(7, 0, 'b')");
       await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
       await leader.query(
         'insert into notes values (1); insert into other.users values (3, 0); delete from other.users where id = 3',
@@ -137,6 +153,17 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       const traces = "select count(*)::int locks, (table quiet) from pg_locks where locktype = 'advisory'";
       expect((await leader.query(traces)).rows).toEqual([{ locks: 0, id: 1 }]);
 
+      // A write comes between the two runs at the leader.
+      for (const id of [1, 2]) {
+        await leader.query('select pg_advisory_lock(8)');
+        const read = replica.query(gated, [id]);
+        await awaitTrue(leader, 'exists (select from pg_locks where not granted)');
+        await leader.query(
+          `update users set balance = 0 where id = ${id}; commit; select pg_advisory_unlock(8)`,
+        );
+        await read;
+      }
+
       await own.ok('heal');
       await own.ok('wait', 'caught-up');
       await replica.query('select balance as replayed from users');
@@ -147,7 +174,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       await own.ok('lag', 'n1', '--pause');
       [leader] = await connectBoth();
       replica = await connect((await own.ok('url', 'n1')).trim());
-      await awaitLag(replica, 'pg_is_wal_replay_paused()');
+      await awaitTrue(replica, 'pg_is_wal_replay_paused()');
       await own.ok('sql', 'update users set balance = 0');
       await replica.query('select balance as of_others from users');
       await leader.query('insert into orders values (2)');
@@ -164,6 +191,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
           ...cases.flatMap(([texts, list, detail]) =>
             list ? [`${texts.at(-1)}: ${list} 3: ${detail}`] : [],
           ),
+          `${gated}: stale 1: ${old}`,
           `${prepared.text}: stale 1: ${old}`,
           `select item from orders: stale 1: ${absent}`,
         ].toSorted(),

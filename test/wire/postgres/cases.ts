@@ -49,6 +49,7 @@ const statements: readonly (readonly [string, string[], string[]])[] = [
   ['locks without a write', [put(1), 'select * from t for update', 'delete from t where a = 2', 'lock t'], wrote(1)],
   ['temporary tables and DDL', ['create temp table x (a int)', 'insert into x values (1)', 'truncate x', 'vacuum t', 'drop table x'], []],
   ['TRUNCATE and partitions', ['truncate t', 'insert into log values (1)'], ['t: truncate t', 'log,log1: insert into log values (1)']],
+  ['TRUNCATE without its tag', ["do 'begin truncate t; end'", "do 'begin lock t; create table x (a int primary key); end'", 'drop table x'], ["t: do 'begin truncate t; end'"]],
   ['a deferred constraint', [clash, 'table pg_prepared_statements', 'begin', clash, 'commit'], []],
   ['a notice at the commit', ['insert into later values (1)'], ['later: insert into later values (1)']],
   ['DO', ['do $$ begin null; end $$', "do 'begin perform pay(1); end'"], ["t: do 'begin perform pay(1); end'"]],

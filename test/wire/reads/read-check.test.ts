@@ -53,7 +53,12 @@ async function checkOneRead(repeated: Repeated, meanwhile?: (ledger: CommitLedge
   return { ...(await check.report()), unread: [] };
 }
 
-const differs = { kind: 'differs', tables: ['t'], detail: 'other \u001B[2J rows' } as const;
+const differs = {
+  kind: 'differs',
+  tables: ['t'],
+  snapshot: { next: 4, open: [3] },
+  detail: 'other \u001B[2J rows',
+} as const;
 
 test('the report names the read and the write, without control characters', async () => {
   expect(describeReads(await checkOneRead(differs), true, plain)).toEqual([
@@ -65,8 +70,14 @@ test('the report names the read and the write, without control characters', asyn
   ]);
 });
 
+test("a concurrent write excuses a difference only if the leader's snapshot may have it", async () => {
+  const later = [write(2), write(3), write(4), { ...write(4), isOpaque: true as const }];
+  const reports = await Promise.all(later.map((one) => checkOneRead(differs, (ledger) => ledger.begin(one))));
+  expect(reports.map((report) => judgeReadReport(report).exit)).toEqual([2, 1, 1, 2]);
+});
+
 test('the check passes only if it knows that no read was stale', async () => {
-  const right = await checkOneRead({ kind: 'same', tables: ['t'], hasVaried: false });
+  const right = await checkOneRead({ kind: 'same' });
   const open = [
     await checkOneRead(differs, (ledger) => ledger.begin(write(2))),
     await checkOneRead({ kind: 'unknown', reason: 'no leader' }),

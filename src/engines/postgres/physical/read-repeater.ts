@@ -1,119 +1,127 @@
 import type pg from 'pg';
 import type { Endpoint } from '../../../cluster/control/attachment.ts';
-import { SerialQueue } from '../../../lib/serial-queue.ts';
-import { askForPgTables, namePgTables } from '../../../wire/postgres/question.ts';
-import { readPgAnswer } from '../../../wire/postgres/reads/answer.ts';
+import { readPgAnswer, type PgRawAnswer } from '../../../wire/postgres/reads/answer.ts';
+import { namePgReadTables, pgReadTablesQuestion } from '../../../wire/postgres/reads/questions.ts';
+import { asksForPgOrder } from '../../../wire/postgres/reads/repeatable.ts';
+import { PgSources } from '../../../wire/postgres/reads/sources.ts';
 import { compareAnswers } from '../../../wire/reads/compare-answers.ts';
-import { answerTooLong, mostAnswerBytes, type Repeated, type SuspectRead } from '../../../wire/reads/read.ts';
-import { PgConnection, quotePgText } from '../connection.ts';
+import {
+  answerTooLong,
+  mostAnswerBytes,
+  type Repeated,
+  type ReplayPoint,
+  type SuspectRead,
+} from '../../../wire/reads/read.ts';
+import { type PgConnection, quotePgText } from '../connection.ts';
+import { SharedPgConnection } from './shared-connection.ts';
 
-/** An idle connection ends soon, because `DROP DATABASE` waits for it. */
-const limitsMs = { statement: 5000, lock: 1000, whole: 20_000, idle: 300 };
+const mostSnapshots = 8;
 
 /** A query whose rows a policy would filter fails without `row_security`. */
-const begin = `begin isolation level read committed read only; set local row_security = off;
-  set local statement_timeout = ${limitsMs.statement}; set local lock_timeout = ${limitsMs.lock}`;
+const begin = `begin isolation level repeatable read read only; set local row_security = off;
+  set local statement_timeout = '5s'; set local lock_timeout = '1s'`;
 const notCopied = /_timeout$|^(?:default_)?transaction_|^(?:row_security|exit_on_error|synchronous_commit)$/;
 
-/** Repeats the suspect reads of replicas at this server. It takes only one of the server's connections. */
+const exportSnapshot = `${begin}; set local idle_in_transaction_session_timeout = 0;
+  select pg_catalog.pg_export_snapshot() id, pg_catalog.pg_current_snapshot() edges where not pg_catalog.pg_is_in_recovery()`;
+/** After TRUNCATE or a rewrite, a table looks empty to an older snapshot. */
+const findRewritten = `select 1 from pg_lock_status() join pg_class on oid = relation
+  where pid = pg_backend_pid() and relfilenode not in (0, pg_relation_filenode(oid))`;
+
+interface Snapshot {
+  readonly id: string;
+  /** `xmin:xmax:running,ids` */
+  readonly edges: string;
+}
+
+/**
+ * Repeats the suspect reads of replicas at this server, one at a time. Each read gets its snapshot before it waits for its
+ * turn, so that few later writes are in it.
+ */
 export class PgReadRepeater {
-  readonly #endpoint: Endpoint;
-  readonly #turns = new SerialQueue();
-  #open: { readonly key: string; readonly connection: PgConnection } | null = null;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #runner: SharedPgConnection;
+  readonly #holders: readonly SharedPgConnection[];
 
   constructor(endpoint: Endpoint) {
-    this.#endpoint = endpoint;
+    this.#runner = new SharedPgConnection(endpoint);
+    this.#holders = Array.from({ length: mostSnapshots }, () => new SharedPgConnection(endpoint));
   }
 
   repeat(read: SuspectRead): Promise<Repeated> {
-    return this.#turns.run(async () => {
-      const connection = await this.#connect(read);
-      this.#timer = setTimeout(() => connection.close(), limitsMs.whole);
-      try {
-        return await compareWithLeader(connection, read);
-      } finally {
-        // An advisory lock of the session outlasts the rollback.
-        await connection.query('discard all').catch(() => connection.close());
-        clearTimeout(this.#timer);
-        this.#timer = setTimeout(() => this.#quit(), limitsMs.idle).unref();
-      }
+    const custom = read.settings.map(([name]) => name).filter((name) => name.includes('.'));
+    const idlest = this.#holders.reduce((best, one) => (one.load < best.load ? one : best));
+    return idlest.use(read.database, [], async (holder) => {
+      const [snapshot] = await holder.query<Snapshot>(exportSnapshot);
+      if (snapshot === undefined) return { kind: 'unknown', reason: 'the cluster had no leader' };
+      return await this.#runner.use(read.database, custom, (runner) =>
+        compareWithLeader(runner, read, snapshot),
+      );
     });
   }
 
   close(): void {
-    void this.#turns.close();
-    this.#open?.connection.close();
-  }
-
-  /** A session never forgets the name of a custom setting: its value is then empty, and no longer null. */
-  async #connect({ database, settings }: SuspectRead): Promise<PgConnection> {
-    clearTimeout(this.#timer);
-    const key = JSON.stringify([
-      database,
-      ...settings.map(([name]) => name).filter((name) => name.includes('.')),
-    ]);
-    if (this.#open?.key === key && this.#open.connection.isOpen) return this.#open.connection;
-    this.#quit();
-    const connection = await PgConnection.open(
-      { ...this.#endpoint, database },
-      AbortSignal.timeout(limitsMs.whole),
-    );
-    this.#open = { key, connection };
-    return connection;
-  }
-
-  #quit(): void {
-    this.#open?.connection.quit();
-    this.#open = null;
+    for (const connection of [this.#runner, ...this.#holders]) connection.close();
   }
 }
 
-async function compareWithLeader(connection: PgConnection, read: SuspectRead): Promise<Repeated> {
-  const first = await runOnce(connection, read);
+async function compareWithLeader(
+  connection: PgConnection,
+  read: SuspectRead,
+  snapshot: Snapshot,
+): Promise<Repeated> {
+  // The replica may have older definitions, so only the leader's catalog can say what the repeat would run.
+  const sources = new PgSources(read.text);
+  await connection.query(begin);
+  for (const question of sources.listQuestions()) {
+    const { results, error } = await connection.send(question);
+    if (error !== null) return explainError(error);
+    sources.addAnswer(results[0]!.rows);
+  }
+  if (sources.danger !== null) return { kind: 'unknown', reason: sources.danger };
+  const first = await runOnce(connection, read, snapshot);
   if ('kind' in first) return first;
-  const { tables } = first;
-  if (read.errorCode !== null) return { kind: 'differs', tables, detail: 'the leader gave no error' };
-  const { rows, columns } = readPgAnswer(first.answer);
+  const seen = { tables: sources.hidesTables ? null : first.tables, snapshot: readEdges(snapshot) };
+  if (read.errorCode !== null) return { kind: 'differs', ...seen, detail: 'the leader gave no error' };
   const atReplica = readPgAnswer(read.answer).rows;
-  if (tables.length === 0 || compareAnswers(atReplica, [rows, rows], columns).kind === 'same')
-    return { kind: 'same', tables, hasVaried: false };
-  const second = await runOnce(connection, read);
+  const compare = ({ rows }: PgRawAnswer): ReturnType<typeof compareAnswers> =>
+    compareAnswers(atReplica, [first.rows, rows], first.columns, asksForPgOrder(sources.texts));
+  if (seen.tables?.length === 0 || compare(first).kind === 'same') return { kind: 'same' };
+  const second = await runOnce(connection, read, snapshot);
   if ('kind' in second) return second;
-  const compared = compareAnswers(atReplica, [rows, readPgAnswer(second.answer).rows], columns);
-  return compared.kind === 'unknown' ? compared : { ...compared, tables };
+  const compared = compare(second);
+  return compared.kind === 'differs' ? { ...compared, ...seen } : compared;
 }
 
-/** Each run has its own transaction, so that `now()` shows as a value that varies. */
+function readEdges({ edges }: Snapshot): ReplayPoint {
+  const [, next, ...open] = edges.match(/\d+/g)!.map(Number);
+  return { next: next!, open };
+}
+
+/** Each run begins a new transaction on the same snapshot. So `now()` varies between runs, and stored values do not. */
 async function runOnce(
   connection: PgConnection,
   { settings, request, errorCode }: SuspectRead,
-): Promise<{ readonly answer: Uint8Array; readonly tables: readonly string[] } | Repeated> {
+  snapshot: Snapshot,
+): Promise<(PgRawAnswer & { readonly tables: readonly string[] | null }) | Repeated> {
   const copies = settings
     .filter(([name]) => name.includes('.') || !notCopied.test(name))
     .map(
       ([name, value]) => `pg_catalog.set_config(${quotePgText(name)}, ${quotePgText(value)}, true) is null`,
     );
-  try {
-    const begun = await connection.send(
-      `${begin}; select pg_catalog.pg_is_in_recovery(), ${copies.join(', ')}`,
-    );
-    if (begun.error !== null) return explainError(begun.error);
-    if (begun.results.at(-1)!.rows[0]![0] === 't')
-      return { kind: 'unknown', reason: 'the cluster had no leader' };
-    const { answer, error } = await connection.sendMessages(request, mostAnswerBytes);
-    if (error !== null)
-      return error.code === errorCode ? { kind: 'same', tables: [], hasVaried: false } : explainError(error);
-    if (answer === null) return { kind: 'unknown', reason: answerTooLong };
-    const locks = await connection.send(
-      `reset session authorization; reset client_encoding; ${askForPgTables('AccessShareLock')}`,
-    );
-    return locks.error === null
-      ? { answer, tables: namePgTables(locks.results.at(-1)!.rows) }
-      : explainError(locks.error);
-  } finally {
-    if (connection.isOpen) await connection.query('rollback');
-  }
+  const begun = await connection.send(
+    `rollback; ${begin}; set transaction snapshot ${quotePgText(snapshot.id)}; select ${copies.join(', ')}`,
+  );
+  if (begun.error !== null) return explainError(begun.error);
+  const { answer, error } = await connection.sendMessages(request, mostAnswerBytes);
+  if (error !== null) return error.code === errorCode ? { kind: 'same' } : explainError(error);
+  if (answer === null) return { kind: 'unknown', reason: answerTooLong };
+  const locks = await connection.send(
+    `reset session authorization; reset client_encoding; set local search_path = pg_catalog; ${findRewritten}; ${pgReadTablesQuestion}`,
+  );
+  if (locks.error !== null) return explainError(locks.error);
+  if (locks.results.at(-2)!.rows.length > 0)
+    return { kind: 'unknown', reason: 'one of its tables was truncated or rewritten meanwhile' };
+  return { ...readPgAnswer(answer), tables: namePgReadTables(locks.results.at(-1)!.rows) };
 }
 
 function explainError({ routine, message }: pg.DatabaseError): Repeated {

@@ -10,11 +10,12 @@ import { PgBuffer } from '../buffers.ts';
 import type { PgExchange, PgSteps } from '../exchange.ts';
 import { pgHeaderBytes, readPgField, readPgName } from '../messages.ts';
 import type { PgNamed } from '../names.ts';
-import { askForPgTables, namePgTables } from '../question.ts';
 import type { PgRequest } from '../requests.ts';
 import { PgSql, type PgStatement } from '../statements.ts';
 import {
   askForPgCustomSettings,
+  namePgReadTables,
+  pgReadTablesQuestion,
   pgStandbyQuestion,
   readPgCustomSettings,
   readPgStandbyFacts,
@@ -28,6 +29,7 @@ import {
   readsNoPgTable,
   usesPgCursor,
 } from './repeatable.ts';
+import { PgSources } from './sources.ts';
 
 interface OpenRead {
   readonly watch: ReadWatch;
@@ -136,8 +138,7 @@ export class PgReadProbe {
     const isPrepared = statement.words[0] === 'prepare' && request.sql!.message[0] === 'Q'.charCodeAt(0);
     if (!this.#isRead(statement) && !(isPrepared && request.type === 'E')) return;
     const name = namePgRead(statement, session.lexing.encoding);
-    const repeat =
-      findPgRepeatObstacle(statement, name) ?? 'replab could not ask about it in its transaction';
+    const repeat = findPgRepeatObstacle(statement) ?? 'replab could not ask about it in its transaction';
     const tables = readsNoPgTable(statement, name) ? [] : null;
     host.reads?.judge({ name, moment: null, tables, error: null, repeat, doubt: null }, () => {});
   }
@@ -211,20 +212,23 @@ export class PgReadProbe {
     const name = namePgRead(statement, session.lexing.encoding);
     let tables: readonly string[] | null = readsNoPgTable(statement, name) ? [] : null;
     let { settings } = facts;
+    let texts = [name.text];
     const hasLocks = errorCode === null && (request.type === 'E' || session.status === 'T');
     if (tables === null && isLate && facts.seesLocks && hasLocks) {
       const way = request.type === 'Q' ? 'run' : 'ask';
-      const locked = yield* this.#ask(askForPgTables('AccessShareLock'), way);
-      const custom = locked && (yield* this.#ask(askForPgCustomSettings(name.text), way));
+      const sources = new PgSources(name.text);
+      const locked = yield* this.#ask(pgReadTablesQuestion, way);
+      const custom = locked && (yield* this.#askAboutSources(sources, way));
       if (locked === null || custom === null) return null;
-      tables = namePgTables(locked);
+      tables = sources.hidesTables ? null : namePgReadTables(locked);
+      texts = sources.texts;
       settings = [...readPgCustomSettings(custom), ...settings];
     }
     const obstacle = hasRun
       ? usesPgCursor
       : answer.length > mostAnswerBytes
         ? answerTooLong
-        : findPgRepeatObstacle(statement, name);
+        : findPgRepeatObstacle(statement);
     const messages = obstacle ?? buildPgRepeat(request, limit);
     return {
       name,
@@ -234,9 +238,20 @@ export class PgReadProbe {
       repeat:
         typeof messages === 'string'
           ? messages
-          : { database: moment.database, settings, request: messages, answer, errorCode },
-      doubt: findPgDoubt(name),
+          : { database: moment.database, settings, text: name.text, request: messages, answer, errorCode },
+      doubt: findPgDoubt(texts),
     };
+  }
+
+  /** Completes `sources`, and returns the custom settings that they use. */
+  *#askAboutSources(sources: PgSources, way: 'ask' | 'run'): PgSteps<PgRequest['rows'] | null> {
+    for (const question of sources.listQuestions()) {
+      const rows = yield* this.#ask(question, way);
+      if (rows === null) return null;
+      sources.addAnswer(rows);
+    }
+    const question = askForPgCustomSettings(sources.texts);
+    return question === null ? [] : yield* this.#ask(question, way);
   }
 
   /** Null: the question has failed, as when the client's cancel request hits it. The client then has the error. */

@@ -1,8 +1,8 @@
 import type { ReplayPoint, SuspectRead } from '../../reads/read.ts';
 import { decodePgText } from '../messages.ts';
-import { mayAskForPgTables } from '../question.ts';
+import { askForPgTables, hasPgLock, mayAskForPgTables, mostPgTables, namePgTables } from '../question.ts';
 
-type Rows = readonly (readonly (string | null)[])[];
+export type PgRows = readonly (readonly (string | null)[])[];
 
 /** The state of a session at a standby, just before a read. */
 export interface PgStandbyFacts {
@@ -14,9 +14,10 @@ export interface PgStandbyFacts {
 }
 
 /** Each name has its schema, because the client's `search_path` may put its own objects first. */
-const op = (sign: string): string => `operator(pg_catalog.${sign})`;
+export const op = (sign: string): string => `operator(pg_catalog.${sign})`;
 /** The client's encoding may lack the characters of a value. */
-const inHex = (text: string): string => `pg_catalog.encode(pg_catalog.convert_to(${text}, 'UTF8'), 'hex')`;
+export const inHex = (text: string): string =>
+  `pg_catalog.encode(pg_catalog.convert_to(${text}, 'UTF8'), 'hex')`;
 const edge = (which: string): string =>
   `pg_catalog.pg_snapshot_${which}(pg_catalog.pg_current_snapshot())::pg_catalog.text::pg_catalog.int8`;
 
@@ -28,7 +29,7 @@ const factsAsJson = `pg_catalog.json_build_object(
   'sharedSnapshot', case when pg_catalog.current_setting('transaction_isolation') ${op('=')} 'repeatable read'
     then pg_catalog.concat(extract(epoch from pg_catalog.now()), ' ', pg_catalog.pg_current_snapshot()) end,
   'seesLocks', ${mayAskForPgTables}
-    and pg_catalog.has_table_privilege('pg_catalog.pg_proc', 'select'),
+    and ${['proc', 'aggregate', 'operator'].map((name) => `pg_catalog.has_table_privilege('pg_catalog.pg_${name}', 'select')`).join(' and ')},
   'settings', array(
     select pg_catalog.json_build_array(name, setting) from pg_catalog.pg_show_all_settings()
     where context ${op('=')} 'user' and (source ${op('<>')} all ('{default,override}') or name ${op('=')} 'client_encoding')
@@ -38,28 +39,32 @@ const factsAsJson = `pg_catalog.json_build_object(
 export const pgStandbyQuestion = `select ${inHex(factsAsJson)} where pg_catalog.pg_is_in_recovery()`;
 
 /** Null if the server is no standby. */
-export function readPgStandbyFacts([row]: Rows): PgStandbyFacts | null {
+export function readPgStandbyFacts([row]: PgRows): PgStandbyFacts | null {
   return row === undefined ? null : (JSON.parse(decodeHex(row[0]!)) as PgStandbyFacts);
 }
 
-const customName = String.raw`current_setting\s*\(\s*'(\w+\.[\w.]+)'`;
+/** A read of a large object takes the lock of a write. */
+export const pgReadTablesQuestion = askForPgTables(hasPgLock('AccessShareLock,RowExclusiveLock'));
 
-/** The server lists no setting such as `app.tenant`. Their names are in the statement, its views, or a function. */
-export function askForPgCustomSettings(statement: string): string {
-  const calls = statement.match(new RegExp(customName, 'gi')) ?? [];
-  return `select distinct name[1], ${inHex('pg_catalog.current_setting(name[1], true)')} from (
-      select $$${calls.join(' ')}$$::pg_catalog.text
-      union all select pg_catalog.pg_get_viewdef(relation) from pg_catalog.pg_lock_status()
-        where pid ${op('=')} pg_catalog.pg_backend_pid() and relation ${op('>=')} '16384'
-      union all select case when prosrc ${op('=')} '' then pg_catalog.pg_get_functiondef(oid) else prosrc end
-        from pg_catalog.pg_proc where oid ${op('>=')} '16384'
-    ) texts (body), pg_catalog.regexp_matches(body, $$${customName}$$, 'gi') name`;
+/** Null if the list may be incomplete. */
+export function namePgReadTables(rows: PgRows): readonly string[] | null {
+  return rows.length < mostPgTables ? namePgTables(rows) : null;
 }
 
-export function readPgCustomSettings(rows: Rows): SuspectRead['settings'] {
+/** The server lists no setting such as `app.tenant`, so the names come from `PgSources.texts`. Null if they have none. */
+export function askForPgCustomSettings(texts: readonly string[]): string | null {
+  const calls = texts.join(' ').matchAll(/current_setting\s*\(\s*'(\w+\.[\w.]+)'/gi);
+  const names = [...new Set(Array.from(calls, ([, name]) => name))].join();
+  const value = inHex('pg_catalog.current_setting(name, true)');
+  return names === ''
+    ? null
+    : `select name, ${value} from pg_catalog.unnest('{${names}}'::pg_catalog.text[]) name`;
+}
+
+export function readPgCustomSettings(rows: PgRows): SuspectRead['settings'] {
   return rows.flatMap(([name, value]) => (value === null ? [] : [[name!, decodeHex(value!)] as const]));
 }
 
-function decodeHex(hex: string): string {
+export function decodeHex(hex: string): string {
   return decodePgText(Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16)));
 }

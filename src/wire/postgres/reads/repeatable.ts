@@ -16,9 +16,6 @@ const obstacles: Readonly<Record<string, string>> = {
   call: 'it calls a procedure',
 };
 
-/** A read-only transaction does not stop these. */
-const actingCall =
-  /\b(?:dblink\w*|lo_export|pg_(?:(?:terminate|cancel)_backend|promote|reload_conf|stat_\w*reset\w*|\w*replication_slot(?:_advance)?|logical_\w+|switch_wal|create_restore_point))"?\s*\(/i;
 const ofServer =
   /\b(?:pg_is_in_recovery|pg_last_\w+|inet_(?:server|client)_port|pg_backend_pid|pg_postmaster_start_time|pg_stat_\w+)\b/i;
 const byChance = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btablesample\b/i;
@@ -32,17 +29,18 @@ export function readsNoPgTable(statement: PgStatement, { text }: ReadName): bool
   return statement.words[0] === 'select' && !/\b(?:from|table)\b/i.test(text) && !mayPgWrite(statement);
 }
 
-export function findPgRepeatObstacle({ words }: PgStatement, { text }: ReadName): string | null {
-  return (
-    obstacles[words[0]!] ??
-    (actingCall.test(text) ? 'it calls a function that could change the leader' : null)
-  );
+export function findPgRepeatObstacle({ words }: PgStatement): string | null {
+  return obstacles[words[0]!] ?? null;
 }
 
-/** See `ReplicaRead.doubt`. */
-export function findPgDoubt({ text }: ReadName): string | null {
-  if (ofServer.test(text)) return 'its answer depends on the server that gives it';
-  return byChance.test(text) ? 'it chooses rows at random' : null;
+/** See `ReplicaRead.doubt` and `PgSources.texts`. */
+export function findPgDoubt(texts: readonly string[]): string | null {
+  if (texts.some((text) => ofServer.test(text))) return 'its answer depends on the server that gives it';
+  return texts.some((text) => byChance.test(text)) ? 'it chooses rows at random' : null;
+}
+
+export function asksForPgOrder(texts: readonly string[]): boolean {
+  return texts.some((text) => /\border\s+by\b/i.test(text) && !byChance.test(text));
 }
 
 /**

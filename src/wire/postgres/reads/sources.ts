@@ -1,0 +1,94 @@
+import { isPgSpace, splitPgTokens } from '../tokens.ts';
+import { decodeHex, inHex, op, type PgRows } from './questions.ts';
+
+/** A read-only transaction does not stop `dblink` or `pg_terminate_backend`. Of the volatile functions in C, only these may run. */
+const harmless =
+  /^(?:random\w*|gen_random_\w+|gen_salt|uuid(?:v\d|_generate_\w+)|array_(?:sample|shuffle)|clock_timestamp|timeofday|set_config|system|bernoulli|lo_get|pg_(?:sleep\w*|\w*advisory\w+|\w+_size|is_in_recovery|last_\w+))$/;
+const nameOrOperator = /[A-Za-z_\x80-\uFFFF][\w$\x80-\uFFFF]*|[-+*/<>=~!@#%^&|`?]+/g;
+const quotedName = /"((?:[^"]|""){1,63})(?="(?!"))/g;
+
+/**
+ * Finds the definitions of the views and functions that a read may use, at any depth. The catalog has no dependencies for the
+ * body of a function, so this goes by names, in all schemas. It may find too much.
+ */
+export class PgSources {
+  /** The statement, and then the definitions. */
+  readonly texts: string[] = [];
+  /** A clause that says why the leader must not run the statement. */
+  danger: string | null = null;
+  /** An exception handler releases the locks of its block, so the locks may not show all tables. */
+  hidesTables = false;
+  readonly #names = new Set<string>();
+  #asked = 0;
+
+  constructor(statement: string) {
+    this.#addText(statement);
+  }
+
+  /** Give the answer of each question to `addAnswer` before you take the next. */
+  *listQuestions(): Generator<string> {
+    while (this.#asked < this.#names.size) {
+      const names = [...this.#names].slice(this.#asked);
+      this.#asked = this.#names.size;
+      yield askForDefinitions(names);
+    }
+  }
+
+  addAnswer(rows: PgRows): void {
+    for (const [kind, hexName, hexText] of rows) {
+      const [name, text] = [decodeHex(hexName!), decodeHex(hexText ?? '')];
+      if (kind === 'text') this.#addText(text);
+      else if (!this.#addFunction(text, kind === 'v' && !harmless.test(name)))
+        this.danger ??= `it uses the function ${name}, which could change the leader`;
+    }
+  }
+
+  /** False if replab cannot see what the function does. */
+  #addFunction(definition: string, mayAct: boolean): boolean {
+    // A trigger often has the name of a table or column, and no read can call it.
+    if (/^ RETURNS trigger$/m.test(definition)) return true;
+    const language = /^ LANGUAGE (\S+)$/m.exec(definition)?.[1];
+    if (language !== 'sql' && language !== 'plpgsql')
+      return (language === 'c' || language === 'internal') && !mayAct;
+    this.#addText(definition);
+    const words = [...splitPgTokens(definition.replace(/^AS \$\w+\$/m, ''))]
+      .filter((token) => !isPgSpace(token) && !/['"]$/.test(token))
+      .join(' ');
+    this.hidesTables ||= /\bexception when\b/i.test(words);
+    return !/\b(?:execute|copy|analy[sz]e|checkpoint|cluster|reindex)\b/i.test(words);
+  }
+
+  #addText(text: string): void {
+    this.texts.push(text);
+    for (const [name] of text.matchAll(nameOrOperator))
+      this.#names.add(name.slice(0, 63).replace(/[A-Z]+/g, (upper) => upper.toLowerCase()));
+    for (const [, name] of text.matchAll(quotedName)) this.#names.add(name!.replaceAll('""', '"'));
+  }
+}
+
+/** Each row has the volatility of a function or `text`, a name, and a definition. Ids from 16384 are the user's. */
+function askForDefinitions(names: readonly string[]): string {
+  const plain = names.filter((name) => /^\w+$/.test(name)).map((name) => `"${name}"`);
+  const odd = names.filter((name) => /\W/.test(name)).map(encodeHex);
+  const isNamed = (column: string): string => `(${column} ${op('=')} any ('{${plain.join()}}')
+    or oid ${op('>=')} '16384' and ${inHex(column)} ${op('=')} any ('{${odd.join()}}'))`;
+  return `with functions as (select oid, proname, provolatile, prokind from pg_catalog.pg_proc
+      where ${isNamed('proname')} and (oid ${op('>=')} '16384' or provolatile ${op('=')} 'v'))
+    select kind, ${inHex('name')}, ${inHex('body')} from (
+      select provolatile::pg_catalog.text, proname, pg_catalog.pg_get_functiondef(oid) from functions
+        where prokind ${op('<>')} 'a'
+      union all select 'text', proname, pg_catalog.concat_ws(' ', aggtransfn, aggfinalfn) from functions
+        join pg_catalog.pg_aggregate on aggfnoid ${op('=')} oid
+      union all select 'text', oprname, oprcode::pg_catalog.text from pg_catalog.pg_operator
+        where ${isNamed('oprname')} and oid ${op('>=')} '16384'
+      union all select 'text', relname, pg_catalog.pg_get_viewdef(oid) from pg_catalog.pg_class
+        where ${isNamed('relname')} and oid ${op('>=')} '16384' and relkind ${op('=')} 'v'
+    ) found (kind, name, body)`;
+}
+
+function encodeHex(text: string): string {
+  return encodeURIComponent(text.toWellFormed()).replace(
+    /%(..)|./g,
+    (char, hex?: string) => hex?.toLowerCase() ?? char.charCodeAt(0).toString(16),
+  );
+}
