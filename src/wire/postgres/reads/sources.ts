@@ -1,7 +1,7 @@
 import { isPgSpace, splitPgTokens } from '../tokens.ts';
 import { decodeHex, inHex, op, type PgRows } from './questions.ts';
 
-/** A read-only transaction does not stop `dblink` or `pg_terminate_backend`. Of the volatile functions in C, only these may run. */
+/** A read-only transaction does not stop `dblink` or `pg_terminate_backend`. So only these volatile C functions may run. */
 const harmless =
   /^(?:random\w*|gen_random_\w+|gen_salt|uuid(?:v\d|_generate_\w+)|array_(?:sample|shuffle)|clock_timestamp|timeofday|set_config|system|bernoulli|lo_get|pg_(?:sleep\w*|\w*advisory\w+|\w+_size|is_in_recovery|last_\w+))$/;
 const nameOrOperator = /[A-Za-z_\x80-\uFFFF][\w$\x80-\uFFFF]*|[-+*/<>=~!@#%^&|`?]+/g;
