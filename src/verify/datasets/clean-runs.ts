@@ -9,12 +9,12 @@ import {
   namePlace,
   type DataDifference,
 } from './differences.ts';
-import { CleanChanges, listLackingTables, weighCommits, type WriteDirection } from './direction.ts';
+import { CleanChanges, locateLack, weighCommits, type WriteDirection } from './direction.ts';
 import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
 import { listDataItems, type DataItem } from './items.ts';
-import { DataMasks, leftOutReasons, soonExpiryMs, type LeftOutReason, type ListedData } from './masks.ts';
-import { isRetryCount } from './recovery.ts';
+import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason, type ListedData } from './masks.ts';
+import { isRetryCount, mayRetryStamp } from './recovery.ts';
 import { SecondLook } from './second-look.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
@@ -58,8 +58,8 @@ export class CleanRuns {
   readonly #masks: DataMasks;
   readonly #changes: CleanChanges;
   readonly #secondLook: SecondLook;
-  readonly #writtenFields: ReadonlySet<string>;
-  readonly #unread: ReadonlySet<string>;
+  readonly #unread: Dataset['unread'];
+  readonly #unreadNames: ReadonlySet<string>;
 
   constructor({ start, ends, commits = [], ignore }: CleanData) {
     this.#start = start;
@@ -67,7 +67,8 @@ export class CleanRuns {
     this.#commits = commits;
     this.#ignore = new IgnoreList(ignore);
     const unread = [start, ...ends].flatMap((data) => data.unread);
-    this.#unread = new Set(unread.map(({ name }) => name));
+    this.#unread = unread;
+    this.#unreadNames = new Set(unread.map(({ name }) => name));
     const before = this.#list(start);
     this.#end = this.#list(ends[0]);
     const listed = [this.#end, this.#list(ends[1])] as const;
@@ -75,7 +76,6 @@ export class CleanRuns {
     this.#secondLook = new SecondLook(before, listed, this.#masks, this.#ignore);
     const changes = this.#masks.subtract([before.items, this.#end.items]);
     this.#changes = new CleanChanges(changes);
-    this.#writtenFields = new Set(changes[1].flatMap(({ leaves }) => leaves.map(({ name }) => name)));
     const doubts = [
       ...this.#describeUnread(unread),
       ...Array.from(this.#masks.unsteady, (family) => {
@@ -100,16 +100,16 @@ export class CleanRuns {
     return this.#ignore.describeUnmatched();
   }
 
-  compare(data: Dataset, effect: TrapEffect, commits?: CommitList): Comparison {
-    const unread = this.#describeUnread(data.unread.filter(({ name }) => !this.#unread.has(name)));
-    if (unread.length > 0)
-      return { verdict: 'unknown', differences: unread.slice(0, mostSentences), count: unread.length };
+  /** `tookMs`: the time from the start of the program until its data were read. */
+  compare(data: Dataset, effect: TrapEffect, commits?: CommitList, tookMs = 0): Comparison {
+    const unknown = this.#reportUnread(data.unread.filter(({ name }) => !this.#unreadNames.has(name)));
+    if (unknown !== null) return unknown;
     const { items } = this.#list(data);
     const counted = commits && weighCommits(this.#commits, commits);
     const likely = effect === 'lose-request' ? 'less' : 'more';
     const lean = counted === undefined ? likely : counted;
-    const differences = this.#findDifferences({ data, items }, counted === 'less').filter(
-      (one) => lean === 'less' || !isNewTime(one, this.#writtenFields),
+    const differences = this.#findDifferences({ data, items }, counted === 'less', tookMs).filter(
+      (one) => lean === 'less' || !isNewTime(one, this.#secondLook.writtenFields),
     );
     const excess = (lean === 'more' ? listFleetingExcess(this.#ends, data) : []).filter(
       ({ name }) => !this.#ignore.covers(name, false),
@@ -119,7 +119,7 @@ export class CleanRuns {
     const weighed = this.#changes.weigh(differences, {
       lean,
       isSure: counted !== undefined,
-      mayLack: this.#locateLack(commits),
+      mayLack: locateLack(this.#commits[0], commits, this.#end.data),
     });
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
@@ -142,7 +142,8 @@ export class CleanRuns {
 
   #compareHidden(run: ListedData, counted: WriteDirection | undefined): Comparison {
     const changes = counted === null ? [] : this.#secondLook.list(run, counted === 'less');
-    if (changes.length === 0) return { verdict: 'equal', differences: [], count: 0 };
+    if (changes.length === 0)
+      return this.#reportUnread(this.#unread) ?? { verdict: 'equal', differences: [], count: 0 };
     const isProven = counted !== undefined && changes.some(({ isProof }) => isProof);
     const shown = changes.slice(0, mostSentences);
     return {
@@ -153,44 +154,44 @@ export class CleanRuns {
     };
   }
 
-  #locateLack(commits: CommitList | undefined): (owner: string) => boolean {
-    const [clean] = this.#commits;
-    const tables = clean && commits && listLackingTables(clean, commits);
-    const known = new Set(this.#end.data.tables.map(({ name }) => name));
-    // A commit may name a partition, whose rows the dataset has under another name.
-    return tables?.every((name) => known.has(name)) ? (owner) => tables.includes(owner) : () => true;
-  }
-
   #list(data: Dataset): ListedData {
     this.#ignore.noteNames(data);
-    return { data, items: listDataItems(data).filter(({ owner }) => !this.#unread.has(owner)) };
+    return { data, items: listDataItems(data).filter(({ owner }) => !this.#unreadNames.has(owner)) };
   }
 
-  #findDifferences({ data, items }: ListedData, lacksCommit: boolean): readonly DataDifference[] {
+  #findDifferences(
+    { data, items }: ListedData,
+    lacksCommit: boolean,
+    tookMs: number,
+  ): readonly DataDifference[] {
     const { all, shifted, counters } = findNewIds(this.#start, this.#end.data, data);
     // A lost update from `step 1` to `step 2` must not pass for two swapped ids.
     const ids = lacksCommit ? shifted : all;
     const skipped = new Map<string, LeftOutReason>(Array.from(counters, (name) => [name, 'sequence']));
     // A key of the baseline keeps its deadline, which may pass in the middle of a sweep.
-    for (const { name, expiresAtMs = Infinity } of this.#start.keys)
-      if (expiresAtMs <= data.readAtMs + soonExpiryMs) skipped.set(name, 'expires');
+    for (const key of this.#start.keys) if (expiresSoon(key, data)) skipped.set(key.name, 'expires');
     for (const [name, reason] of skipped) this.#masks.leftOut.set(name, reason);
     const keep = (side: readonly DataItem[]) =>
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
-    return listDifferences(this.#masks.subtract([keep(items), keep(this.#end.items)], ids)).filter(
-      (difference) => {
-        // The commit that lacks may be the one that sets the count back to 0.
-        if (!lacksCommit && isRetryCount(difference)) {
-          this.#masks.leftOut.set(namePlace(difference), 'retries');
-          return false;
-        }
-        const { kind, one } = difference;
-        const isFleeting =
-          kind === 'extra' && (one.item.expiresAtMs ?? Infinity) <= data.readAtMs + soonExpiryMs;
-        if (isFleeting) this.#masks.leftOut.set(one.family, 'expires');
-        return !isFleeting;
-      },
+    const sides = this.#masks.subtract(
+      [keep(items), keep(this.#end.items)],
+      ids,
+      this.#secondLook.spanUntil(data),
     );
+    return listDifferences(sides).filter((difference) => {
+      // The commit that lacks may be the one that sets the count back to 0.
+      if (!lacksCommit && isRetryCount(difference)) {
+        this.#masks.leftOut.set(namePlace(difference), 'retries');
+        return false;
+      }
+      const { kind, one } = difference;
+      const isFleeting =
+        kind === 'extra'
+          ? expiresSoon(one.item, data)
+          : kind === 'missing' && !lacksCommit && expiresSoon(one.item, this.#end.data, tookMs);
+      if (isFleeting) this.#masks.leftOut.set(one.family, 'expires');
+      return !isFleeting;
+    });
   }
 
   #countPeers({ kind, owner }: DataItem, items: readonly DataItem[]): number {
@@ -198,6 +199,12 @@ export class CleanRuns {
     const isPeer = (other: string): boolean =>
       (masked === owner ? other : this.#masks.maskOwner(other)) === masked;
     return items.filter((item) => item.kind === kind && isPeer(item.owner)).length;
+  }
+
+  #reportUnread(unread: Dataset['unread']): Comparison | null {
+    const sentences = this.#describeUnread(unread);
+    if (sentences.length === 0) return null;
+    return { verdict: 'unknown', differences: sentences.slice(0, mostSentences), count: sentences.length };
   }
 
   #describeUnread(unread: Dataset['unread']): readonly string[] {
@@ -210,13 +217,11 @@ export class CleanRuns {
   }
 }
 
-/** The retry of an upsert sets `updated_at`, which its first try leaves null. But `paid_at` in a second row counts. */
 function isNewTime(difference: DataDifference, written: ReadonlySet<string>): boolean {
-  if (difference.kind !== 'changed') return false;
-  const isStamp = /updated|modified/i.test(difference.field);
   return (
+    difference.kind === 'changed' &&
     difference.expected.length === 0 &&
-    difference.found.every(({ name, value }) => value === timeMark && (isStamp || !written.has(name)))
+    difference.found.every((leaf) => leaf.value === timeMark && mayRetryStamp(leaf, written))
   );
 }
 

@@ -1,4 +1,5 @@
 import type { CommitList } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
@@ -23,21 +24,30 @@ export function weighCommits(clean: readonly CommitList[], found: CommitList): W
   return surplus.some((one) => one !== 0) || steady.length < first.size ? undefined : null;
 }
 
-/** The tables of the statements that a run committed less often. Null if the server does not name them all. */
-export function listLackingTables(clean: CommitList, found: CommitList): readonly string[] | null {
-  const [lacking] = cancelEqual([clean.commits, found.commits], ({ pattern, tables }) =>
+/** Returns a test whether the commits that a run lacks can explain a difference. */
+export function locateLack(
+  clean: CommitList | undefined,
+  found: CommitList | undefined,
+  data: Dataset,
+): CommitEvidence['mayLack'] {
+  const [lacking] = cancelEqual([clean?.commits ?? [], found?.commits ?? []], ({ pattern, tables }) =>
     [pattern, ...tables].join('\n'),
   );
-  const isKnown = lacking.every(({ tables, isOpaque }) => tables.length > 0 && !isOpaque);
-  return isKnown ? lacking.flatMap(({ tables }) => tables) : null;
+  const known = new Set(data.tables.map(({ name }) => name));
+  return ({ kind, one }) =>
+    lacking.some(({ tables, isOpaque, isBlocking }) => {
+      // The last poll of a worker may write nothing, and it leaves a signal behind if it does not come.
+      if (isOpaque || isBlocking) return kind !== 'extra';
+      // A commit may name a partition, whose rows the dataset has under another name.
+      return tables.length === 0 || tables.some((name) => name === one.item.owner || !known.has(name));
+    });
 }
 
 interface CommitEvidence {
   /** The direction that the commits show (`isSure`), or else the one that the trap makes likely. */
   readonly lean: WriteDirection;
   readonly isSure: boolean;
-  /** False for a table that no lacking commit writes. */
-  mayLack(owner: string): boolean;
+  mayLack(difference: DataDifference): boolean;
 }
 
 /** Weighs differences against the changes that the clean run made to the start. */
@@ -81,9 +91,7 @@ export class CleanChanges {
 
   #weighOne(difference: DataDifference, { lean, isSure, mayLack }: CommitEvidence): WriteDirection {
     if (isSure && lean === 'less')
-      return mayLack(difference.one.item.owner) || this.#weighData(difference, null, false) === 'less'
-        ? 'less'
-        : null;
+      return mayLack(difference) || this.#weighData(difference, null, false) === 'less' ? 'less' : null;
     const own = this.#weighData(difference, lean, isSure);
     // A run that has made all commits lacks none. It may have popped twice.
     return isSure && lean === 'more' && own === 'less' ? null : own;

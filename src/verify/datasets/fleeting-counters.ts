@@ -1,6 +1,6 @@
 import { escapeControls } from '../../lib/controls.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { soonExpiryMs } from './masks.ts';
+import { expiresSoon } from './masks.ts';
 import { readCounters } from './sequences.ts';
 
 /**
@@ -14,7 +14,7 @@ export function listFleetingExcess(
   const [first, second, found] = [...ends, data].map((one) =>
     readCounters({
       ...one,
-      keys: one.keys.filter(({ expiresAtMs = Infinity }) => expiresAtMs <= one.readAtMs + soonExpiryMs),
+      keys: one.keys.filter((key) => expiresSoon(key, one)),
     }),
   );
   return [...found!].flatMap(([name, now]) => {

@@ -1,9 +1,10 @@
 import type { Dataset } from '../../model/dataset.ts';
+import { clockLikeTexts, findClockReadings, type ClockSpan } from './clock.ts';
 import type { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, listLeaves, type DataItem, type TwoSides } from './items.ts';
 import { RandomNames } from './random-names.ts';
 import { findNewIds, findSequenceColumns, mayHoldIds, type SequenceColumn } from './sequences.ts';
-import { createTextMask, timeMark, uuidMark } from './text-mask.ts';
+import { createTextMask, timeMark, tokenMark, uuidMark } from './text-mask.ts';
 
 /** An item without the parts that may differ between correct runs. */
 export interface MaskedItem {
@@ -43,7 +44,13 @@ export const leftOutReasons = {
 export type LeftOutReason = keyof typeof leftOutReasons;
 
 /** A run with a retry takes longer, so such a key may be gone when replab reads. */
-export const soonExpiryMs = 10_000;
+export function expiresSoon(
+  { expiresAtMs = Infinity }: Pick<DataItem, 'expiresAtMs'>,
+  { readAtMs }: Dataset,
+  withinMs = 10_000,
+): boolean {
+  return expiresAtMs <= readAtMs + withinMs;
+}
 
 const idMark = '<id>';
 const noIds: ReadonlySet<string> = new Set();
@@ -81,9 +88,7 @@ export class DataMasks {
     for (const [name, column] of findSequenceColumns(start.data, rename(first.data)))
       this.#sequences.set(name, column);
     for (const { data, items } of [first, second])
-      for (const item of items)
-        if ((item.expiresAtMs ?? Infinity) <= data.readAtMs + soonExpiryMs)
-          this.#expiring.add(this.#findFamily(item));
+      for (const item of items) if (expiresSoon(item, data)) this.#expiring.add(this.#findFamily(item));
     const sides = cancelEqual([first.items, second.items], ({ text }) => text);
     const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
     const ids = findNewIds(start.data, first.data, second.data).all;
@@ -91,22 +96,30 @@ export class DataMasks {
       this.#learn(family, [here!.get(family) ?? [], there!.get(family) ?? []], ids);
   }
 
-  /** The items that only one side has. `ids`: numbers that may come from a sequence. */
-  subtract(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
-    const masked = this.maskUnequal(sides, ids);
+  /** The items that only one side has. `ids`: numbers that may come from a sequence. With `span`, the later run is first. */
+  subtract(
+    sides: TwoSides<DataItem>,
+    ids: ReadonlySet<string> = noIds,
+    span?: ClockSpan,
+  ): TwoSides<MaskedItem> {
+    const masked = this.maskUnequal(sides, ids, span);
     // Among rows that look alike, those with the same id go first. So a sentence names the row that has changed.
     const rest = cancelEqual(masked, ({ text, item }) => text + identifyItem(item));
     return cancelEqual(rest, ({ text }) => text);
   }
 
   /** Unlike `subtract`, this keeps the items that differ only in hidden values. */
-  maskUnequal(sides: TwoSides<DataItem>, ids: ReadonlySet<string> = noIds): TwoSides<MaskedItem> {
+  maskUnequal(
+    sides: TwoSides<DataItem>,
+    ids: ReadonlySet<string> = noIds,
+    span?: ClockSpan,
+  ): TwoSides<MaskedItem> {
     const [left, right] = cancelEqual(sides, ({ text }) => text);
-    return [this.#apply(left, ids), this.#apply(right, ids)];
-  }
-
-  #apply(items: readonly DataItem[], ids: ReadonlySet<string>): readonly MaskedItem[] {
-    return items.flatMap((item) => this.#mask(item, ids) ?? []);
+    const join = (items: readonly DataItem[]): string => items.map(({ text }) => this.#maskText(text)).join();
+    const readings = span ? findClockReadings(join(left), join(right), span) : new Set<string>();
+    const apply = (items: readonly DataItem[]) =>
+      items.flatMap((item) => this.#mask(item, ids, readings) ?? []);
+    return [apply(left), apply(right)];
   }
 
   maskOwner(name: string): string {
@@ -114,14 +127,15 @@ export class DataMasks {
   }
 
   #splitOwner(name: string): readonly string[] {
-    return this.#maskText(name).split(/([:.])/);
+    // A time of day is one part, although the clean runs differ only in its seconds.
+    return this.#maskText(name).split(/(\b\d\d:\d\d:\d\d(?:\.\d+)?\b|[:.])/);
   }
 
   #findFamily({ kind, owner }: DataItem): string {
     return kind === 'row' ? this.maskOwner(owner) : hideNumbers(this.maskOwner(owner));
   }
 
-  #mask(item: DataItem, ids: ReadonlySet<string>): MaskedItem | null {
+  #mask(item: DataItem, ids: ReadonlySet<string>, readings: ReadonlySet<string>): MaskedItem | null {
     const isRow = item.kind === 'row';
     const family = this.#findFamily(item);
     if (this.#ignore.covers(item.owner, isRow) || this.unsteady.has(family)) return null;
@@ -131,18 +145,25 @@ export class DataMasks {
     }
     const hideIds = (text: string): string =>
       ids.size === 0 ? text : text.replaceAll(/\d+(?:\.\d+)?/g, (id) => (ids.has(unpad(id)) ? idMark : id));
+    // Zeros keep the shape of the text, by which a second row counts as a repetition.
+    const stopClock = (text: string): string =>
+      readings.size === 0
+        ? text
+        : text.replaceAll(clockLikeTexts, (one) => (readings.has(one) ? one.replaceAll(/\d+/g, '0') : one));
     const leaves = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
       if (this.#ignore.covers(item.owner, isRow, path)) return [];
       const parts = path.map(this.#maskText);
       const field = (this.#paths.get(family)?.mask(parts) ?? parts).join('.');
       const name = nameField(family, field);
-      const value = this.#maskValue(name, original);
-      if (value === null) return [];
+      const masked = this.#maskValue(name, original);
+      if (masked === null) return [];
+      const value = stopClock(masked);
+      if (value !== masked) this.leftOut.set(name, 'timestamp');
       const hasIds = mayHoldIds(field, value) || (item.kind === 'member' && field === '');
       return [
         {
           name,
-          field: isRow && path.length === 1 ? field : hideIds(field),
+          field: isRow && path.length === 1 ? field : hideIds(stopClock(field)),
           value: hasIds ? hideIds(value) : value,
           original,
         },
@@ -150,7 +171,8 @@ export class DataMasks {
     });
     // The key of a list has no other leaf than its TTL.
     if (leaves.length === 0 && item.kind === 'key') return null;
-    const owner = isRow || this.#renumbered.has(family) ? family : hideIds(this.maskOwner(item.owner));
+    const owner =
+      isRow || this.#renumbered.has(family) ? family : hideIds(stopClock(this.maskOwner(item.owner)));
     return { item, owner, family, leaves, text: JSON.stringify([item.kind, owner]) + joinLeaves(leaves) };
   }
 
@@ -163,8 +185,8 @@ export class DataMasks {
       return idMark;
     }
     const masked = this.#maskText(value);
-    if (masked === timeMark || masked === uuidMark)
-      this.leftOut.set(name, masked === timeMark ? 'timestamp' : 'uuid');
+    if (masked === timeMark || masked === tokenMark) this.leftOut.set(name, 'timestamp');
+    if (masked === uuidMark) this.leftOut.set(name, 'uuid');
     return masked;
   }
 

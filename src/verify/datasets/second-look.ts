@@ -1,9 +1,11 @@
 /** A run that repeats or lacks a commit may differ only in what the masks hide. These checks look behind them. */
 import type { DataKey, Dataset } from '../../model/dataset.ts';
+import { isStampedBetween, minuteMs, outrunsClock, type ClockSpan } from './clock.ts';
 import { showName } from './differences.ts';
 import type { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
-import { soonExpiryMs, type DataMasks, type ListedData, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { expiresSoon, type DataMasks, type ListedData, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { mayRetryStamp } from './recovery.ts';
 import { findNewIds } from './sequences.ts';
 import { readTimeMs, timeMark } from './text-mask.ts';
 
@@ -15,9 +17,9 @@ export interface HiddenChange {
   readonly isProof: boolean;
 }
 
-const minuteMs = 60_000;
-
 export class SecondLook {
+  /** The fields to which the clean run gives new values, hidden or not. */
+  readonly writtenFields: ReadonlySet<string>;
   readonly #start: ListedData;
   readonly #ends: readonly [ListedData, ListedData];
   readonly #masks: DataMasks;
@@ -37,7 +39,13 @@ export class SecondLook {
     this.#ends = ends;
     this.#masks = masks;
     this.#ignore = ignore;
-    this.#replaced = groupLeaves(masks.maskUnequal([start.items, ends[0].items])[0]);
+    const [before, after] = masks.maskUnequal([start.items, ends[0].items]);
+    this.#replaced = groupLeaves(before);
+    const [, written] = cancelEqual(
+      [before.flatMap(({ leaves }) => leaves), after.flatMap(({ leaves }) => leaves)],
+      ({ name, original }) => `${name}\n${original}`,
+    );
+    this.writtenFields = new Set(written.map(({ name }) => name));
     this.#oldKeys = new Map(start.data.keys.map((key) => [key.name, key]));
     this.#unsteady = new Set(this.#compare(ends[1], ends[0], true).map(({ place }) => place));
   }
@@ -52,6 +60,10 @@ export class SecondLook {
     return changes.filter(({ place }) => confirmed.has(place));
   }
 
+  spanUntil({ readAtMs }: Dataset): ClockSpan {
+    return { startMs: this.#start.data.readAtMs, cleanMs: this.#ends[1].data.readAtMs, endMs: readAtMs };
+  }
+
   #compare(run: ListedData, clean: ListedData, lacksCommit: boolean): readonly HiddenChange[] {
     return [
       ...this.#compareFields(run, clean, lacksCommit),
@@ -61,7 +73,7 @@ export class SecondLook {
 
   *#compareFields(run: ListedData, clean: ListedData, lacksCommit: boolean): Iterable<HiddenChange> {
     const { shifted } = findNewIds(this.#start.data, clean.data, run.data);
-    const sides = this.#masks.maskUnequal([run.items, clean.items], shifted);
+    const sides = this.#masks.maskUnequal([run.items, clean.items], shifted, this.spanUntil(run.data));
     const [here, there] = sides.map(groupLeaves);
     for (const [name, all] of here!) {
       const both: TwoSides<MaskedLeaf> = [all, there!.get(name) ?? []];
@@ -69,11 +81,10 @@ export class SecondLook {
       if (found.length === 0 || found.length !== expected.length) continue;
       const old = new Set(this.#replaced.get(name)?.map(({ original }) => original));
       const kept = found.find(({ value, original }) => value !== original && old.has(original));
-      const [now, then] = [sortTimes(found), sortTimes(expected)];
-      const moved = now.findIndex(({ ms }, i) => this.#outrunsClock(ms, then[i]?.ms ?? ms, run.data));
+      const moved = this.#findMovedTime(both, run.data, lacksCommit);
       if (lacksCommit && kept !== undefined)
         yield noteChange(name, `is still '${showName(kept.original)}'; the clean run changed it`, true);
-      else if (moved !== -1) yield noteChange(name, contrast(now[moved]!, then[moved]!), true);
+      else if (moved !== null) yield noteChange(name, moved, true);
       // Requests that swap their ids use the same numbers. A step from `level 1` to `level 2` does not.
       else if (listNumbers(both[0]) !== listNumbers(both[1]))
         yield noteChange(name, contrast(found[0]!, expected[0]!));
@@ -107,7 +118,7 @@ export class SecondLook {
       )
         yield noteChange(name, otherOrder);
       if (!lacksCommit || expected.expiresAtMs === undefined) continue;
-      if (found === undefined && old === undefined && expected.expiresAtMs <= clean.readAtMs + soonExpiryMs)
+      if (found === undefined && old === undefined && expiresSoon(expected, clean))
         yield noteChange(name, 'is absent or has expired; the clean run left it');
       if (
         keys.length === 1 &&
@@ -118,17 +129,21 @@ export class SecondLook {
     }
   }
 
-  /** Whether two times are further apart than the later start of the run explains. */
+  /** Describes the first timestamp of a field that neither the clock nor a correct retry explains. */
+  #findMovedTime(leaves: TwoSides<MaskedLeaf>, run: Dataset, lacksCommit: boolean): string | null {
+    const [found, expected] = [sortTimes(leaves[0]), sortTimes(leaves[1])];
+    if (found.length === 0 || found.length !== expected.length) return null;
+    const { startMs, cleanMs } = this.spanUntil(run);
+    // A write that sets the present time does so again when it repeats. So a later time is the back-off of a retry.
+    const isPresent = expected.every(({ original }) => isStampedBetween(original, startMs, cleanMs));
+    if (!lacksCommit && (isPresent || mayRetryStamp(found[0]!, this.writtenFields))) return null;
+    const at = found.findIndex(({ ms }, i) => this.#outrunsClock(ms, expected[i]!.ms, run));
+    return at === -1 ? null : contrast(found[at]!, expected[at]!);
+  }
+
   #outrunsClock(foundMs: number, cleanMs: number, run: Dataset): boolean {
-    const startMs = this.#start.data.readAtMs;
-    const stepMs = foundMs - cleanMs;
-    // A time that is rounded, say to the hour, jumps when the clock passes a boundary. Time zones move these by quarter hours.
-    const unitMs = Math.min(stepMs, 15 * minuteMs);
-    const isRounded = stepMs > 0 && stepMs <= 25 * 60 * minuteMs && cleanMs % minuteMs === 0;
-    if (isRounded && Math.floor(run.readAtMs / unitMs) > Math.floor(startMs / unitMs)) return false;
     // The clean runs get less slack, so that a deadline with a random part shows there first.
-    const slackMs = run === this.#ends[1].data ? 1000 : minuteMs;
-    return stepMs < -slackMs || stepMs > run.readAtMs - startMs + slackMs;
+    return outrunsClock(foundMs, cleanMs, this.spanUntil(run), run === this.#ends[1].data ? 1000 : minuteMs);
   }
 }
 
@@ -139,7 +154,7 @@ function noteChange(name: string, predicate: string, isProof = false): HiddenCha
   return { place, sentence: `${showName(place)} ${predicate}`, isProof };
 }
 
-function contrast(found: Pick<MaskedLeaf, 'original'>, expected: Pick<MaskedLeaf, 'original'>): string {
+function contrast(found: MaskedLeaf, expected: MaskedLeaf): string {
   return `is '${showName(found.original)}'; the clean run left '${showName(expected.original)}'`;
 }
 
@@ -150,12 +165,10 @@ function groupLeaves(items: readonly MaskedItem[]): ReadonlyMap<string, readonly
   );
 }
 
-function sortTimes(
-  leaves: readonly MaskedLeaf[],
-): readonly { readonly original: string; readonly ms: number }[] {
+function sortTimes(leaves: readonly MaskedLeaf[]): readonly (MaskedLeaf & { readonly ms: number })[] {
   return leaves
     .filter(({ value }) => value === timeMark)
-    .map(({ original }) => ({ original, ms: readTimeMs(original) }))
+    .map((leaf) => ({ ...leaf, ms: readTimeMs(leaf.original) }))
     .toSorted((a, b) => a.ms - b.ms);
 }
 

@@ -2,11 +2,14 @@ import type { DataItem } from './items.ts';
 
 export const timeMark = '<time>';
 export const uuidMark = '<uuid>';
+export const tokenMark = '<jwt>';
 
+/** A JSON Web Token encodes the second in which it was made. */
+const webTokens = /(?<![\w-])eyJ[\w-]+\.eyJ[\w-]+\.[\w-]*/g;
 const uuids = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** ISO 8601 and SQL; then HTTP, and JavaScript's `String(date)`. */
 const writtenTimes =
-  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?|[A-Z][a-z]{2},? (?:\d\d \w{3}|\w{3} \d\d) \d{4} \d\d:\d\d:\d\d/g;
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?|[A-Z][a-z]{2},? (?:\d\d \w{3}|\w{3} \d\d) \d{4} \d\d:\d\d:\d\d(?: GMT(?:[+-]\d{4})?)?/g;
 /** From seconds to nanoseconds since 1970. The id of a stream's entry has a counter behind it. */
 const epochTimes = /(?<![\d.])(\d{10})(?:\d{3}-\d+|(?:\d{3}){0,3}(?:\.\d+)?)(?!\d)/g;
 /** This includes the end of a subscription for a year. */
@@ -24,6 +27,7 @@ export function createTextMask(
   const isNear = (seconds: string): boolean => Math.abs(Number(seconds) - nowMs / 1000) < nearSeconds;
   return (text) =>
     text
+      .replaceAll(webTokens, tokenMark)
       .replaceAll(uuids, (uuid) => (fixed.has(uuid) ? uuid : uuidMark))
       .replaceAll(writtenTimes, timeMark)
       .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));

@@ -138,6 +138,43 @@ describe('no alarm', () => {
     );
   });
 
+  test('from a key that a long back-off has outlived, unless a commit lacks', () => {
+    const clean = learn(data({ ...text('lock', 1), expiresAtMs: nowMs + 15_000 }), { made: 'a b' });
+    const judge = (made: string, tookMs: number): string =>
+      clean.compare(data(), 'lose-request', commits(made), tookMs).verdict;
+    expect([judge('a b', 16_000), judge('a b', 1000), judge('b', 16_000)]).toEqual([
+      'equal',
+      'absent',
+      'absent',
+    ]);
+  });
+
+  // Both clean runs end at 23:59:21 UTC, and the third run 100 s later.
+  test.for([
+    ['23:59:21', '00:01:00', '00:59:21'],
+    ['05:29:21+05:30', '05:29:40+05:30', '05:29:01+05:30'],
+    ['paid at 23:59', 'paid at 00:01', 'paid at 00:09'],
+    ['2027-01-15', '2027-01-16', '2027-01-17'],
+    ['20270115235921', '20270116000100', '20270116010100'],
+    ['1863129561', '1863129600', '1863139561'],
+    ['30000959', '30000960', '30000969'],
+    ['eyJh.eyJa.x', 'eyJh.eyJb.y', 'revoked'],
+    ['00:01:00', '00:01:00', '00:02:00'],
+    ['00:10:45', '00:10:45', '00:10:50'],
+  ] as const)('from %s that becomes %s, but from %s', ([first, right, wrong]) => {
+    const readAtMs = Date.parse('2027-01-15T23:59:21Z');
+    for (const place of [
+      (value: string) => table('t', 'id v', [1, value]),
+      (value: string) => text(`k:${value}`, 1),
+    ]) {
+      const clean = learn({ ...data(place(first)), readAtMs }, { start: { ...data(), readAtMs } });
+      const judge = (value: string): string =>
+        tell(clean, { ...data(place(value)), readAtMs: readAtMs + 100_000 }, 'lose-reply', commits('a a'));
+      expect(judge(right)).toBe('equal');
+      expect(judge(wrong)).toContain(wrong);
+    }
+  });
+
   test('from either clean run, whatever they have left', () => {
     const value = fc.constantFrom(
       '1',
@@ -281,6 +318,7 @@ describe('the records of a job queue', () => {
     [{ tables: ['workers_1'] }, 'absent'],
     [{ tables: ['beats'] }, 'differs'],
     [{ isBlocking: true }, 'differs'],
+    [{ isOpaque: true }, 'differs'],
   ] as const)('another row of workers without the commit %j gives %s', ([facts, verdict]) => {
     const run = (...rows: string[][]): Dataset =>
       data(table('beats', 'at'), table('workers', 'state', ...rows));
@@ -315,6 +353,9 @@ describe('a repeated or lacking commit', () => {
     ['repeated', ['', at(0), at(0), at(3600)], 'equal'],
     ['repeated', ['', at(day), at(day + 30), at(3 * day)], 'equal'],
     ['repeated', ['1800000001', '1800005001', '1800005001', '1800010001'], 'twice'],
+    ['repeated', ['', at(0), at(1), at(5000)], 'equal'],
+    ['repeated', ['', at(day - 1), at(day - 1), at(2 * day - 1)], 'equal'],
+    ['repeated', [at(-9 * day), at(-9 * day), at(-9 * day), at(1200)], 'equal'],
     ['lacking', [at(-1), at(0), at(1), at(-1)], 'absent'],
     ['lacking', ['old hash', 'xQ', 'pL', 'old hash'], 'absent'],
     ['lacking', ['old hash', 'xQ', 'pL', 'zZ'], 'equal'],
@@ -333,7 +374,8 @@ describe('a repeated or lacking commit', () => {
   test('shows in a second claimed row, and in attempts that were not set back', () => {
     const run = (paid: string | null, attempts: number): Dataset =>
       data(table('t', 'id paid attempts', [1, at(0), attempts], [2, paid, 9]));
-    const clean = learn(run(null, 0), { start: run(null, 3), made: made.same });
+    const start = data(table('t', 'id paid attempts', [1, null, 3], [2, null, 9]));
+    const clean = learn(run(null, 0), { start, made: made.same });
     expect(clean.compare(run(at(1), 0), 'lose-reply', commits(made.repeated)).verdict).toBe('differs');
     expect(clean.compare(run(null, 3), 'lose-request', commits(made.lacking)).verdict).toBe('differs');
   });
@@ -395,6 +437,7 @@ test('says when equal data prove nothing', () => {
   const unread = { ...balance(90), unread: [{ name: 'bloom', reason: 'it has the type X' }] };
   expect(learn(unread).doubts).toEqual(['replab could not read bloom: it has the type X.']);
   expect(learn(unread, { ignore: ['bloom'] }).doubts).toEqual([]);
+  expect(learn(unread).compare(unread, 'lose-reply').verdict).toBe('unknown');
   expect(learn(balance(90)).compare(unread, 'lose-reply').verdict).toBe('unknown');
   expect(learn(balance(90), { start: balance(90) }).doubts[0]).toContain('leaves no change');
   expect(learn(data(list('q', 'a')), { second: data(list('q', 'a', 'a')) }).doubts[0]).toContain(

@@ -20,7 +20,7 @@ const readMs = 300_000;
 export interface Judge {
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
-  judge(target: Target, list: CommitList): Promise<RunJudgement>;
+  judge(target: Target, run: CommitList & { readonly program: CapturedRun }): Promise<RunJudgement>;
   /** Adds what the judge did not see. Call this after the last run. */
   addLimits(result: SweepResult): void;
 }
@@ -42,8 +42,15 @@ export async function createComparer(
       else clean = new CleanRuns({ start, ends: [first.end, end], commits: [first.list, list], ignore });
       return {};
     },
-    async judge({ trap }, list) {
-      const { verdict, differences, count, places } = clean.compare(await read(), trap.effect, list);
+    async judge({ trap }, run) {
+      const beganMs = Date.now() - run.program.tookMs;
+      const data = await read();
+      const { verdict, differences, count, places } = clean.compare(
+        data,
+        trap.effect,
+        run,
+        data.readAtMs - beganMs,
+      );
       return {
         verdict: verdict === 'equal' ? 'passed' : verdict,
         details: differences,
