@@ -75,6 +75,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     expect(verdictsOf(swept)).toEqual(['1:lose-reply failed', '2:lose-reply failed', '3:lose-reply twice']);
     expect(stdout).toMatch(/^written twice {4}commit 3 of 3, lose-reply: incr x$/im);
     expect(stdout).toMatch(/^failed honestly .*exit 7.*\| gave <up>$/ms);
+    expect(stdout).toMatch(/^differences in {3}x$/m);
     expect(readFileSync(junit, 'utf8')).toMatch(/tests="4" failures="1" errors="0".*gave &lt;up&gt;/s);
 
     const again = await own.say(wordsOf(swept.runs[2]!.again).toSpliced(0, 2, 'sweep', '--leave-up'));
@@ -99,6 +100,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     ['no commit', 'r get x'],
     ['exit 4 in the clean run', 'r incr x; exit 4'],
     ['none reported success', 'r incr x'],
+    ['may have missed commits', String.raw`r set x 1 || r set x 1; printf '*x\r\n' | r --pipe; true`],
     ['never reached the commit', 'echo >>"$0"; [ $(wc -l <"$0") -gt 2 ] || r incr x'],
   ])('is not decided: %s', async (doubt, text) => {
     const swept = await sweep(...script(text), join(tempDir(), 'runs'));

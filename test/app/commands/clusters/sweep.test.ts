@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCaptured } from '../../../../src/app/commands/clusters/sweep/captured-run.ts';
 import { planSweep } from '../../../../src/app/commands/clusters/sweep/plan.ts';
-import { excerptOutput } from '../../../../src/app/commands/clusters/sweep/sweep-text.ts';
+import { describeTables, excerptOutput } from '../../../../src/app/commands/clusters/sweep/sweep-text.ts';
 import { tempDir } from '../../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -54,4 +54,12 @@ test("the totals of a test runner do not hide the program's remark on the trap",
   const output = 'port 81\nmail not sent\npass 1\nfail 0\ntook 2.5';
   const clean = 'port 80\npass 1\nfail 0\ntook 3';
   expect(excerptOutput(output, 2, clean)).toEqual(['| mail not sent', '| …', '| took 2.5']);
+});
+
+test.for([
+  ['UPDATE shop."Users" SET n = 1', ['shop.Users'], []],
+  ['update users set n = 1', ['orders', 'users'], ['the commit writes to orders and users']],
+  ['select pay_users($1)', ['users'], ['the commit writes to users']],
+] as const)('a result names the tables unless %s does', ([statement, tables, lines]) => {
+  expect(describeTables({ statement, tables })).toEqual(lines);
 });

@@ -1,6 +1,6 @@
 import { formatJunit, type JunitCase } from '../../../../lib/junit.ts';
 import { findCleanFailure, verdicts, type TrappedRun } from './result.ts';
-import { listDetails, nameRun, type SweepReport } from './sweep-text.ts';
+import { describeTables, listDetails, nameRun, type SweepReport } from './sweep-text.ts';
 
 const elements = { finding: 'failure', open: 'error', skipped: 'skipped', passed: null } as const;
 const classname = 'replab sweep';
@@ -30,7 +30,12 @@ function toCase(run: TrappedRun, { plan, again }: SweepReport): JunitCase {
     ms: program.tookMs,
     problem: element && {
       element,
-      text: [`${label}: ${run.statement}`, ...listDetails(run), `again: ${again(target)}`].join('\n'),
+      text: [
+        `${label}: ${run.statement}`,
+        ...describeTables(run),
+        ...listDetails(run),
+        `again: ${again(target)}`,
+      ].join('\n'),
       output: program.output + (verify?.output ?? ''),
     },
   };

@@ -3,7 +3,7 @@ import { escapeControls } from '../../../../lib/controls.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { quoteWord } from '../../../../lib/shell-words.ts';
-import { count } from '../../../../lib/text.ts';
+import { count, joinWithAnd } from '../../../../lib/text.ts';
 import { shortenStatement } from '../../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
 import type { Style } from '../../style.ts';
@@ -103,6 +103,21 @@ export function nameRun(
   return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenStatement(statement)}`;
 }
 
+/** One statement stands for a whole transaction, and a call of a function names no table at all. */
+export function describeTables({
+  statement,
+  tables,
+}: Pick<TrappedRun, 'statement' | 'tables'>): readonly string[] {
+  const words = new Set(
+    shortenStatement(statement)
+      .toLowerCase()
+      .split(/[^\p{L}\d_$]+/u),
+  );
+  if (tables.every((name) => words.has(name.split('.').at(-1)!.toLowerCase()))) return [];
+  const rest = tables.length > shownPlaces ? [`${tables.length - shownPlaces} more`] : [];
+  return [`the commit writes to ${joinWithAnd([...tables.slice(0, shownPlaces), ...rest])}`];
+}
+
 export function listDetails(
   { verdict, target, details, omitted = 0 }: TrappedRun,
   most = details.length,
@@ -143,7 +158,10 @@ function describeRuns(
   const { label, weight } = verdicts[run.verdict];
   const lines = [
     ...foldSentences(
-      [...equal.map((one) => nameRun(one, plan!.commits)), ...listDetails(run, shownDetails)],
+      [
+        ...equal.flatMap((one) => [nameRun(one, plan!.commits), ...describeTables(one)]),
+        ...listDetails(run, shownDetails),
+      ],
       columns,
     ),
     ...excerptRun(run, cleanRuns[0]?.program.output).map((line) => style.dim(line)),
