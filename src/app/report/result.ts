@@ -380,7 +380,8 @@ function tellMessages(
 
 /** For a time in which every operation succeeded. */
 function tellTraffic({ operations }: RunEvidence): News {
-  if (operations.length === 0) return ['plain', 'no read or write is recorded in this time'];
+  if (operations.length === 0)
+    return ['plain', "the picture shows only replab's own reads and writes, and has none in this time"];
   if (operations.length <= 2)
     return ['plain', operations.map(({ operation }) => sayDeed(operation)).join('; ')];
   const writes = operations.filter(isConfirmed).length;
