@@ -15,6 +15,8 @@ const ways = ['plain', 'unarmed', 'armed'] as const;
 type Way = (typeof ways)[number];
 
 const callsInRun = 500;
+/** A run of slow calls ends early. */
+const runMs = 2000;
 
 const connectors: Readonly<Record<WireProtocol, (url: string) => Promise<Client>>> = {
   async postgres(connectionString) {
@@ -22,17 +24,21 @@ const connectors: Readonly<Record<WireProtocol, (url: string) => Promise<Client>
     await client.connect();
     await client.query('create table if not exists orders (n int)');
     const insert = () => client.query('insert into orders values ($1)', [1]);
+    const transact = async (length: number, run: (at: number) => Promise<unknown>) => {
+      await client.query('begin');
+      for (let at = 0; at < length; at += 1) await run(at);
+      await client.query('commit');
+    };
     return {
       calls: {
         'a read': () => client.query('select $1::int', [1]),
         'a read of 1000 rows': () => client.query('select generate_series(1, 1000)'),
         'an insert, extended protocol': insert,
         'an insert, simple protocol': () => client.query('insert into orders values (1)'),
-        async 'a transaction of 3 inserts'() {
-          await client.query('begin');
-          await repeat(3, insert);
-          await client.query('commit');
-        },
+        'a transaction of 3 inserts': () => transact(3, insert),
+        // The reader cannot keep that many texts for later.
+        'a transaction of 500 different inserts': () =>
+          transact(500, (at) => client.query(`insert into orders values (${at})`)),
       },
       close: () => client.end(),
     };
@@ -120,7 +126,8 @@ async function compare(title: string, clients: readonly Client[], runs: number):
 /** The median of each client. They take turns, so that a noisy machine hits all, and each follows each other equally often. */
 async function timeInTurn(clients: readonly Client[], call: string): Promise<readonly number[]> {
   const times = clients.map((): number[] => []);
-  for (let done = 0; done < callsInRun; done += 2)
+  const endMs = performance.now() + runMs;
+  for (let done = 0; done < callsInRun && performance.now() < endMs; done += 2)
     for (const at of [0, 1, 2, 0, 2, 1]) times[at]!.push((await timed(clients[at]!.calls[call]!)).ms);
   return times.map(median);
 }

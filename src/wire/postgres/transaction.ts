@@ -1,4 +1,5 @@
 import type { Commit } from '../../model/commit.ts';
+import { readLatin1 } from '../latin1.ts';
 import type { PgSql, PgStatement } from './statements.ts';
 import type { PgWording } from './wording.ts';
 
@@ -23,7 +24,11 @@ const harmlessCall =
   /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
 
 const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
-const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250 };
+const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
+
+/** With an escape, a comment or a dollar quote, only the tokenizer can tell where a value ends. */
+const needsTokenizer = /\\|--|\/\*|\$(?!\d)/;
+const nameOrValue = /("[^"]*")|(')[^']*'|(?<![\w$\x80-\xFF])\d+/g;
 
 /** False for a plain read. */
 export function mayPgWrite(statement: PgStatement): boolean {
@@ -45,6 +50,8 @@ export class PgTransaction {
   #deferred: PgRun[] = [];
   #deferredBytes = 0;
   readonly #entries: { readonly wording: PgWording; weight: number }[] = [];
+  /** The keys of runs whose repeats would change nothing. */
+  readonly #known = new Set<string>();
   #weight = evidence.none;
   #hasProcedure = false;
 
@@ -89,7 +96,10 @@ export class PgTransaction {
 
   /** Most transactions end without a need for their texts, so this waits as long as it can. */
   readTexts(): void {
-    for (const { sql, index, tag } of this.#deferred) {
+    for (const run of this.#deferred) {
+      const key = this.#buildKey(run);
+      if (key !== null && this.#known.has(key)) continue;
+      const { sql, index, tag } = run;
       const statement = sql?.statements[index];
       if (statement === undefined) this.#list(unknown, evidence.call);
       else if (statement.kind === 'other' && (statement.words[0] !== 'prepare' || tag === 'PREPARE'))
@@ -100,10 +110,21 @@ export class PgTransaction {
         if (prepared !== undefined) this.#list(prepared, weigh(prepared, tag));
         this.#list(wording, prepared === undefined ? weigh(wording, tag) : evidence.data);
         this.#hasProcedure ||= kind === 'procedure';
+        // The values decide what a DO does and where a long text is cut, and the name in an EXECUTE can get a new meaning.
+        const isPlain = words[0] !== 'do' && words[0] !== 'execute' && !wording.text.endsWith('…');
+        if (key !== null && isPlain && this.#known.size < limits.entries) this.#known.add(key);
       }
     }
     this.#deferred = [];
     this.#deferredBytes = 0;
+  }
+
+  /** A long transaction repeats a few statements, and a key costs far less than a wording. Null: always read this run. */
+  #buildKey({ sql, index, tag }: PgRun): string | null {
+    if (sql === null || index > 0 || sql.message.length > limits.keyBytes) return null;
+    const text = readLatin1(sql.bytes);
+    const keepsValues = this.#entries.length < limits.texts || needsTokenizer.test(text);
+    return `${writingTag.test(tag)} ${keepsValues ? text : text.replace(nameOrValue, '$1$2\0')}`;
   }
 
   #list(wording: PgWording, weight: number): void {

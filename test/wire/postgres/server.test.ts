@@ -161,6 +161,22 @@ describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
     expect(talk.commits[0]!.statements.slice(49)).toEqual([put(49), 'delete from t']);
   });
 
+  test('a long transaction skips only the statements that differ in their values', async () => {
+    const talk = new Talk();
+    const session = await open(talk, startup());
+    const late = [
+      '1 as a#',
+      '1 as "#"',
+      `1 as "'", 1 as a#, ''`,
+      "/*'*/ 1 as b#, ''",
+      "$$'$$ as c#, ''",
+      "e'\\'' as d#, ''",
+    ].flatMap((list) => ['1', '2'].map((digit) => `select ${list.replace('#', digit)}`));
+    await session.say(batch(...Array.from({ length: 60 }, (_, i) => put(i)), ...late, 'delete from t'));
+    await session.close();
+    expect(talk.commits[0]!.statements.slice(50, -1)).toEqual(late);
+  });
+
   test('the client gets the last error of a session that ends inside a hidden transaction', async () => {
     const steps: Step[] = [
       [query('select pay(1), pg_terminate_backend(pg_backend_pid()), pg_sleep(60)'), 'E'],
