@@ -16,3 +16,8 @@ export function beginPauses(leastMs: number): () => Promise<void> {
   const began = performance.now();
   return () => wait(growingPause(performance.now() - began, leastMs));
 }
+
+/** The pause between two looks at a server that starts. Redis needs only a few milliseconds, and each reset waits for it. */
+export function startPause(beganMs: number): number {
+  return Math.min(15, growingPause(performance.now() - beganMs, 2));
+}

@@ -7,6 +7,7 @@ import { zeroPosition } from '../../replication/position.ts';
 import type { OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
+import { startPause } from '../control/growing-pause.ts';
 import {
   descendantsOf,
   identify,
@@ -259,8 +260,13 @@ export function reportServer(disk: DiskId, status: ReplicaStatus): ProbeReport {
 }
 
 async function awaitAnswer(control: ServerControl, recipe: ServerRecipe, node: ServerNode): Promise<void> {
-  const endMs = performance.now() + answerMs;
-  for (; recipe.missesPeers?.(node) !== true; await wait(15, undefined, { signal: node.signal })) {
+  const beganMs = performance.now();
+  const endMs = beganMs + answerMs;
+  for (
+    ;
+    recipe.missesPeers?.(node) !== true;
+    await wait(startPause(beganMs), undefined, { signal: node.signal })
+  ) {
     try {
       if ((await within(control.status(), endMs - performance.now())) !== null) return;
     } catch (error) {

@@ -50,6 +50,8 @@ export function locatePgFiles(
 
 /** Replaces a file in one step. It gets the owner of `dir`, because the server may run as another user. */
 export function writePgFile(dir: string, path: string, text: string): void {
+  // On ext4, a rename over a file waits for the disk.
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
   const draft = join(dir, 'draft');
   writeFileSync(draft, text, { mode: 0o600 });
   giveToPgOwner(dir, draft);

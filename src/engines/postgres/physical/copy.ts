@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
+import { newFileCopyMode } from '../../../cluster/servers/server-runner.ts';
 import { buildPgConninfo } from '../config.ts';
 import type { PgConnection } from '../connection.ts';
 import {
@@ -114,7 +115,7 @@ async function copyTree(
     const [original, copy] = [join(from, entry.name), join(to, entry.name)];
     if (entry.isSymbolicLink()) throw new Error('a copy of tablespaces needs pg_basebackup');
     try {
-      await (entry.isDirectory() ? mkdir(copy, { mode: 0o700 }) : copyFile(original, copy));
+      await (entry.isDirectory() ? mkdir(copy, { mode: 0o700 }) : copyFile(original, copy, newFileCopyMode));
       giveToPgOwner(node.dir, copy);
       if (entry.isDirectory() && !emptyDirs.has(entry.name)) await copyTree(node, original, copy);
     } catch (error) {
