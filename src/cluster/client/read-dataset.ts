@@ -19,7 +19,7 @@ export async function readDataset(cluster: ClusterConnection, patience: Patience
   // With several leaders, no node has all writes until they have caught up.
   const findLack = kind.rules.regional && kind.rules.conditions?.['caught-up']?.create([], kind);
   const { snapshot, missing } = await waitFor(
-    cluster.freshSnapshot,
+    () => cluster.request('snapshot', { fresh: true, skipsDigests: !findLack }),
     (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
     patience.withinMs,
   );

@@ -67,9 +67,13 @@ export interface Methods {
   ready: { params: Record<string, never>; result: Snapshot; item: { readonly progress: string } };
   /**
    * `fresh`: probes all nodes now, leaders first, and answers with the result. Otherwise answers with the latest
-   * snapshot.
+   * snapshot. `skipsDigests`: the probes begin no digest at a server.
    */
-  snapshot: { params: { readonly fresh: boolean }; result: Snapshot; item: never };
+  snapshot: {
+    params: { readonly fresh: boolean; readonly skipsDigests?: boolean };
+    result: Snapshot;
+    item: never;
+  };
   /** Sends a snapshot now and after each change, at most one every `everyMs`, until the cluster is down. */
   watch: { params: { readonly everyMs: number }; result: Record<string, never>; item: Snapshot };
   events: {

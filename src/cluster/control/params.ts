@@ -30,7 +30,7 @@ const figure = v.nullable(v.union([v.string(), v.number(), v.boolean()]));
 const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   hello: {},
   ready: {},
-  snapshot: { fresh: v.boolean() },
+  snapshot: { fresh: v.boolean(), skipsDigests: v.optional(v.boolean()) },
   watch: { everyMs: jsonInteger },
   events: { after: jsonInteger, follow: v.boolean() },
   fault: { fault: v.object({ kind: v.string() }), add: optionalFlag, isStanding: optionalFlag, forMs },

@@ -52,7 +52,8 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       await life.ready((progress) => item({ progress }));
       return await snapshot(true);
     },
-    snapshot: ({ fresh }) => snapshot(fresh),
+    snapshot: ({ fresh, skipsDigests }) =>
+      skipsDigests === true ? cluster.sampler.withoutDigests(() => snapshot(fresh)) : snapshot(fresh),
     watch: ({ everyMs }, call) => watchCluster(world, everyMs, call),
     events: (params, call) => follow(cluster, params, call),
     fault: (params) => whileUp().then(() => cluster.faults.inject(params)),

@@ -30,11 +30,14 @@ export async function resetCluster(
   { empty = false }: Methods['reset']['params'],
   progress: Progress,
 ): Promise<Methods['reset']['result']> {
-  const { nodes, faults, record } = cluster;
+  const { nodes, faults, record, sampler } = cluster;
   const from = performance.now();
   const baseline = empty ? undefined : record.now.baseline;
   await faults.heal(null);
-  const inPlace = baseline === undefined ? null : await resetInPlace(cluster, baseline, progress);
+  const inPlace =
+    baseline === undefined
+      ? null
+      : await sampler.withoutDigests(() => resetInPlace(cluster, baseline, progress));
   const { event, led } = inPlace ?? (await replaceDisks(cluster, baseline, progress));
   return {
     changed: true,
@@ -62,8 +65,6 @@ async function resetInPlace(
   const { fingerprints } = baseline;
   const servers = cluster.nodes.flatMap((node) => findBaselineControl(node)?.inPlace ?? []);
   if (fingerprints === null) return null;
-  // Digests would double the time.
-  for (const { process } of cluster.nodes) process?.holdDigests?.(true);
   try {
     if (!isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
     const event = beginLife(cluster, baseline, true);
@@ -73,8 +74,6 @@ async function resetInPlace(
   } catch (error) {
     console.error(error);
     return null;
-  } finally {
-    for (const { process } of cluster.nodes) process?.holdDigests?.(false);
   }
 }
 

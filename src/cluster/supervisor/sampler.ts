@@ -43,6 +43,7 @@ export class Sampler {
   /** When the latest round ended (`performance.now`). */
   #latestAtMs = -Infinity;
   #beginnings = 0;
+  #digestHolds = 0;
   #running: Promise<Round> | null = null;
   #next: Promise<Round> | null = null;
   #timer: NodeJS.Timeout | null = null;
@@ -92,6 +93,16 @@ export class Sampler {
   forget(): void {
     this.#beginnings += 1;
     this.#options.observer.forget();
+  }
+
+  /** During `work`, probes begin no digest. A server reads all its data for one, and the round waits for it. */
+  async withoutDigests<T>(work: () => Promise<T>): Promise<T> {
+    const hold = (step: number): void => {
+      this.#digestHolds += step;
+      for (const { process } of this.#options.nodes) process?.holdDigests?.(this.#digestHolds > 0);
+    };
+    hold(1);
+    return await work().finally(() => hold(-1));
   }
 
   /** Starts the regular rounds. */

@@ -37,11 +37,18 @@ type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target' | '
 /** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
 export async function readPgData(connection: PgConnection): Promise<StoredData> {
   const databases = await listOtherDatabases(connection);
-  const all = [await inPgSnapshot(connection, () => readDatabase(connection, ''))];
-  for (const name of databases)
-    all.push(
-      await connection.visit(name, (other) => inPgSnapshot(other, () => readDatabase(other, `${name}.`))),
-    );
+  const readOthers = async (): Promise<readonly Omit<StoredData, 'keys'>[]> => {
+    const others = [];
+    for (const name of databases)
+      others.push(
+        await connection.visit(name, (other) => inPgSnapshot(other, () => readDatabase(other, `${name}.`))),
+      );
+    return others;
+  };
+  // Two connections at a time stay within a low `max_connections`.
+  const all = (
+    await Promise.all([inPgSnapshot(connection, () => readDatabase(connection, '')), readOthers()])
+  ).flat();
   return {
     keys: [],
     tables: all.flatMap(({ tables }) => tables),

@@ -125,7 +125,8 @@ export class Sweeper {
     const run = await this.#runListed(
       options.timeout ?? deriveLimitMs(this.#clean.map(({ program }) => program)),
     );
-    const trap = (await cluster.freshSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
+    // The proxy gives the state of a trap, so no new probe is needed.
+    const trap = (await cluster.recentSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
     const { statement, tables } = trap?.fired ?? target.commit;
     this.#noteOrder(
       run.commits,
