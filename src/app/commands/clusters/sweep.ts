@@ -2,8 +2,8 @@ import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { sweepOptions } from './sweep/options.ts';
-import { startOptions } from './up-options.ts';
+import { sweepNodes, sweepOptions } from './sweep/options.ts';
+import { startDefaults, startOptions } from './up-options.ts';
 
 export const sweepCommand = defineCommand({
   name: 'sweep',
@@ -16,7 +16,14 @@ export const sweepCommand = defineCommand({
   args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
   takesModeOptions: true,
   readsOptionsFile: true,
-  options: withModeFlags({ ...sweepOptions, ...startOptions }),
+  options: withModeFlags({
+    ...sweepOptions,
+    ...startOptions,
+    nodes: {
+      ...startOptions.nodes,
+      fallback: `${sweepNodes}, or ${startDefaults.nodes} with options of replication`,
+    },
+  }),
   examples: [
     {
       run: `replab sweep --nodes 1 -- sh -c 'until replab put x 1 --as-app; do :; done'`,

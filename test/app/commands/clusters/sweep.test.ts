@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCaptured } from '../../../../src/app/commands/clusters/sweep/captured-run.ts';
+import { chooseNodeCount } from '../../../../src/app/commands/clusters/sweep/options.ts';
+import type { StartValues } from '../../../../src/app/commands/clusters/up-options.ts';
 import { planSweep } from '../../../../src/app/commands/clusters/sweep/plan.ts';
 import { describeTables, excerptOutput } from '../../../../src/app/commands/clusters/sweep/sweep-text.ts';
 import { tempDir } from '../../../support/until.ts';
@@ -62,4 +64,15 @@ test.for([
   ['select pay_users($1)', ['users'], ['the commit writes to users']],
 ] as const)('a result names the tables unless %s does', ([statement, tables, lines]) => {
   expect(describeTables({ statement, tables })).toEqual(lines);
+});
+
+test.each([
+  [{ config: [{ node: null }] }, 2],
+  [{ nodes: 5 }, 5],
+  [{ sync: '2' }, null],
+  [{ mode: 'leaderless' }, null],
+  [{ env: [{ node: 'n3' }] }, null],
+])('a sweep starts two nodes, unless an option may need more: %j', (given, count) => {
+  const absent = { nodes: null, mode: null, preset: null, shards: null, regions: null, env: [], config: [] };
+  expect(chooseNodeCount({ ...absent, ...given } as unknown as StartValues)).toBe(count);
 });

@@ -12,6 +12,7 @@ import {
   withCompletion,
 } from '../../params.ts';
 import { files, fixed } from '../../shared/completes.ts';
+import { pickModeOptions } from '../../shared/mode-options.ts';
 import type { StartValues } from '../up-options.ts';
 import { sweptEffects, type Selection } from './plan.ts';
 
@@ -57,6 +58,17 @@ export const sweepOptions = {
 };
 
 export type SweepValues = ValuesOf<typeof sweepOptions> & StartValues;
+
+/** Each node makes a reset slower. A program may still read at a follower, or wait for one. */
+export const sweepNodes = 2;
+
+/** Null stands for the default of `up`, because options from a shared replab.yaml may count on a third node. */
+export function chooseNodeCount(options: StartValues): number | null {
+  const { nodes, mode, preset, shards, regions, env, config } = options;
+  const named = [...env, ...config].map(({ node }) => node);
+  const shaping = [mode, preset, shards, regions, ...named, ...Object.values(pickModeOptions(options))];
+  return nodes ?? (shaping.every((value) => value === null) ? sweepNodes : null);
+}
 
 function parseSelection(given: string): Selection {
   const [, head = '', word = ''] = /^([1-9]\d{0,8}(?::|$))?(.*)$/s.exec(given)!;

@@ -29,7 +29,7 @@ import { buildProgramEnv } from '../program-env.ts';
 import { endStarted } from '../start-cluster.ts';
 import { formatAgain } from './again-line.ts';
 import { createComparer, createVerifier } from './judges.ts';
-import type { SweepValues } from './options.ts';
+import { chooseNodeCount, type SweepValues } from './options.ts';
 import { concludeSweep, findCleanFailure, isFinding, type SweepResult } from './result.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';
@@ -44,7 +44,11 @@ export async function sweepOnNewCluster(
   const cluster = nameNewCluster(outer, 'sweep');
   const context = { ...outer, cluster };
   checkSweep(context, cluster, options);
-  const started = await startInTime(context, cluster, { ...options, isResetOften: true });
+  const started = await startInTime(context, cluster, {
+    ...options,
+    nodes: chooseNodeCount(options),
+    isResetOften: true,
+  });
   let leftUp = false;
   try {
     const beganMs = performance.now();
