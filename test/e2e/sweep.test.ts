@@ -59,7 +59,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
   test('a failed run is a finding only if it repeated its write, and `again` repeats a run', async () => {
     const dir = tempDir();
     const [file, junit] = [join(dir, 'replab.yaml'), join(dir, 'sweep.xml')];
-    writeFileSync(file, 'junit: sweep.xml\n');
+    writeFileSync(file, 'junit: sweep.xml\nreport: sweep.html\n');
     const program = script(
       'r set job 1 && r del job || { echo "gave <up>"; exit 7; }; r incr x || r incr x; [ $(r get x) = 1 ]',
     );
@@ -76,6 +76,8 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     expect(stdout).toMatch(/^written twice {4}commit 3 of 3, lose-reply: incr x$/im);
     expect(stdout).toMatch(/^failed honestly .*exit 7.*\| gave <up>$/ms);
     expect(stdout).toMatch(/^differences in {3}x$/m);
+    expect(stdout).toContain(`The page of the sweep is ${join(dir, 'sweep.html')}.`);
+    expect(readFileSync(join(dir, 'sweep.html'), 'utf8')).toContain('written twice');
     expect(readFileSync(junit, 'utf8')).toMatch(/tests="4" failures="1" errors="0".*gave &lt;up&gt;/s);
 
     const again = await own.say(wordsOf(swept.runs[2]!.again).toSpliced(0, 2, 'sweep', '--leave-up'));

@@ -2,8 +2,8 @@ import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { sweepNodes, sweepOptions } from './sweep/options.ts';
-import { startDefaults, startOptions } from './up-options.ts';
+import { sweepNodes, sweepOptions, sweptEngines } from './sweep/options.ts';
+import { startDefaults, offerEngines, startOptions } from './up-options.ts';
 
 export const sweepCommand = defineCommand({
   name: 'sweep',
@@ -19,6 +19,7 @@ export const sweepCommand = defineCommand({
   options: withModeFlags({
     ...sweepOptions,
     ...startOptions,
+    engine: offerEngines(sweptEngines),
     nodes: {
       ...startOptions.nodes,
       fallback: `${sweepNodes}, or ${startDefaults.nodes} with options of replication`,

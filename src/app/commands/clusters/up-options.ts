@@ -13,15 +13,17 @@ import { addressOptions } from './address-options.ts';
 import { lagOption } from './start-lag.ts';
 import { configOption } from './config-option.ts';
 
-/** `--engine`, an option of `up`. */
-const engineOption = withCompletion(
-  fixed(...engineNames),
-  text(
-    'ENGINE',
-    `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
-    parseEngine,
-  ),
-);
+/** `--engine`, with these names in help and completion. It parses all engines, so that a command can say why it refuses one. */
+export function offerEngines(names: readonly string[]): Option<string | null> {
+  return withCompletion(
+    fixed(...names),
+    text(
+      'ENGINE',
+      `the program that runs on the nodes: ${names.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
+      parseEngine,
+    ),
+  );
+}
 
 export const startDefaults = { nodes: 3, shards: 1, durability: 'normal' } as const;
 
@@ -34,7 +36,7 @@ function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
 export const startOptions = {
   nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), startDefaults.nodes),
   mode: orAsKept(choice('MODE', 'the replication protocol', modeNames), modeNames[0]!),
-  engine: engineOption,
+  engine: offerEngines(engineNames),
   preset: presetOption,
   durability: orAsKept(
     choice<Durability>(

@@ -70,6 +70,9 @@ describe('words', () => {
       ['kill', '@lea'],
       ['@leader', '@leader.old', '@leader:1'],
     ],
+    [['run', '--engine', 'e'], ['etcd']],
+    [['sweep', '--engine', 'e'], []],
+    [['sweep', '--engine', 'p'], ['postgres']],
     [['kill', 'n2,@mi'], ['n2,@minority']],
     [
       ['cut', 'n1:n'],

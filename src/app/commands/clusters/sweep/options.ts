@@ -1,3 +1,4 @@
+import { engineNames, findEngine } from '../../../../engines/engines.ts';
 import { closestWord } from '../../../../lib/closest-word.ts';
 import { findSpelled } from '../../../../lib/spelling.ts';
 import type { ValuesOf } from '../../command.ts';
@@ -15,6 +16,9 @@ import { files, fixed } from '../../shared/completes.ts';
 import { pickModeOptions } from '../../shared/mode-options.ts';
 import type { StartValues } from '../up-options.ts';
 import { sweptEffects, type Selection } from './plan.ts';
+
+/** The engines in whose protocols replab can find commits. */
+export const sweptEngines = engineNames.filter((name) => findEngine(name)!.wire !== undefined);
 
 export const sweepOptions = {
   only: repeated(

@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { readRecord } from '../../../../cluster/control/cluster-record.ts';
 import {
   exitCodeOf,
@@ -10,7 +10,6 @@ import {
 } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
 import { clusterDir } from '../../../../cluster/control/state-dir.ts';
-import { engineNames, findEngine } from '../../../../engines/engines.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import { builtInEngine } from '../../../../model/spec.ts';
@@ -29,7 +28,7 @@ import { buildProgramEnv } from '../program-env.ts';
 import { endStarted } from '../start-cluster.ts';
 import { formatAgain } from './again-line.ts';
 import { createComparer, createVerifier } from './judges.ts';
-import { chooseNodeCount, type SweepValues } from './options.ts';
+import { chooseNodeCount, sweptEngines, type SweepValues } from './options.ts';
 import { concludeSweep, findCleanFailure, isFinding, type SweepResult } from './result.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';
@@ -62,14 +61,16 @@ export async function sweepOnNewCluster(
     };
     context.logLine(cluster);
     const unwritten = await writeFiles(context, report, options);
+    const page = options.report !== null && unwritten === exitCodes.ok ? resolve(options.report) : null;
     const hasEvidence = result.runs.some(isFinding) || findCleanFailure(result) !== undefined;
     leftUp = options['leave-up'] && hasEvidence && (await started.release());
     if (leftUp) report.warnings.push(`The cluster ${cluster} is still up, with the data of the last run.`);
-    const json = { schema: 'replab.sweep/1', cluster, command, ...listFields(report), leftUp };
+    const json = { schema: 'replab.sweep/1', cluster, command, ...listFields(report), leftUp, report: page };
     return {
       kind: 'document',
       json,
-      text: (style, columns) => describeSweep(report, style, columns),
+      text: (style, columns) =>
+        describeSweep(report, style, columns) + (page === null ? '' : `\nThe page of the sweep is ${page}.`),
       exit: interrupted ?? (exitCodes[concludeSweep(result)] || unwritten),
       ...(leftUp && { next: ['env', 'down'].map((name) => advise(name, cluster)) }),
     };
@@ -80,11 +81,10 @@ export async function sweepOnNewCluster(
 }
 
 function checkSweep({ root }: Context, cluster: string, { engine, junit }: SweepValues): void {
-  const able = engineNames.filter((name) => findEngine(name)!.wire !== undefined);
-  if (!able.includes(engine ?? builtInEngine))
+  if (!sweptEngines.includes(engine ?? builtInEngine))
     throw usageError(
       'sweep',
-      `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(able)}.`,
+      `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(sweptEngines)}.`,
     );
   if (readRecord(clusterDir(root, cluster)).type === 'record')
     throw usageError(
