@@ -1,3 +1,4 @@
+/* oxlint-disable no-restricted-globals -- `Date` only converts given times here, and never reads the clock. */
 /** Tells which differences between two runs the clock explains. */
 import { readTimeMs } from './text-mask.ts';
 

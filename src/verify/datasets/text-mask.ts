@@ -1,3 +1,4 @@
+/* oxlint-disable no-restricted-globals -- `Date` only converts given times here, and never reads the clock. */
 import type { DataItem } from './items.ts';
 
 export const timeMark = '<time>';
