@@ -59,7 +59,7 @@ describe('commands that a page shows', () => {
 
   test('end the clusters that they start', () => {
     expect(scripts.length).toBeGreaterThan(4);
-    expect(scripts.filter(({ script }) => !/^replab down\b/m.test(script))).toEqual([]);
+    expect(scripts.filter(({ script }) => !/^replab (down|sweep)\b/m.test(script))).toEqual([]);
   });
 });
 

@@ -28,8 +28,8 @@ describe.for(commandNames)('%s', (name) => {
     expect(all.slice(0, -1).some(({ several }) => several)).toBe(false);
     for (const option of Object.keys(options)) {
       expect(option).toMatch(/^[a-z][a-z-]*$/);
-      // The global limit would end `run` before it can tell what its program went through.
-      if (name === 'run' && option === 'timeout') continue;
+      // The global limit would end them before they can tell what their program went through.
+      if (['run', 'sweep'].includes(name) && option === 'timeout') continue;
       expect(['cluster', 'json', 'timeout', 'quiet', 'help']).not.toContain(option);
     }
   });

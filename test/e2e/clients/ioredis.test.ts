@@ -151,7 +151,8 @@ describe('ioredis', () => {
     ['with maxRetriesPerRequest 0 it is not', { maxRetriesPerRequest: 0 }, 2],
   ])('the connection is lost under an INCR: %s', async (_, options, count) => {
     const { port, ok, ...shell } = await served('sync=all', 'write-timeout=60s');
-    const client = connect(port('n1'), { retryStrategy: () => 20, ...options });
+    // The client gives up after 20 attempts, which have to outlast the restart of n1.
+    const client = connect(port('n1'), { retryStrategy: () => 1000, ...options });
     const witness = connect(port('n1'));
     expect(await client.incr('n')).toBe(1);
     await holdAcks({ ok, ...shell });

@@ -114,7 +114,11 @@ test.skipIf(!hasOpenssl)(
     vi.stubEnv('PGOPTIONS', '-c a=b').stubEnv('PGREPLICATION', 'true');
     const url = `postgres://u@localhost:${port}?hostaddr=127.0.0.1&sslmode=require&sslnegotiation=direct`;
     await expect(askPostgres(url, '')).rejects.toThrow(/terminated|ECONNRESET/);
-    expect(seen).toEqual(['localhost', 'user u database u application_name replab client_encoding UTF8']);
+    // The repeated name marks replab's own connections for the proxy.
+    expect(seen).toEqual([
+      'localhost',
+      'user u database u application_name replab application_name replab client_encoding UTF8',
+    ]);
   },
 );
 
