@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { root } from '../support/root.ts';
 import { runProcess } from './measure.ts';
 
 /** The built command line, as a whole process, with a state directory of its own. */
 export interface Bench {
   /** Runs `replab ...args --json` and gives its stdout. */
   replab(...args: readonly string[]): Promise<string>;
+  /** The `replab` that users run. */
+  readonly program: string;
   /** The environment that finds its clusters. */
   readonly env: NodeJS.ProcessEnv;
   snapshot(name: string): Promise<Snapshot>;
@@ -25,13 +26,13 @@ export interface Leader {
   readonly directPort: number;
 }
 
-/** Runs `work` and removes its state directory. */
-export async function withBench<T>(work: (bench: Bench) => Promise<T>): Promise<T> {
+/** Runs `work` with the package in `root`, and removes its state directory. */
+export async function withBench<T>(root: string, work: (bench: Bench) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'rl-bench-'));
   const env = { ...process.env, XDG_STATE_HOME: dir, REPLAB_CLUSTER: undefined };
-  const bin = join(root, 'bin/replab.js');
+  const program = join(root, 'bin/replab');
   let count = 0;
-  const replab: Bench['replab'] = (...args) => runProcess(process.execPath, [bin, ...args, '--json'], env);
+  const replab: Bench['replab'] = (...args) => runProcess(program, [...args, '--json'], env);
   const withCluster: Bench['withCluster'] = async (nodes, inside, ...upArgs) => {
     count += 1;
     const name = `b${count}`;
@@ -52,7 +53,7 @@ export async function withBench<T>(work: (bench: Bench) => Promise<T>): Promise<
     return { pid, clientPort: portOf(address.client), directPort: portOf(address.direct) };
   };
   try {
-    return await work({ replab, env, snapshot, leader, withCluster });
+    return await work({ replab, program, env, snapshot, leader, withCluster });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

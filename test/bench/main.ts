@@ -1,26 +1,37 @@
 /**
  * Measures the built package and prints a Markdown table of medians, or with `--json` every value.
  *
- *   npm run bench [-- PART ...] [--runs N] [--json]
+ *   npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]
  */
 import { cpus, loadavg } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { root } from '../support/root.ts';
 import { withBench } from './cluster.ts';
 import { toMarkdown, type Figure } from './measure.ts';
 import { parts } from './parts.ts';
 
 type PartName = keyof typeof parts;
 
+// Each Node.js reads these certificates when it starts. That slows a bare process too, and so flatters the ratios.
+delete process.env['NODE_EXTRA_CA_CERTS'];
+
 const names = Object.keys(parts) as PartName[];
 const { positionals, values: options } = parseArgs({
   allowPositionals: true,
-  options: { runs: { type: 'string', default: '5' }, json: { type: 'boolean', default: false } },
+  options: {
+    runs: { type: 'string', default: '5' },
+    package: { type: 'string', default: root },
+    json: { type: 'boolean', default: false },
+  },
 });
 const runs = Number(options.runs);
 const unknown = positionals.filter((name) => !names.includes(name as PartName));
 
 if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
-  console.error(`usage: npm run bench [-- PART ...] [--runs N] [--json]; parts: ${names.join(', ')}`);
+  console.error(
+    `usage: npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]; parts: ${names.join(', ')}`,
+  );
   process.exitCode = 3;
 } else {
   const loadBefore = loadavg()[0]!;
@@ -45,7 +56,7 @@ if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
 }
 
 async function measure(wanted: readonly PartName[]): Promise<readonly Figure[]> {
-  return await withBench(async (bench) => {
+  return await withBench(resolve(options.package), async (bench) => {
     const figures: Figure[] = [];
     for (const name of wanted) {
       console.error(`measuring ${name} …`);

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
+import { commands } from './commands.ts';
 import { cut } from './cut.ts';
 import { delay } from './delay.ts';
 import { engineStarts } from './engines.ts';
@@ -12,8 +13,10 @@ import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 import { load } from './load.ts';
 import { logKindCost } from './log-kinds.ts';
 import { repeat, timed, type Figure } from './measure.ts';
+import { besideSingleLeader } from './modes.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
 import { pageCost } from './page.ts';
+import { besidePostgres } from './postgres.ts';
 import { idleRecordingCost, recordingCost } from './recording.ts';
 import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
@@ -40,6 +43,8 @@ export const parts = {
   stores,
   resp,
   writes,
+  postgres: besidePostgres,
+  modes: besideSingleLeader,
   hop,
   taps: tapCost,
   cut,
@@ -93,36 +98,6 @@ async function memory(bench: Bench): Promise<readonly Figure[]> {
       { name: 'memory of a node, idle', unit: 'MB', values: idle },
       { name: 'memory of a node, after writes', unit: 'MB', values: await memoryOf(bench, name) },
     ] satisfies Figure[];
-  });
-}
-
-/** Short commands as whole processes. */
-async function commands(bench: Bench, runs: number): Promise<readonly Figure[]> {
-  return await bench.withCluster(3, async (name) => {
-    await bench.replab('put', '-c', name, 'x', '1');
-    const time = async (...args: readonly string[]): Promise<Figure> => ({
-      name: `\`${args.join(' ')}\``,
-      unit: 'ms',
-      values: (await repeat(runs * 3, () => timed(() => bench.replab(...args, '-c', name)))).map(
-        ({ ms }) => ms,
-      ),
-    });
-    const tab: Figure = {
-      name: 'a tab: `replab kill @le`',
-      unit: 'ms',
-      values: (
-        await repeat(runs * 3, () =>
-          timed(() => bench.replab('__complete', 'bash', ' @=:', 'replab kill @le')),
-        )
-      ).map(({ ms }) => ms),
-    };
-    return [
-      await time('get', 'x'),
-      await time('put', 'x', '2'),
-      await time('status'),
-      await time('version'),
-      tab,
-    ];
   });
 }
 

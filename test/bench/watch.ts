@@ -2,11 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Bench } from './cluster.ts';
 import { repeat, type Figure } from './measure.ts';
-import { root } from '../support/root.ts';
 
 const size = { columns: 120, rows: 40 };
 /** The machine compiles what runs often in its first seconds. */
@@ -55,7 +53,7 @@ interface Screen {
 }
 
 async function openScreen(bench: Bench, name: string): Promise<Screen> {
-  const bin = join(root, 'bin/replab.js');
+  const bin = `${bench.program}.js`;
   const line = `stty cols ${size.columns} rows ${size.rows}; echo pid=$$; exec '${process.execPath}' '${bin}' watch -c ${name}`;
   const child = spawn('script', ['-qefc', line, '/dev/null'], {
     env: { ...bench.env, TERM: 'xterm-256color' },

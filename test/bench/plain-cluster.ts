@@ -1,0 +1,38 @@
+import { once } from 'node:events';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
+import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
+import { timed } from './measure.ts';
+
+/** Three servers that a script has started with the engine's own tools. They have no proxy between them. */
+export interface PlainCluster {
+  readonly startMs: number;
+  /** The port of the first server, which the others follow. */
+  readonly port: number;
+}
+
+export async function withPlainCluster<T>(
+  engine: string,
+  server: string,
+  work: (cluster: PlainCluster) => T | Promise<T>,
+): Promise<T> {
+  const dir = mkdtempSync(join(tmpdir(), 'rl-plain-'));
+  // The user of the servers may not be able to read the repository.
+  const script = join(dir, 'start.sh');
+  copyFileSync(new URL('fixtures/plain-cluster.sh', import.meta.url), script);
+  const user = await chooseServerUser({ refusesRoot: true });
+  await user.adopt(dir);
+  const ports = await reservePorts(6);
+  const [program, ...args] = [...user.prefix, 'sh', script, engine, server, dir, ...ports.map(String)];
+  const child = execa(program!, args, { cwd: dir, env: { PATH: process.env['PATH'] }, extendEnv: false });
+  try {
+    const { ms } = await timed(() => Promise.race([once(child.stdout, 'data'), child]));
+    return await work({ startMs: ms, port: ports[0]! });
+  } finally {
+    child.stdin.end();
+    await child.finally(() => rmSync(dir, { recursive: true, force: true }));
+  }
+}

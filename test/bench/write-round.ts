@@ -1,0 +1,44 @@
+import type { Bench } from './cluster.ts';
+import { timed, type Figure } from './measure.ts';
+import { cpuSecondsOf } from './peers.ts';
+import { redisBenchmark } from './redis-benchmark.ts';
+
+/** A round is long enough for several checkpoints. */
+export const roundSeconds = 3;
+export const roundClients = 50;
+
+export interface WriteRound {
+  readonly perSecond: number;
+  /** The processor time of each node for one write. The first node takes the writes. */
+  readonly microseconds: readonly number[];
+  /** The time of `wait` afterwards. It would show a rate that the other nodes cannot follow. */
+  readonly waitMs: number;
+}
+
+/** Warms the cluster, and returns a function that measures SET at the own port of its first node. */
+export async function prepareWriteRounds(bench: Bench, name: string): Promise<() => Promise<WriteRound>> {
+  const { nodes } = await bench.snapshot(name);
+  const port = Number(nodes[0]!.address.direct!.split(':').at(-1));
+  const cpuSeconds = (): number[] => nodes.map(({ pid }) => cpuSecondsOf(pid!));
+  const round = async (): Promise<WriteRound> => {
+    const before = cpuSeconds();
+    const { perSecond, requests } = await redisBenchmark(port, {
+      test: 'set',
+      clients: roundClients,
+      forMs: roundSeconds * 1000,
+    });
+    const { ms } = await timed(() => bench.replab('wait', 'converged', '-c', name, '--timeout', '2m'));
+    const microseconds = cpuSeconds().map((after, index) => ((after - before[index]!) * 1e6) / requests);
+    return { perSecond, microseconds, waitMs: ms };
+  };
+  await round();
+  return round;
+}
+
+export function costsOfRounds(rounds: readonly WriteRound[]): readonly Figure[] {
+  return [
+    { name: '… processor time at n1', unit: 'µs', values: rounds.map((one) => one.microseconds[0]!) },
+    { name: '… at each other node', unit: 'µs', values: rounds.flatMap((one) => one.microseconds.slice(1)) },
+    { name: '… `wait converged` afterwards', unit: 'ms', values: rounds.map((one) => one.waitMs) },
+  ];
+}
