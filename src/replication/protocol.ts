@@ -13,6 +13,8 @@ import type { Store } from './store.ts';
  */
 export interface Replica<S extends ReplicaStatus = ReplicaStatus> {
   step(input: Input): readonly Effect[];
+  /** Called after the last step before a commit. It writes what the steps have gathered, and has no effects. */
+  finishTurn?(): void;
   status(): S;
 }
 

@@ -86,6 +86,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
           effects.push({ type: 'reply', id: input.id, outcome });
         else effects.push(...replica.step(input));
       }
+      replica.finishTurn?.();
       phase = 'commit';
       const entries = this.#store.commit();
       phase = 'appended';
@@ -135,6 +136,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
       const replica = this.#create();
       this.#store.begin();
       const effects: Effect[] = [...cleared, ...replica.step({ type: 'start', ...clock })];
+      replica.finishTurn?.();
       const entries = this.#store.commit();
       if (entries.length > 0) effects.push(...replica.step({ type: 'appended', entries, ...clock }));
       this.#replica = replica;
