@@ -30,8 +30,13 @@ export interface RowChange {
 
 /** The content of an entry. Stores do not look into `config`, because each mode defines its own. */
 export type EntryBody =
-  /** `source`: a mode's own record of the write that changed the rows. */
-  | { readonly kind: 'rows'; readonly changes: readonly RowChange[]; readonly source?: unknown }
+  /** `source`: a mode's own record of the write that changed the rows. `sources`: those of several writes. */
+  | {
+      readonly kind: 'rows';
+      readonly changes: readonly RowChange[];
+      readonly source?: unknown;
+      readonly sources?: readonly unknown[];
+    }
   /** The trigger log: `old` has only the primary key, if the row has one. */
   | { readonly kind: 'changes'; readonly changes: readonly RowChange[] }
   /** The logical and the trigger log: a transaction that changes the schema. A text is one statement. */
