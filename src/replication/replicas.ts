@@ -1,15 +1,12 @@
-import { leaderless } from './leaderless/mode.ts';
-import { LeaderlessReplica } from './leaderless/replica.ts';
+import { runnableLeaderless } from './leaderless/runnable.ts';
 import type { RunnableMode } from './mode.ts';
 import type { ModeName } from './modes.ts';
-import { multiLeader } from './multi-leader/mode.ts';
-import { MultiLeaderReplica } from './multi-leader/replica/replica.ts';
-import { singleLeader } from './single-leader/mode.ts';
-import { SingleLeaderReplica } from './single-leader/replica/replica.ts';
+import { runnableMultiLeader } from './multi-leader/runnable.ts';
+import { runnableSingleLeader } from './single-leader/runnable.ts';
 
 /** Each mode with its replica. This table is apart from `modes.ts`, so that commands and supervisors load no replica. */
 export const runnableModes = {
-  'single-leader': { ...singleLeader, create: (boot) => new SingleLeaderReplica(boot) },
-  'multi-leader': { ...multiLeader, create: (boot) => new MultiLeaderReplica(boot) },
-  leaderless: { ...leaderless, create: (boot) => new LeaderlessReplica(boot) },
+  'single-leader': runnableSingleLeader,
+  'multi-leader': runnableMultiLeader,
+  leaderless: runnableLeaderless,
 } satisfies Readonly<Record<ModeName, RunnableMode>>;

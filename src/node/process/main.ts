@@ -2,21 +2,19 @@
  * The node process. The supervisor starts it and configures it over an IPC channel. The process ends when that channel
  * closes, so a node never outlives its supervisor.
  */
-import { createHash } from 'node:crypto';
 import { unreachable } from '../../lib/assert.ts';
 import { readLogFormat } from '../../replication/log-kinds.ts';
 import type { TraceEvent } from '../../replication/protocol.ts';
 import { readSqlTimeLimit } from '../../replication/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';
+import { storeOwnerOf } from '../store/store-owner.ts';
 import type { FromNode, NodeInit, ToNode, MemberAddresses } from './ipc.ts';
 import { Machine } from './machine.ts';
-import { toolLoaders } from './mode-tools.ts';
+import { loadMode } from './load-mode.ts';
 import { RunningNode } from './node.ts';
 import { StoreWatch } from './store-watch.ts';
 import { messageOf } from '../../lib/text.ts';
-import { runnableModes } from '../../replication/replicas.ts';
-import type { RunnableMode } from '../../replication/mode.ts';
 
 /** The largest number of trace messages that the supervisor has not read. Later ones are dropped. */
 const maxPendingTraces = 1000;
@@ -30,7 +28,7 @@ const machine = new Machine();
 let node: RunningNode | null = null;
 /** The same node, but already while it opens its ports. */
 let createdNode: RunningNode | null = null;
-/** A change can arrive while the tools of the mode are loaded. */
+/** A change can arrive while the mode is loaded. */
 let announced: MemberAddresses | null = null;
 let watch: StoreWatch | null = null;
 let started = false;
@@ -62,22 +60,14 @@ function exitWithError(failure: unknown): void {
   setTimeout(() => process.exit(internalErrorCode), fatalMessageMs);
 }
 
-/** Identifies the cluster in its data files, without the token itself. Two clusters of the same name differ. */
-function hashToken(token: string): string {
-  return createHash('sha256').update(`replab store ${token}`).digest('hex').slice(0, 16);
-}
-
 async function startNode(init: NodeInit): Promise<void> {
-  const mode = Object.values<RunnableMode>(runnableModes).find(({ name }) => name === init.mode);
-  if (mode === undefined) throw new Error(`there is no replication mode '${init.mode}'`);
   const { dir, token, disk, shards, durability, conditions } = init;
   machine.apply(conditions);
   announced = init;
-  const loading = toolLoaders[mode.name]?.(init.options);
-  const tools = loading && (await loading);
+  const mode = await loadMode(init.mode, init.options);
   const stores = openDisk({
     dir,
-    cluster: hashToken(token),
+    cluster: init.storeOwner ?? storeOwnerOf(token),
     disk,
     shards,
     durability,
@@ -95,7 +85,7 @@ async function startNode(init: NodeInit): Promise<void> {
     { ...init, ...announced, type: 'init' },
     {
       stores,
-      mode: { ...mode, create: (boot) => mode.create({ ...boot, tools }) },
+      mode,
       machine,
       onTrace: sendTraces,
       onShutDown: sendMessage,
