@@ -14,7 +14,7 @@ import { formatPosition } from '../position.ts';
 import type { Message } from '../protocol.ts';
 import { markInLog, singleLeaderNotes } from '../single-leader/message-notes.ts';
 import { positionOfDot } from '../version-vector.ts';
-import { changeIn, type Change } from './data/change.ts';
+import { changesIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
 
 /** `index` counts in the log of a region, and is 0 for a change between leaders. */
@@ -32,10 +32,10 @@ export const multiLeaderNotes: MessageNotes = { take: takeNote, explain: explain
 function takeNote(message: Message, from: NodeId): MessageNote {
   const { entries } = message;
   if (entries !== undefined) {
-    const changes = entries.flatMap((entry) => {
-      const change = changeIn(entry);
-      return change === null ? [] : [noteChange(change, entry.at.index, entries.length)];
-    });
+    const among = entries.reduce((sum, entry) => sum + Math.max(1, changesIn(entry).length), 0);
+    const changes = entries.flatMap((entry) =>
+      changesIn(entry).map((change) => noteChange(change, entry.at.index, among)),
+    );
     return [entries.length, changes, entries.at(-1)?.at.epoch.number ?? 0];
   }
   if (!isForLeader(message)) return singleLeaderNotes.take(message, from);

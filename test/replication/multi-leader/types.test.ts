@@ -5,7 +5,7 @@ import { parseFault } from '../../../src/faults/faults.ts';
 import { nodeOfActor } from '../../../src/replication/actor.ts';
 import { editVerbs, formatEdit, parseEdit } from '../../../src/replication/edit.ts';
 import {
-  changeIn,
+  changesIn,
   isDeliverable,
   type Change,
   type ValueType,
@@ -67,7 +67,7 @@ function makeChanges(steps: readonly (readonly [NodeId, WriteOp, number])[]) {
   const { log, state } = cluster.world.node('n1').store;
   return {
     cluster,
-    changes: readAfter(log, 0, Infinity).flatMap((entry) => changeIn(entry) ?? []),
+    changes: readAfter(log, 0, Infinity).flatMap(changesIn),
     final: readStoredKey(state, key),
   };
 }

@@ -1,6 +1,6 @@
 import type { ActorId } from '../../actor.ts';
 import type { editVerbs, ValueEdit } from '../../edit.ts';
-import type { Entry } from '../../entry.ts';
+import type { Entry, EntryBody, RowChange } from '../../entry.ts';
 import { counterIn, includesClock, type Dot, type VersionVector } from '../../version-vector.ts';
 import type { CounterReset } from './resets.ts';
 
@@ -48,9 +48,16 @@ export function contextOfChange({ context, causes }: Change): VersionVector {
   return context ?? causes;
 }
 
-/** Null for other entries, such as that of a merge. */
-export function changeIn({ body }: Entry): Change | null {
-  return body.kind === 'rows' ? ((body.source as Change | undefined) ?? null) : null;
+/** In the order in which they were applied. Other entries, such as that of a merge, have none. */
+export function changesIn({ body }: Entry): readonly Change[] {
+  if (body.kind !== 'rows') return [];
+  return (body.source === undefined ? (body.sources ?? []) : [body.source]) as readonly Change[];
+}
+
+/** A single change keeps the form that stored logs have. */
+export function bodyWithChanges(rows: readonly RowChange[], sources: readonly Change[]): EntryBody {
+  if (sources.length > 1) return { kind: 'rows', changes: rows, sources };
+  return { kind: 'rows', changes: rows, ...(sources.length === 1 && { source: sources[0] }) };
 }
 
 /** About its size as JSON. */

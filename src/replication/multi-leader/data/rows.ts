@@ -59,7 +59,7 @@ export function parseTotals(text: string | null): RegionTotals {
   return text === null ? noTotals : (JSON.parse(text) as RegionTotals);
 }
 
-function readRow(state: State, name: string): string | null {
+export function readRow(state: State, name: string): string | null {
   return (state.read({ kind: 'get', key: name }) as Extract<Result, { kind: 'value' }>).value;
 }
 

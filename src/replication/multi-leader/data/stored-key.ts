@@ -61,13 +61,21 @@ export function applyToKey({ stored, have }: KeyAtReplica, change: Change, rules
   const context = contextOfChange(change);
   const kept = stored.versions.filter((one) => !replaces(version, context, one) && !sameDot(one, version));
   const isLive = version.value !== null && !wasReplaced(stored, version);
-  const part = version.type === undefined ? {} : { type: version.type, field: version.field! };
+  const versions = isLive ? [...kept, version] : kept;
   return {
-    versions: (isLive ? [...kept, version] : kept).toSorted(compareStamps),
+    versions: versions.length > 1 ? versions.toSorted(compareStamps) : versions,
     winner: findNextWinner(stored, change, rules),
     resets: joinResets(stored.resets, change.resets),
-    early: keepEarly([...(stored.early ?? []), { ...part, context }], have),
+    early: findNextEarly(stored, change, have),
   };
+}
+
+function findNextEarly({ early }: StoredKey, change: Change, have: VersionVector): StoredKey['early'] {
+  const context = contextOfChange(change);
+  if (early === undefined && includesClock(have, context)) return undefined;
+  const { type, field } = change.version;
+  const part = type === undefined ? {} : { type, field: field! };
+  return keepEarly([...(early ?? []), { ...part, context }], have);
 }
 
 function findNextWinner({ winner }: StoredKey, change: Change, rules: ConflictRules): KeyVersion | undefined {
@@ -117,9 +125,14 @@ export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): bo
   return !covers(have, version) && !wasReplaced(stored, version) && !hasVersion(stored, version);
 }
 
-/** Equal on all replicas that have applied the same changes. Empty if the key does not exist. */
-export function serializeVersions({ versions, winner, resets }: StoredKey): string {
-  return versions.length === 0 && (winner ?? resets) === undefined
-    ? ''
+/**
+ * Equal on all replicas that have applied the same changes. Empty if the key does not exist. `row`: the key as JSON, if
+ * it is at hand. Most rows have nothing but versions, so their text need not be made again.
+ */
+export function serializeVersions(stored: StoredKey, row: string | null = null): string {
+  const { versions, winner, resets, early, computed } = stored;
+  if (versions.length === 0 && (winner ?? resets) === undefined) return '';
+  return row !== null && (winner ?? resets ?? early ?? computed) === undefined
+    ? `[${row.slice('{"versions":'.length, -1)},null,null]`
     : JSON.stringify([versions, winner, resets]);
 }

@@ -14,6 +14,7 @@ interface KeyView {
 
 /** The collections that leaders have concurrently made of a key. The one with the newest edit comes last. */
 export function collectionsOf({ versions }: StoredKey): readonly CollectionType[] {
+  if (!versions.some(({ type }) => isCollectionType(type))) return [];
   return [...new Set(versions.map(({ type }) => type).toReversed())].filter(isCollectionType).toReversed();
 }
 
@@ -23,6 +24,10 @@ export function versionsOfType({ versions }: StoredKey, type: ValueType | null):
 }
 
 export function showKey(stored: StoredKey, rules: ConflictRules): readonly string[] {
+  const { versions, winner } = stored;
+  const [first] = versions;
+  // Most keys have one put, which every policy shows as it is.
+  if (versions.length === 1 && first!.type === undefined && winner === undefined) return [first!.value!];
   return viewKey(stored, rules).values;
 }
 

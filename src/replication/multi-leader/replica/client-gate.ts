@@ -79,7 +79,8 @@ export class ClientGate {
     if (!isWrite(op))
       return isBlocked
         ? 'queued'
-        : (inRegion.findRefusal(request) ?? answerLocalRead(this.#core, op as ReadOp));
+        : (inRegion.findRefusal(request) ??
+            answerLocalRead(this.#core, exchange?.ledger ?? null, op as ReadOp));
     if (inRegion.isHolding) return 'queued';
     if (exchange === null) return inRegion.findRefusal(request)!;
     const write = new LocalWrite(this.#core, exchange.ledger, request);

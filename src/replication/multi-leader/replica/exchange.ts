@@ -168,7 +168,7 @@ export class LeaderExchange {
 
   /** In a turn that has written, this waits for `appended`: only committed entries may be sent. */
   #flush(peers: readonly PeerLeader[], fresh: readonly Entry[] = []): void {
-    if (this.#core.store.log.last().index !== this.#committedIndex) return;
+    if (this.ledger.hasUnsaved || this.#core.store.log.last().index !== this.#committedIndex) return;
     for (const peer of peers) {
       if (peer.awaitsHave) this.#sendHave(peer.node);
       peer.sender.pump(fresh);

@@ -4,6 +4,7 @@ import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../actor.ts'
 import type { IdentifiedWrite } from '../../entry.ts';
 import type { Epoch } from '../../position.ts';
 import { pageOf } from '../../read-answer.ts';
+import type { Result } from '../../request.ts';
 import {
   counterIn,
   formatDot,
@@ -12,11 +13,10 @@ import {
   withDot,
   type VersionVector,
 } from '../../version-vector.ts';
-import type { Assignment } from '../../write-plan.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
 import { findRivals, keptConflicts, recordConflict, findMergeRivals } from '../data/conflicts.ts';
 import { rowOfPolicy } from '../data/policies.ts';
-import { readStoredKey, readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
+import { readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
 import {
   applyToKey,
   serializeVersions,
@@ -29,10 +29,13 @@ import {
 import { showKey, versionsOfType, collectionsOf } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 import { OwnDeletions } from './deletions.ts';
+import { OpenEntry } from './open-entry.ts';
 import type { HandlerAnswer } from '../data/tools.ts';
 
 /** A larger merge becomes several entries, because each entry must fit into a message to a follower. */
 const mergeEntryChars = 4 * 1024 * 1024;
+/** Changes share an entry up to this size. A sender and the trimming of the log cannot take a part of one. */
+const changesEntryChars = 64 * 1024;
 const finishedPerTick = 256;
 
 /** Makes all writes of a leader to the rows of its region, and appends them to the log. */
@@ -42,7 +45,7 @@ export class Ledger {
   readonly #core: MultiLeaderCore;
   readonly #epoch: Epoch;
   readonly #totals: { -readonly [K in keyof RegionTotals]: RegionTotals[K] };
-  #rows: Assignment[] = [];
+  #entry: OpenEntry;
   #lastFinished: string | null = null;
   /** A new process may have a corrected handler, so it asks once more where the handler has failed. */
   #retriesFailures = true;
@@ -52,6 +55,7 @@ export class Ledger {
     this.actor = actorOf(epoch.disk, epoch.number);
     this.#core = core;
     this.#epoch = epoch;
+    this.#entry = new OpenEntry(core.store);
     this.#totals = { ...readTotals(core.store.state) };
     this.deletions = new OwnDeletions(counterIn(this.have, this.actor));
   }
@@ -73,7 +77,23 @@ export class Ledger {
   }
 
   read(key: string): KeyAtReplica {
-    return { stored: readStoredKey(this.#core.store.state, key), have: this.have };
+    return { stored: parseStoredKey(this.#entry.get(rowNames.key + key)), have: this.have };
+  }
+
+  /** The result of a write that the region has made before. */
+  findResult(client: string, seq: number): Result | undefined {
+    return (this.#entry.findWrite(client, seq) ?? this.#core.store.state.repeated(client, seq))?.result;
+  }
+
+  /** Whether it has applied changes that the store does not have yet. */
+  get hasUnsaved(): boolean {
+    return this.#entry.hasChanges;
+  }
+
+  /** M13: call it before anything else uses the rows or the log, and before the commit. */
+  save(): void {
+    if (this.hasUnsaved) this.#append();
+    else this.#entry = new OpenEntry(this.#core.store);
   }
 
   /** Applies a deliverable change, and returns its key. `before`: the key as it is now. */
@@ -89,7 +109,8 @@ export class Ledger {
     );
     const rivals = findRivals(before, after, change);
     if (rivals.length > 0) this.#noteConflict(key, [...rivals, version], after);
-    this.#append({ ...change, path: [...path, this.actor] }, writes);
+    this.#entry.add({ ...change, path: [...path, this.actor] }, writes);
+    if (this.#entry.chars >= changesEntryChars) this.#append();
     return after;
   }
 
@@ -99,8 +120,9 @@ export class Ledger {
     { have, stamp }: Pick<RegionTotals, 'have' | 'stamp'>,
     rows: ReadonlyMap<string, string>,
   ): number {
+    this.save();
     const ownRows = new Map(scanRows(this.#core.store.state, rowNames.key));
-    let [changed, chars] = [0, 0];
+    let changed = 0;
     for (const key of new Set([...ownRows.keys(), ...rows.keys()])) {
       const [ownText = null, otherText = null] = [ownRows.get(key), rows.get(key)];
       if (
@@ -109,15 +131,12 @@ export class Ledger {
       )
         continue;
       changed += 1;
-      chars += 2 * key.length + (ownText?.length ?? 0) + (otherText?.length ?? 0);
-      if (chars < mergeEntryChars) continue;
-      this.#append(null);
-      chars = 0;
+      if (this.#entry.chars >= mergeEntryChars) this.#append();
     }
     this.#totals.have = joinClocks(this.have, have);
     this.#totals.hasMerged = true;
     this.#followStamp(stamp, from);
-    this.#append(null);
+    this.#append();
     return changed;
   }
 
@@ -126,6 +145,7 @@ export class Ledger {
     const { settings, store } = this.#core;
     const retries = this.#retriesFailures;
     if ((settings.isCausal && this.#totals.postponed === 0 && !retries) || !this.#core.canAppend) return;
+    this.save();
     const { pairs, more } = pageOf(
       scanRows(store.state, rowNames.unfinished, this.#lastFinished),
       finishedPerTick,
@@ -142,7 +162,7 @@ export class Ledger {
           : stored.computed;
       if (early?.length === stored.early?.length && computed?.error === error) continue;
       this.#write(key, stored, { ...stored, early, computed });
-      this.#append(null);
+      this.#append();
     }
   }
 
@@ -168,25 +188,24 @@ export class Ledger {
     const isSame =
       before.versions.length === changed.versions.length &&
       before.versions.every((one, i) => sameDot(one, changed.versions[i]!));
-    const after = {
-      ...changed,
-      computed: changed.computed ?? (isSame ? before.computed : computeValue(this.#core, key, changed)),
-    };
-    this.#count(key, before, -1);
-    this.#count(key, after, 1);
+    const computed = changed.computed ?? (isSame ? before.computed : computeValue(this.#core, key, changed));
+    const after = computed === undefined ? changed : { ...changed, computed };
     const isEmpty =
       after.versions.length === 0 &&
       (after.winner ?? after.resets) === undefined &&
       after.early === undefined;
-    this.#rows.push({ key: rowNames.key + key, value: isEmpty ? null : JSON.stringify(after) });
+    const row = isEmpty ? null : JSON.stringify(after);
+    const replaced = this.#entry.set(rowNames.key + key, row);
+    this.#count(key, before, replaced, -1);
+    this.#count(key, after, row, 1);
     if (isUnfinished(before) !== isUnfinished(after))
-      this.#rows.push({ key: rowNames.unfinished + key, value: isUnfinished(after) ? '' : null });
+      this.#entry.set(rowNames.unfinished + key, isUnfinished(after) ? '' : null);
     return after;
   }
 
   /** Adds a key to the totals, or takes it out. */
-  #count(key: string, stored: StoredKey, sign: 1 | -1): void {
-    const versions = serializeVersions(stored);
+  #count(key: string, stored: StoredKey, row: string | null, sign: 1 | -1): void {
+    const versions = serializeVersions(stored, row);
     if (versions === '') return;
     const totals = this.#totals;
     const combine = sign === 1 ? addHash : subtractHash;
@@ -201,10 +220,7 @@ export class Ledger {
 
   #noteConflict(key: string, versions: readonly KeyVersion[], stored: StoredKey): void {
     const record = recordConflict(key, versions, stored, this.#core.settings);
-    this.#rows.push({
-      key: `${rowNames.conflict}${this.#totals.conflicts % keptConflicts}`,
-      value: JSON.stringify(record),
-    });
+    this.#entry.set(`${rowNames.conflict}${this.#totals.conflicts % keptConflicts}`, JSON.stringify(record));
     this.#totals.conflicts += 1;
     const { timeOf } = rowOfPolicy(this.#core.settings.policy);
     this.#core.traceSome('conflict', {
@@ -216,18 +232,9 @@ export class Ledger {
     });
   }
 
-  #append(source: Change | null, writes: readonly IdentifiedWrite[] = []): void {
-    const { store, wall } = this.#core;
-    // `haveAround` expects the totals last.
-    this.#rows.push({ key: rowNames.totals, value: JSON.stringify(this.#totals) });
-    const changes = store.state.assign(this.#rows);
-    this.#rows = [];
-    store.log.append({
-      epoch: this.#epoch,
-      wall,
-      writes,
-      body: { kind: 'rows', changes, ...(source !== null && { source }) },
-    });
+  #append(): void {
+    this.#entry.append(this.#epoch, this.#core.wall, this.#totals);
+    this.#entry = new OpenEntry(this.#core.store);
   }
 }
 

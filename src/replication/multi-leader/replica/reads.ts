@@ -9,9 +9,10 @@ import { readStoredKey, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import { contextOfKey, parseStoredKey, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
+import type { Ledger } from './ledger.ts';
 
-/** Answers a read from this node's own rows. */
-export function answerLocalRead(core: MultiLeaderCore, op: ReadOp): Outcome {
+/** Answers a read from this node's own rows. `ledger` is null unless this node leads. */
+export function answerLocalRead(core: MultiLeaderCore, ledger: Ledger | null, op: ReadOp): Outcome {
   const {
     settings,
     store: { state },
@@ -19,10 +20,15 @@ export function answerLocalRead(core: MultiLeaderCore, op: ReadOp): Outcome {
   const answer = { type: 'ok', at: zeroPosition, copies: 1 } as const;
   if (op.kind === 'get') {
     const key = op.key.toWellFormed();
-    const stored = readStoredKey(state, key);
+    const stored = ledger?.read(key).stored ?? readStoredKey(state, key);
     const newest = stored.winner ?? stored.versions.at(-1);
-    return { ...answer, ...(newest && { at: positionOfDot(newest) }), ...showWithContext(core, key, stored) };
+    return {
+      ...answer,
+      ...(newest && { at: positionOfDot(newest) }),
+      ...showWithContext(core, ledger, key, stored),
+    };
   }
+  ledger?.save();
   if (op.kind === 'scan-versions') {
     const { pairs, more } = state.read({ ...op, kind: 'scan' }) as Extract<Result, { kind: 'page' }>;
     return { ...answer, at: state.applied(), result: { kind: 'version-page', rows: pairs, more } };
@@ -44,6 +50,7 @@ export function answerLocalRead(core: MultiLeaderCore, op: ReadOp): Outcome {
 /** M5: a context goes only with an answer that shows all values, because the next write replaces what it covers. */
 export function showWithContext(
   { settings, store, clusterId }: MultiLeaderCore,
+  ledger: Ledger | null,
   key: string,
   stored: StoredKey,
 ): { readonly result: Result; readonly context?: string } {
@@ -51,6 +58,6 @@ export function showWithContext(
   const result = { kind: 'siblings', values } as const;
   if (rowOfPolicy(settings.policy).showsAll !== true)
     return { result: values.length > 1 ? result : { kind: 'value', value: values[0] ?? null } };
-  const seen = contextOfKey({ stored, have: readTotals(store.state).have });
+  const seen = contextOfKey({ stored, have: (ledger ?? readTotals(store.state)).have });
   return { result, context: formatContext(key, { clusterId, seen, hidden: [] }) };
 }

@@ -43,6 +43,10 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     return [...inRegion, ...core.takeEffects()];
   }
 
+  finishTurn(): void {
+    this.#exchange?.ledger.save();
+  }
+
   status(): MultiLeaderStatus {
     const { inRegion, store, traffic, settings } = this.#core;
     const own = inRegion.status();
@@ -70,6 +74,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
 
   #stepInRegion(input: Input): readonly Effect[] {
     const core = this.#core;
+    this.#exchange?.ledger.save();
     const wasHolding = core.inRegion.isHolding;
     const effects = core.inRegion.step(input);
     const epoch = core.inRegion.ledEpoch;
@@ -108,6 +113,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   }
 
   #tick(): readonly Effect[] {
+    this.#exchange?.ledger.save();
     const inRegion = this.#leadIfAlone();
     this.#salvage.offer(this.#exchange);
     this.#exchange?.tick();

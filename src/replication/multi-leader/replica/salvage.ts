@@ -1,5 +1,5 @@
 import { covers, formatDot, joinClocks, sameDot, withDot, type Dot } from '../../version-vector.ts';
-import { changeBytes, changeIn, isDeliverable, type Change } from '../data/change.ts';
+import { changeBytes, changesIn, isDeliverable, type Change } from '../data/change.ts';
 import { readTotals } from '../data/rows.ts';
 import type { MultiLeaderStatus } from '../status.ts';
 import type { MultiLeaderCore } from './core.ts';
@@ -61,7 +61,7 @@ export class Salvage {
       ...new Map(
         store.local
           .discarded()
-          .flatMap((entry) => changeIn(entry) ?? [])
+          .flatMap(changesIn)
           .map((one) => [formatDot(one.version), one]),
       ).values(),
     ];

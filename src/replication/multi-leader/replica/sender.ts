@@ -10,7 +10,7 @@ import {
   type Dot,
   type VersionVector,
 } from '../../version-vector.ts';
-import { changeBytes, changeIn, type Change } from '../data/change.ts';
+import { changeBytes, changesIn, type Change } from '../data/change.ts';
 import { haveAround, haveAtIndex, readAfter, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import type { StatePart, StreamSequence, StreamWish } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
@@ -114,15 +114,18 @@ export class ChangeSender {
     const changes: Change[] = [];
     let bytes = 0;
     for (const entry of entries) {
-      const change = changeIn(entry);
-      if (bytes >= batchBytes || (change === null && this.#needsSome(haveAround(entry)?.after ?? []))) break;
+      const logged = changesIn(entry);
+      if (bytes >= batchBytes || (logged.length === 0 && this.#needsSome(haveAround(entry)?.after ?? [])))
+        break;
       this.#cursor = entry.at.index;
-      if (change === null || !this.#needs(change.version)) continue;
-      this.#sent = withDot(this.#sent, change.version);
-      // M3: a leader that the change has passed has it. With `loop-guard=off`, the exchange sends these changes itself.
-      if (change.path.includes(this.#peer.actor)) continue;
-      changes.push(change);
-      bytes += changeBytes(change);
+      for (const change of logged) {
+        if (!this.#needs(change.version)) continue;
+        this.#sent = withDot(this.#sent, change.version);
+        // M3: a leader that the change has passed has it. With `loop-guard=off`, the exchange sends these changes itself.
+        if (change.path.includes(this.#peer.actor)) continue;
+        changes.push(change);
+        bytes += changeBytes(change);
+      }
     }
     if (changes.length > 0) {
       this.#core.sendChanges(this.#peer.node, this.#takeSequence(), changes);

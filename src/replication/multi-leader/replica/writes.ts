@@ -43,9 +43,9 @@ export class LocalWrite {
   /** The answer, if the region has made this write before. Its dot is not kept. */
   findRepeated(): Outcome | null {
     const { client, seq } = this.#request;
-    const found =
-      client === undefined || seq === undefined ? null : this.#core.store.state.repeated(client, seq);
-    return found && { type: 'ok', at: zeroPosition, copies: 1, result: found.result };
+    const result =
+      client === undefined || seq === undefined ? undefined : this.#ledger.findResult(client, seq);
+    return result === undefined ? null : { type: 'ok', at: zeroPosition, copies: 1, result };
   }
 
   run(op: WriteOp, keys: readonly string[]): Outcome {
@@ -127,7 +127,7 @@ export class LocalWrite {
       result: planned.result,
     } as const;
     if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true) {
-      const shown = showWithContext(this.#core, key, after);
+      const shown = showWithContext(this.#core, this.#ledger, key, after);
       // An increment needs a key with one value, so its sum shows all that the context covers.
       return { ...answer, ...shown, ...(op.kind === 'incr' && { result: planned.result }) };
     }

@@ -1,5 +1,6 @@
 import type { Entry } from '../../../replication/entry.ts';
-import { changeIn, contextOfChange, type Change } from '../../../replication/multi-leader/data/change.ts';
+import { changesIn, contextOfChange, type Change } from '../../../replication/multi-leader/data/change.ts';
+import type { ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import {
   haveAround,
@@ -11,7 +12,14 @@ import {
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { formatEpoch, formatPosition, sameEpoch } from '../../../replication/position.ts';
 import { asKeyChange, changesOf } from '../../../replication/rows.ts';
-import { counterIn, formatDot, includesClock, sameDot } from '../../../replication/version-vector.ts';
+import {
+  counterIn,
+  formatDot,
+  includesClock,
+  sameDot,
+  withDot,
+  type VersionVector,
+} from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import { MadeChanges } from './made-changes.ts';
@@ -37,9 +45,10 @@ export class EntryRules {
       if (log.contains({ epoch, index: from + 1 }) !== 'yes') continue;
       for (const entry of readAfter(log, from, Infinity).filter(({ at }) => sameEpoch(at.epoch, epoch))) {
         this.#checked.set(formatEpoch(epoch), entry.at.index);
-        const change = changeIn(entry);
-        if (change !== null) this.#checkChange(change, entry);
-        for (const key of change === null ? this.made.keys : [change.key]) keys.add(key);
+        const changes = changesIn(entry);
+        if (changes.length > 0) this.#checkChanges(changes, entry);
+        for (const key of changes.length === 0 ? this.made.keys : changes.map((one) => one.key))
+          keys.add(key);
       }
     }
     if (keys.size > 0) this.checkKeys(node, keys);
@@ -60,9 +69,28 @@ export class EntryRules {
     }
   }
 
-  #checkChange(change: Change, entry: Entry): void {
-    const { key, version } = change;
+  #checkChanges(changes: readonly Change[], entry: Entry): void {
     const { before, after } = haveAround(entry)!;
+    const conflicts = changesOf(entry.body)
+      .map((row) => asKeyChange(row)!)
+      .filter(({ key }) => key.startsWith(rowNames.conflict))
+      .map((row) => JSON.parse(row.new!) as ConflictRecord);
+    // A conflict is found by the last of its versions that is applied.
+    const listed = conflicts.map(({ versions }) =>
+      changes.findLast(({ version }) => versions.some((one) => sameDot(one, version))),
+    );
+    let have = before;
+    for (const change of changes) {
+      this.#checkChange(change, entry, have, listed.includes(change));
+      have = withDot(have, change.version);
+    }
+    must(String(have) === String(after), 'an entry names all changes that it applies', {
+      at: formatPosition(entry.at),
+    });
+  }
+
+  #checkChange(change: Change, entry: Entry, before: VersionVector, isListed: boolean): void {
+    const { key, version } = change;
     const facts = () => ({
       at: formatPosition(entry.at),
       key,
@@ -90,8 +118,7 @@ export class EntryRules {
       facts,
     );
     if (!this.#rules.isCausal || version.type !== undefined) return;
-    const hasRival = this.made.listLive(key, after).some((one) => !sameDot(one, version));
-    const isListed = changesOf(entry.body).some((row) => asKeyChange(row)!.key.startsWith(rowNames.conflict));
+    const hasRival = this.made.listLive(key, withDot(before, version)).some((one) => !sameDot(one, version));
     must(
       hasRival === isListed || (isListed && rowOfPolicy(this.#rules.policy).ignoresCauses === true),
       'a conflict is listed exactly if a write leaves other versions',

@@ -200,7 +200,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'a replaced leader keeps its last changes to itself',
-    edits: [edit('replica/salvage', 'changeIn(entry) ?? []', '[]')],
+    edits: [edit('replica/salvage', '.flatMap(changesIn)', '.flatMap(() => [])')],
     options: failovers,
     caughtBy: ['an acknowledged write reaches all nodes unless a disk loses it'],
   },

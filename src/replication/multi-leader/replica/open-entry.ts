@@ -1,0 +1,80 @@
+import type { IdentifiedWrite } from '../../entry.ts';
+import type { Store } from '../../store.ts';
+import type { Epoch } from '../../position.ts';
+import type { Assignment } from '../../write-plan.ts';
+import { bodyWithChanges, changeBytes, type Change } from '../data/change.ts';
+import { readRow, rowNames, type RegionTotals } from '../data/rows.ts';
+
+interface OpenRow extends Assignment {
+  /** The value in the store. */
+  readonly old: string | null;
+  value: string | null;
+}
+
+/** The next entry of a leader's log. The store sees none of its rows before `append`. */
+export class OpenEntry {
+  readonly #store: Store;
+  readonly #rows = new Map<string, OpenRow>();
+  readonly #changes: Change[] = [];
+  readonly #writes = new Map<string, IdentifiedWrite>();
+  #chars = 0;
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  get hasChanges(): boolean {
+    return this.#changes.length > 0;
+  }
+
+  /** About its size as JSON, or more if a row was set several times. */
+  get chars(): number {
+    return this.#chars;
+  }
+
+  get(name: string): string | null {
+    return this.#open(name).value;
+  }
+
+  /** Returns the value that it replaces. */
+  set(name: string, value: string | null): string | null {
+    const row = this.#open(name);
+    const replaced = row.value;
+    row.value = value;
+    this.#chars += 2 * name.length + (replaced?.length ?? 0) + (value?.length ?? 0);
+    return replaced;
+  }
+
+  add(change: Change, writes: readonly IdentifiedWrite[]): void {
+    this.#changes.push(change);
+    this.#chars += changeBytes(change);
+    for (const write of writes) this.#writes.set(nameWrite(write.client, write.seq), write);
+  }
+
+  findWrite(client: string, seq: number): IdentifiedWrite | undefined {
+    return this.#writes.get(nameWrite(client, seq));
+  }
+
+  append(epoch: Epoch, wall: number, totals: RegionTotals): void {
+    const { state, log } = this.#store;
+    const rows: Assignment[] = [...this.#rows.values()].filter(({ old, value }) => old !== value);
+    // `haveAround` expects the totals last.
+    rows.push({ key: rowNames.totals, value: JSON.stringify(totals) });
+    const body = bodyWithChanges(state.assign(rows), this.#changes);
+    log.append({ epoch, wall, writes: [...this.#writes.values()], body });
+  }
+
+  #open(name: string): OpenRow {
+    let row = this.#rows.get(name);
+    if (row === undefined) {
+      const old = readRow(this.#store.state, name);
+      row = { key: name, old, value: old };
+      this.#rows.set(name, row);
+    }
+    return row;
+  }
+}
+
+function nameWrite(client: string, seq: number): string {
+  return `${seq}#${client.toWellFormed()}`;
+}
