@@ -19,22 +19,11 @@ export function rangeOfPartition(partition: number): HashRange {
 
 /** The versions of a store, on any medium. */
 export function versionsOf({ write, versions: table }: Medium): Versions {
-  const change = (id: number, facts: Partial<VersionPartition>): void => {
+  const change = (id: number, partition: VersionPartition): void => {
     const valid = Number.isInteger(id) && id >= 0 && id < versionPartitions;
     assert(valid, 'a partition is a number from 0 to 255', { partition: id });
     write();
-    table.setPartition(id, { ...table.partition(id), ...facts });
-  };
-  const count = (row: VersionRow, sign: 1 | -1): RowHashes => {
-    const hashes = hashesOfRow(row);
-    const id = partitionOfHash(hashes.hash);
-    const { digest, rows, live } = table.partition(id);
-    change(id, {
-      digest: (sign === 1 ? addHash : subtractHash)(digest, hashes.digest),
-      rows: rows + sign,
-      live: live + (row.live ? sign : 0),
-    });
-    return hashes;
+    table.setPartition(id, partition);
   };
   return {
     get: (key) => table.get(key.toWellFormed())?.text ?? null,
@@ -42,30 +31,53 @@ export function versionsOf({ write, versions: table }: Medium): Versions {
       const row = { key: key.toWellFormed(), text: text.toWellFormed(), live };
       const old = table.get(row.key);
       if (old?.text === row.text && old.live === live) return;
-      if (old !== null) count(old, -1);
-      table.set(row, count(row, 1));
+      const hashes = hashesOfRow(row);
+      const id = partitionOfHash(hashes.hash);
+      const others =
+        old === null ? table.partition(id) : countRow(table.partition(id), old, hashesOfRow(old), -1);
+      change(id, countRow(others, row, hashes, 1));
+      table.set(row, hashes);
     },
     remove(key) {
       const old = table.get(key.toWellFormed());
       if (old === null) return;
-      count(old, -1);
+      const hashes = hashesOfRow(old);
+      const id = partitionOfHash(hashes.hash);
+      change(id, countRow(table.partition(id), old, hashes, -1));
       table.remove(old.key);
     },
     page: (after, limit) => table.page(after?.toWellFormed() ?? null, limit),
-    withHash: table.withHash,
-    digests: table.digests,
-    partition: table.partition,
+    withHash: (hash) => table.withHash(hash),
+    digests: (range, step) => table.digests(range, step),
+    partition: (id) => table.partition(id),
     usedPartitions: () => table.usedPartitions().toSorted((a, b) => a - b),
-    setClock: (partition, clock) => change(partition, { clock }),
+    setClock(partition, clock) {
+      const { digest, rows, live } = table.partition(partition);
+      change(partition, { digest, rows, live, clock });
+    },
     tombstones(partition) {
       const { rows, live } = table.partition(partition);
       return rows === live ? [] : table.tombstones(rangeOfPartition(partition));
     },
     drop(partition) {
-      change(partition, { digest: 0, rows: 0, live: 0 });
+      change(partition, { digest: 0, rows: 0, live: 0, clock: table.partition(partition).clock });
       table.removeRange(rangeOfPartition(partition));
     },
     hints: hintsOf(table.hints, write),
+  };
+}
+
+function countRow(
+  { digest, rows, live, clock }: VersionPartition,
+  row: VersionRow,
+  hashes: RowHashes,
+  sign: 1 | -1,
+): VersionPartition {
+  return {
+    digest: (sign === 1 ? addHash : subtractHash)(digest, hashes.digest),
+    rows: rows + sign,
+    live: live + (row.live ? sign : 0),
+    clock,
   };
 }
 

@@ -12,7 +12,13 @@ import {
 } from '../../replication/versions-core.ts';
 import { loadHead } from './head.ts';
 import { readItems } from './table-store.ts';
-import { loadPartitions, versionOf } from './version-rows.ts';
+import {
+  replayVersionRecords,
+  withHashes,
+  type PendingRow,
+  type PendingVersions,
+} from './version-records.ts';
+import { loadPartitions, versionOf } from './version-tables.ts';
 import type { LogRow } from './log-rows.ts';
 
 /**
@@ -26,7 +32,9 @@ export function* auditData(file: string, format: LogFormat): Generator<void, str
   try {
     sql.exec('begin');
     const differs =
-      (yield* auditRows(sql, file, format)) ?? (yield* auditLog(sql, file)) ?? (yield* auditVersions(sql));
+      (yield* auditRows(sql, file, format)) ??
+      (yield* auditLog(sql, file)) ??
+      (yield* auditVersions(sql, file));
     return differs === null ? null : `${file} was changed by another program, or is damaged: ${differs}.`;
   } finally {
     sql.close();
@@ -89,22 +97,32 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
 
 const dedupeMismatch = 'its record of identified writes does not match';
 
-function* auditVersions(sql: DatabaseSync): Generator<void, string | null> {
+function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string | null> {
   const found = Array.from({ length: versionPartitions }, () => ({ digest: 0, rows: 0, live: 0 }));
+  const add = ({ hash, digest, live }: PendingRow): void => {
+    const partition = found[partitionOfHash(hash)]!;
+    partition.digest = addHash(partition.digest, digest);
+    partition.rows += 1;
+    partition.live += live ? 1 : 0;
+  };
+  const pending: PendingVersions = new Map();
+  for (const _ of replayVersionRecords(sql, file, pending)) yield;
   let count = 0;
   const rows = sql.prepare('select * from replab_version').iterate();
   for (const row of rows) {
     const version = versionOf(row);
     const { hash, digest } = hashesOfRow(version);
     if (hash !== row['hash'] || digest !== row['digest']) return versionsMismatch(partitionOfHash(hash));
-    const partition = found[partitionOfHash(hash)]!;
-    partition.digest = addHash(partition.digest, digest);
-    partition.rows += 1;
-    partition.live += version.live ? 1 : 0;
+    if (pending.get(partitionOfHash(hash))?.rows.has(version.key) !== true)
+      add(withHashes(version, { hash, digest }));
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }
   const written = loadPartitions(sql);
+  for (const [id, part] of pending) {
+    written.set(id, part.partition);
+    for (const row of part.rows.values()) add(row);
+  }
   const differs = found.findIndex((partition, id) =>
     (['digest', 'rows', 'live'] as const).some(
       (fact) => partition[fact] !== (written.get(id) ?? emptyPartition)[fact],

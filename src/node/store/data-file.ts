@@ -34,7 +34,7 @@ import type { DiskState } from './disk.ts';
 import { corruptStore } from './store-error.ts';
 import { LimitedTables } from './time-limit/limited-tables.ts';
 import { transactionOf, type Transaction } from './transaction.ts';
-import { versionRows, versionSchema } from './version-rows.ts';
+import { VersionRows, versionSchema } from './version-rows.ts';
 
 export interface DataFile {
   readonly state: State;
@@ -107,7 +107,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const head = (): Head => current;
   const transaction = transactionOf(sql, turn, state);
   const capture = captureOf(sql, head);
-  const versions = versionRows(sql, transaction.read);
+  const versions = new VersionRows(sql, file, transaction.read);
   const parts = { file, sql, transaction, head };
   const pages = setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : null;
   const tables = pages ?? new RowTables(parts, setting);
@@ -139,7 +139,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     transaction,
     saveHead() {
       writeHead(current);
-      versions.savePartitions();
+      versions.save();
     },
     reload() {
       current = loadHead(sql, file);

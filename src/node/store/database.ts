@@ -5,7 +5,7 @@ import { corruptStore, toStoreError, foreignStore, StoreError } from './store-er
 /** `RLAB` in ASCII: the application id in the header of each database of replab. */
 export const applicationId = 0x524c4142;
 /** To raise it, add a step to `migrations/steps.ts`. */
-export const schemaVersion = 6;
+export const schemaVersion = 7;
 
 export interface DatabaseOptions {
   readonly file: string;

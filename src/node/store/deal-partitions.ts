@@ -3,6 +3,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { rangeOfPartition } from '../../replication/versions-core.ts';
 import { withStoreErrors } from './database.ts';
 import { dataFileName } from './disk-names.ts';
+import { writePending } from './version-journal.ts';
+import { replayVersionRecords, type PendingVersions } from './version-records.ts';
+import { versionTables } from './version-tables.ts';
 
 /** Replaces all versions on a disk by some partitions of other disks, by their directory. No process has any of them open. */
 export function replacePartitions(dir: string, sources: ReadonlyMap<string, readonly number[]>): void {
@@ -10,10 +13,18 @@ export function replacePartitions(dir: string, sources: ReadonlyMap<string, read
   withStoreErrors(file, () => {
     const sql = new DatabaseSync(file);
     try {
-      sql.exec('delete from replab_version; delete from replab_partition');
+      sql.exec(
+        'delete from replab_version; delete from replab_partition; delete from replab_version_journal',
+      );
+      const tables = versionTables(sql, () => {});
       for (const [source, partitions] of sources) {
-        sql.prepare('attach ? as source').run(join(source, dataFileName(0)));
-        sql.exec(`begin; ${partitions.map(copyPartition).join('')} commit; detach source`);
+        const sourceFile = join(source, dataFileName(0));
+        sql.prepare('attach ? as source').run(sourceFile);
+        sql.exec(`begin; ${partitions.map(copyPartition).join('')}`);
+        const pending: PendingVersions = new Map();
+        Array.from(replayVersionRecords(sql, sourceFile, pending, 'source'));
+        for (const [id, part] of pending) if (partitions.includes(id)) writePending(tables, id, part);
+        sql.exec('commit; detach source');
       }
     } finally {
       sql.close();

@@ -1,105 +1,154 @@
-import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
-import type { VersionTable } from '../../replication/store-medium.ts';
-import { emptyPartition } from '../../replication/versions-core.ts';
-import type { VersionPartition, VersionRow } from '../../replication/versions.ts';
+import type { DatabaseSync } from 'node:sqlite';
+import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
+import { findBoundary } from '../../lib/sorted.ts';
+import { compareText } from '../../lib/text.ts';
+import type { RowHashes, VersionTable } from '../../replication/store-medium.ts';
+import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/versions-core.ts';
+import type {
+  HashRange,
+  HintTable,
+  PartDigest,
+  VersionPartition,
+  VersionRow,
+} from '../../replication/versions.ts';
 import { hintRows, hintSchema } from './hint-rows.ts';
+import { VersionJournal } from './version-journal.ts';
+import { versionJournalSchema, withHashes, type PendingRow } from './version-records.ts';
+import { loadPartitions, versionTables, versionTablesSchema, type VersionTables } from './version-tables.ts';
 
-/** The index has all columns that anti-entropy compares, so a comparison reads neither keys nor values. */
-export const versionSchema = `
-  create table replab_version (
-    key text primary key not null, hash integer not null, digest integer not null,
-    live integer not null, text text not null);
-  create index replab_version_hash on replab_version (hash, digest, live);
-  create table replab_partition (
-    id integer primary key, digest integer not null, rows integer not null, live integer not null, clock text);
-  ${hintSchema}`;
+export const versionSchema = [versionTablesSchema, versionJournalSchema, hintSchema].join(';');
 
-export interface VersionRows extends VersionTable {
-  /** Writes the partitions that this turn changed. Call it right before the commit. */
-  savePartitions(): void;
-  /** Forgets the partitions in memory. */
-  reload(): void;
+interface Loaded {
+  readonly tables: VersionTables;
+  readonly journal: VersionJournal;
+  readonly partitions: Map<number, VersionPartition>;
 }
 
-/** `reading`: `Transaction.read`. */
-export function versionRows(sql: DatabaseSync, reading: () => void): VersionRows {
-  const savePartition = sql.prepare('insert or replace into replab_partition values (?, ?, ?, ?, ?)');
-  const changed = new Set<number>();
-  let partitions = loadPartitions(sql);
-  return {
-    ...keyRows(sql, reading),
-    hints: hintRows(sql, reading),
-    partition: (id) => partitions.get(id) ?? emptyPartition,
-    usedPartitions: () => [...partitions.keys()],
-    setPartition(id, partition) {
-      partitions.set(id, partition);
-      changed.add(id);
-    },
-    savePartitions() {
-      for (const id of changed) {
-        const { digest, rows, live, clock } = partitions.get(id)!;
-        savePartition.run(id, digest, rows, live, clock);
-      }
-      changed.clear();
-    },
-    reload() {
-      partitions = loadPartitions(sql);
-      changed.clear();
-    },
-  };
-}
+/** The versions of a data.db: its tables, with the newer rows of the journal laid over them. A read never writes. */
+export class VersionRows implements VersionTable {
+  readonly hints: HintTable;
+  readonly #load: () => Loaded;
+  /** Null until the first use, which never comes in a mode with a log. */
+  #loaded: Loaded | null = null;
+  /** The keys in the journal, in order, and maybe some that have left it. Null after a write. */
+  #sortedKeys: readonly string[] | null = null;
 
-type KeyRows = Omit<VersionTable, 'hints' | 'partition' | 'usedPartitions' | 'setPartition'>;
-
-function keyRows(sql: DatabaseSync, reading: () => void): KeyRows {
-  const select = (rest: string) => {
-    const statement = sql.prepare(`select key, live, text from replab_version ${rest}`);
-    return (...values: readonly SQLInputValue[]): readonly VersionRow[] => {
-      reading();
-      return statement.all(...values).map(versionOf);
+  /** `reading`: `Transaction.read`. */
+  constructor(sql: DatabaseSync, file: string, reading: () => void) {
+    this.hints = hintRows(sql, reading);
+    this.#load = () => {
+      const tables = versionTables(sql, reading);
+      const journal = new VersionJournal(sql, file, tables);
+      const partitions = loadPartitions(sql);
+      for (const [id, { partition }] of journal.pending) partitions.set(id, partition);
+      return { tables, journal, partitions };
     };
-  };
-  const get = select('where key = ?');
-  const first = select('order by key limit ?');
-  const after = select('where key > ? order by key limit ?');
-  const tombstones = select('where hash >= ? and hash < ? and live = 0 order by hash');
-  const set = sql.prepare(`
-    insert into replab_version values (?, ?, ?, ?, ?)
-    on conflict do update set digest = excluded.digest, live = excluded.live, text = excluded.text`);
-  const remove = sql.prepare('delete from replab_version where key = ?');
-  const removeRange = sql.prepare('delete from replab_version where hash >= ? and hash < ?');
-  // The halves of the digests are added separately, because a sum of 32,768 whole ones could overflow.
-  const digests = sql.prepare(`
-    select (hash - :start) / :step as part,
-      (((sum(digest >> 24) & 0xffffff) << 24) + sum(digest & 0xffffff)) & 0xffffffffffff as total
-    from replab_version where hash >= :start and hash < :start + :width group by part order by part`);
-  return {
-    get: (key) => get(key)[0] ?? null,
-    set: ({ key, live, text }, { hash, digest }) => void set.run(key, hash, digest, live ? 1 : 0, text),
-    remove: (key) => void remove.run(key),
-    removeRange: ({ from, width }) => void removeRange.run(from, from + width),
-    page: (from, limit) => (from === null ? first(limit) : after(from, limit)),
-    withHash: select('where hash = ?'),
-    tombstones: ({ from, width }) => tombstones(from, from + width),
-    digests({ from, width }, step) {
-      reading();
-      // SQLite gets a JavaScript number as a real, and would not round the division.
-      const parts = digests.all({ start: BigInt(from), width: BigInt(width), step: BigInt(step) });
-      return parts.map(({ part, total }) => [Number(part), Number(total)]);
-    },
-  };
+  }
+
+  /** Call it right before the commit. */
+  save(): void {
+    this.#loaded?.journal.save();
+  }
+
+  /** Forgets all that is in memory. */
+  reload(): void {
+    this.#loaded = this.#sortedKeys = null;
+  }
+
+  partition(id: number): VersionPartition {
+    return this.#parts.partitions.get(id) ?? emptyPartition;
+  }
+
+  usedPartitions(): readonly number[] {
+    return [...this.#parts.partitions.keys()];
+  }
+
+  setPartition(id: number, partition: VersionPartition): void {
+    this.#parts.partitions.set(id, partition);
+    this.#parts.journal.setPartition(id, partition);
+  }
+
+  get(key: string): VersionRow | null {
+    return this.#findPending(key) ?? this.#parts.tables.get(key);
+  }
+
+  set(row: VersionRow, hashes: RowHashes): void {
+    this.#sortedKeys = null;
+    this.#parts.journal.set(withHashes(row, hashes));
+  }
+
+  remove(key: string): void {
+    this.#parts.journal.move(partitionOfHash(hash48(key)));
+    this.#parts.tables.remove(key);
+  }
+
+  removeRange(range: HashRange): void {
+    for (const id of partitionsIn(range)) this.#parts.journal.move(id);
+    this.#parts.tables.removeRange(range);
+  }
+
+  page(after: string | null, limit: number): readonly VersionRow[] {
+    const { tables, journal } = this.#parts;
+    this.#sortedKeys ??= [...journal.pending.values()]
+      .flatMap(({ rows }) => [...rows.keys()])
+      .toSorted(compareText);
+    const keys = this.#sortedKeys;
+    const newer: PendingRow[] = [];
+    const first = after === null ? 0 : findBoundary(keys, (key) => compareText(key, after) <= 0);
+    for (let i = first; i < keys.length && newer.length < limit; i += 1) {
+      const row = this.#findPending(keys[i]!);
+      if (row !== undefined) newer.push(row);
+    }
+    return overlay(tables.page(after, limit), newer)
+      .toSorted((a, b) => compareText(a.key, b.key))
+      .slice(0, limit);
+  }
+
+  withHash(hash: Hash48): readonly VersionRow[] {
+    return overlay(this.#parts.tables.withHash(hash), this.#listPending({ from: hash, width: 1 }));
+  }
+
+  tombstones(range: HashRange): readonly VersionRow[] {
+    return overlay(this.#parts.tables.tombstones(range), this.#listPending(range))
+      .filter(({ live }) => !live)
+      .toSorted((a, b) => hash48(a.key) - hash48(b.key));
+  }
+
+  digests(range: HashRange, step: number): readonly PartDigest[] {
+    const { tables } = this.#parts;
+    const sums = new Map(tables.digests(range, step));
+    for (const { key, hash, digest } of this.#listPending(range)) {
+      const part = Math.floor((hash - range.from) / step);
+      const old = tables.get(key);
+      const change = old === null ? digest : subtractHash(digest, hashesOfRow(old).digest);
+      sums.set(part, addHash(sums.get(part) ?? 0, change));
+    }
+    return [...sums].toSorted(([a], [b]) => a - b);
+  }
+
+  get #parts(): Loaded {
+    return (this.#loaded ??= this.#load());
+  }
+
+  #findPending(key: string): PendingRow | undefined {
+    return this.#parts.journal.pending.get(partitionOfHash(hash48(key)))?.rows.get(key);
+  }
+
+  #listPending(range: HashRange): readonly PendingRow[] {
+    const { pending } = this.#parts.journal;
+    const isWithin = ({ hash }: PendingRow): boolean => hash >= range.from && hash < range.from + range.width;
+    return partitionsIn(range).flatMap((id) => [...(pending.get(id)?.rows.values() ?? [])].filter(isWithin));
+  }
 }
 
-export function loadPartitions(sql: DatabaseSync): Map<number, VersionPartition> {
-  const rows = sql.prepare('select * from replab_partition').all();
-  return new Map(
-    (rows as unknown as readonly (VersionPartition & { readonly id: number })[]).map(
-      ({ id, ...partition }) => [id, partition],
-    ),
-  );
+function partitionsIn({ from, width }: HashRange): readonly number[] {
+  const first = partitionOfHash(from);
+  return Array.from({ length: partitionOfHash(from + width - 1) - first + 1 }, (_, i) => first + i);
 }
 
-export function versionOf(row: unknown): VersionRow {
-  const { key, live, text } = row as Omit<VersionRow, 'live'> & { readonly live: number };
-  return { key, text, live: live === 1 };
+function overlay(stored: readonly VersionRow[], newer: readonly PendingRow[]): readonly VersionRow[] {
+  if (newer.length === 0) return stored;
+  const rows = new Map(stored.map((row) => [row.key, row]));
+  for (const { key, text, live } of newer) rows.set(key, { key, text, live });
+  return [...rows.values()];
 }

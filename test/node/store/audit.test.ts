@@ -28,6 +28,10 @@ const changes: readonly (readonly [change: string, says: RegExp])[] = [
   ["update replab_version set hash = 6 where key = 'k7'", /versions of partition \d+ are not/],
   ["update replab_version set digest = 1 where key = 'k7'", /versions of partition \d+ are not/],
   ['update replab_partition set digest = digest + 1', /versions of partition \d+ are not/],
+  [
+    `update replab_version_journal set changes = replace(changes, '"v"', '"w"')`,
+    /versions of partition \d+ are not/,
+  ],
 ];
 
 test('an audit finds what another program has changed, and nothing while only the node writes', () => {
@@ -39,6 +43,8 @@ test('an audit finds what another program has changed, and nothing while only th
       store.versions.set({ key: `k${i}`, text: 'v', live: true });
     });
   }
+  // A large row goes to the tables at once.
+  turn(store, () => store.versions.set({ key: 'k7', text: 'v'.repeat(5000), live: true }));
   const version = store.fileVersion();
   const meanwhile = store.audit();
   meanwhile.next();
@@ -51,7 +57,15 @@ test('an audit finds what another program has changed, and nothing while only th
   const other = new DatabaseSync(file);
   for (const [change, says] of changes) {
     const before = store.fileVersion();
-    const backup = ['kv', 'replab_head', 'replab_log', 'replab_dedupe', 'replab_version', 'replab_partition'];
+    const backup = [
+      'kv',
+      'replab_head',
+      'replab_log',
+      'replab_dedupe',
+      'replab_version',
+      'replab_partition',
+      'replab_version_journal',
+    ];
     for (const table of backup) other.exec(`create temp table old_${table} as select * from ${table}`);
     other.exec(change);
     expect(store.fileVersion(), change).not.toBe(before);

@@ -1,0 +1,81 @@
+import type { DatabaseSync } from 'node:sqlite';
+import type { RowHashes } from '../../replication/store-medium.ts';
+import { hashesOfRow } from '../../replication/versions-core.ts';
+import type { VersionPartition, VersionRow } from '../../replication/versions.ts';
+import { corruptStore } from './store-error.ts';
+
+export const versionJournalSchema =
+  'create table replab_version_journal (id integer primary key, changes text not null)';
+
+export type PendingRow = VersionRow & RowHashes;
+
+/** The changes of one partition that are in the journal, and not yet in the tables. */
+export interface PendingPartition {
+  /** The oldest record that has some of them. */
+  readonly since: number;
+  partition: VersionPartition;
+  readonly rows: Map<string, PendingRow>;
+}
+
+/** By partition, the oldest first. */
+export type PendingVersions = Map<number, PendingPartition>;
+
+export type RecordedRow = readonly [key: string, live: boolean, text: string];
+
+/** One turn. Earlier records no longer count for the partitions that it has moved to the tables. */
+export type VersionRecord = readonly [
+  moved: readonly number[],
+  changed: readonly (readonly [
+    id: number,
+    digest: number,
+    rows: number,
+    live: number,
+    clock: string | null,
+    written: readonly RecordedRow[],
+  ])[],
+];
+
+/** Fills `pending`, and yields the id of each record. `schema` is the name of `file` in the connection. */
+export function* replayVersionRecords(
+  sql: DatabaseSync,
+  file: string,
+  pending: PendingVersions,
+  schema = 'main',
+): Generator<number> {
+  const records = sql.prepare(`select id, changes from ${schema}.replab_version_journal order by id`);
+  for (const { id, changes } of records.iterate()) {
+    try {
+      replayRecord(pending, Number(id), JSON.parse(String(changes)) as VersionRecord);
+    } catch {
+      throw corruptStore(file, 'its journal of versions cannot be read');
+    }
+    yield Number(id);
+  }
+}
+
+function replayRecord(pending: PendingVersions, since: number, [moved, changed]: VersionRecord): void {
+  for (const id of moved) pending.delete(id);
+  for (const [id, digest, rows, live, clock, written] of changed) {
+    const part = notePending(pending, id, { digest, rows, live, clock }, since);
+    for (const [key, isLive, text] of written) {
+      const row = { key, text, live: isLive };
+      part.rows.set(key, withHashes(row, hashesOfRow(row)));
+    }
+  }
+}
+
+export function notePending(
+  pending: PendingVersions,
+  id: number,
+  partition: VersionPartition,
+  since: number,
+): PendingPartition {
+  let part = pending.get(id);
+  if (part === undefined) pending.set(id, (part = { since, partition, rows: new Map() }));
+  else part.partition = partition;
+  return part;
+}
+
+export function withHashes({ key, text, live }: VersionRow, { hash, digest }: RowHashes): PendingRow {
+  return { key, text, live, hash, digest };
+}
