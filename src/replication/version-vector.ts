@@ -11,23 +11,30 @@ export interface Dot {
 export type VersionVector = readonly (readonly [actor: ActorId, counter: number])[];
 
 export function counterIn(clock: VersionVector, actor: ActorId): number {
-  return clock.find(([one]) => one === actor)?.[1] ?? 0;
+  for (const entry of clock) if (entry[0] === actor) return entry[1];
+  return 0;
 }
 
 export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
-  return clock.some(([one, highest]) => one === actor && highest >= counter);
+  return clock.some((entry) => entry[0] === actor && entry[1] >= counter);
 }
 
 export function joinClocks(a: VersionVector, b: VersionVector): VersionVector {
-  if (b.length === 0) return a;
-  const joined = new Map(a);
-  for (const [actor, counter] of b) joined.set(actor, Math.max(counter, joined.get(actor) ?? 0));
-  return [...joined].toSorted(([one], [other]) => one - other);
+  if (includesClock(a, b)) return a;
+  if (includesClock(b, a)) return b;
+  const joined: VersionVector[number][] = [];
+  let next = 0;
+  for (const entry of a) {
+    while (next < b.length && b[next]![0] < entry[0]) joined.push(b[next++]!);
+    const other = b[next]?.[0] === entry[0] ? b[next++]! : entry;
+    joined.push(other[1] > entry[1] ? other : entry);
+  }
+  return next < b.length ? joined.concat(b.slice(next)) : joined;
 }
 
 /** True if `clock` covers everything that `other` covers. */
 export function includesClock(clock: VersionVector, other: VersionVector): boolean {
-  return other.every(([actor, counter]) => covers(clock, { actor, counter }));
+  return other.every((entry) => covers(clock, { actor: entry[0], counter: entry[1] }));
 }
 
 export function positionOfDot({ actor, counter }: Dot): Position {
