@@ -42,13 +42,19 @@ export class QuietWorld {
   }
 
   ask(node: NodeId, op: Op, parts: Omit<Request, 'op'> = {}): Outcome {
+    return this.askAtOnce(node, [{ op, ...parts }])[0]!;
+  }
+
+  /** Up to 64 requests share a turn. */
+  askAtOnce(node: NodeId, requests: readonly Request[]): readonly (Outcome | null)[] {
     const answers: (Outcome | null)[] = [];
-    this.world.node(node).request(
-      this.world.expectReply(node, (one) => answers.push(one)),
-      { op, ...parts },
-    );
-    this.world.run(this.world.clock.now + 10_000, () => answers.length > 0);
-    return answers[0]!;
+    for (const request of requests)
+      this.world.node(node).request(
+        this.world.expectReply(node, (one) => answers.push(one)),
+        request,
+      );
+    this.world.run(this.world.clock.now + 10_000, () => answers.length === requests.length);
+    return answers;
   }
 
   put(node: NodeId, key: string, value: string): Outcome {

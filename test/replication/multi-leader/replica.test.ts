@@ -141,6 +141,42 @@ test('M12: a state that needs several messages and entries reaches the followers
   expect(cluster.status('n2').totals).toMatchObject({ keys: 13, digest: cluster.status('n3').totals.digest });
 });
 
+test('M13: the writes of a turn share an entry, and each request sees the earlier ones', () => {
+  const cluster = new QuietWorld('eu:n1,n2/us:n3');
+  const before = cluster.status('n1').applied.index;
+  const increment = { op: { kind: 'incr', key: 'n', by: '1' }, client: 'ann', seq: 1 } as const;
+  const answers = cluster.askAtOnce('n1', [
+    increment,
+    increment,
+    { op: { kind: 'put', key: 'x', value: 'v' } },
+    { op: { kind: 'get', key: 'x' } },
+    { op: { kind: 'del', keys: ['x'] } },
+    { op: { kind: 'size' } },
+  ]);
+  const results = [
+    { value: '1' },
+    { value: '1' },
+    { kind: 'written' },
+    { value: 'v' },
+    { count: 1 },
+    { count: 1 },
+  ];
+  expect(answers).toMatchObject(results.map((result) => ({ result })));
+  cluster.pass();
+  expect(cluster.status('n2').applied.index).toBe(before + 1);
+  for (const id of cluster.world.ids)
+    expect([cluster.get(id, 'n'), cluster.get(id, 'x')]).toEqual(['1', null]);
+});
+
+test('M13: small changes of large rows do not share an entry, which could outgrow a message', () => {
+  const cluster = new QuietWorld('eu:n1,n2');
+  const keys = ['a', 'b', 'c'];
+  for (const key of keys) cluster.put('n1', key, 'v'.repeat(100_000));
+  const before = cluster.status('n1').applied.index;
+  cluster.ask('n1', { kind: 'del', keys });
+  expect(cluster.status('n1').applied.index).toBe(before + keys.length);
+});
+
 test('a region recognises a repeated write, also after a promotion', () => {
   const cluster = new QuietWorld('eu:n1,n2');
   const increment = (node: NodeId) =>
