@@ -3,6 +3,14 @@
  * returned for `text`. Each field has one colon outside of strings, so counting is enough.
  */
 export function hasRepeatedField(text: string, value: unknown): boolean {
+  const fields = countFields(value);
+  // Most texts have no colon in a string, and `indexOf` is much faster than the loop below.
+  let colons = 0;
+  for (let at = text.indexOf(':'); at >= 0; at = text.indexOf(':', at + 1)) colons += 1;
+  return colons > fields && countColonsOutsideStrings(text) > fields;
+}
+
+function countColonsOutsideStrings(text: string): number {
   let colons = 0;
   let isInString = false;
   for (let at = 0; at < text.length; at += 1) {
@@ -11,7 +19,7 @@ export function hasRepeatedField(text: string, value: unknown): boolean {
     else if (isInString) at += char === '\\' ? 1 : 0;
     else if (char === ':') colons += 1;
   }
-  return colons > countFields(value);
+  return colons;
 }
 
 function countFields(value: unknown): number {

@@ -1,16 +1,15 @@
 import type { Form } from './edn.ts';
 import { HistoryMistake } from './mistake.ts';
-import type { HistoryEvent, OperationOutcome } from './operation.ts';
+import type { HistoryEvent } from './operation.ts';
 import { isList, printValue, type Value } from './value.ts';
 
 type Fields = { readonly [name: string]: Value };
 
-/** Converts operation maps to events. `keyed`: their values were `[key value]` tuples of jepsen.independent. */
-export function eventsOf(forms: readonly Form[]): {
+/** Splits the values of events if they are `[key value]` tuples of jepsen.independent (`keyed`). */
+export function splitKeys(events: readonly HistoryEvent[]): {
   readonly events: readonly HistoryEvent[];
   readonly keyed: boolean;
 } {
-  const events = forms.map(eventOf);
   const keyed = isKeyed(events);
   return { events: keyed ? events.map(withKeyApart) : events, keyed };
 }
@@ -19,9 +18,10 @@ export function isFields(value: Value): value is Fields {
   return value !== null && typeof value === 'object' && !isList(value);
 }
 
-const types: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
+const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
-function eventOf({ value: form, line }: Form): HistoryEvent {
+/** Converts an operation map. Throws HistoryMistake. */
+export function eventOf({ value: form, line }: Form): HistoryEvent {
   if (!isFields(form)) {
     throw new HistoryMistake(
       line,
@@ -29,8 +29,9 @@ function eventOf({ value: form, line }: Form): HistoryEvent {
     );
   }
   const { process, key, value = null, time, node, session, at } = form;
-  const type = typeof form['type'] === 'string' ? form['type'].toLowerCase() : '';
-  if (!types.includes(type)) {
+  const typeText = typeof form['type'] === 'string' ? form['type'].toLowerCase() : '';
+  const type = types.find((one) => one === typeText);
+  if (type === undefined) {
     throw new HistoryMistake(line, `type is ${shortText(form['type'])}; expected invoke, ok, fail or info`);
   }
   const isClient = typeof process === 'number';
@@ -41,7 +42,7 @@ function eventOf({ value: form, line }: Form): HistoryEvent {
     throw new HistoryMistake(line, `process is ${process}; expected a whole number`);
   }
   return {
-    type: type as 'invoke' | OperationOutcome,
+    type,
     process: isClient ? process : null,
     f: isClient ? fOf(form, line) : '',
     key: nameIn(key),
@@ -74,6 +75,7 @@ function fOf({ f, value }: Fields, line: number): string {
 
 /** `ReadAll`, `READ_ALL` and `read-all` are one name. */
 export function canonicalName(f: string): string {
+  if (/^[a-z]+$/.test(f)) return f;
   const words = f.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '-');
   return words.toLowerCase().replaceAll('_', '-');
 }
@@ -91,14 +93,16 @@ function isTransaction(value: Value): boolean {
  * and a read is invoked with `[key nil]`; without keys, it is invoked with nil.
  */
 function isKeyed(events: readonly HistoryEvent[]): boolean {
-  const clients = events.filter(({ process }) => process !== null);
   const pair = ({ f, key, value }: HistoryEvent): boolean => {
     if (key !== null || !isList(value) || value.length !== 2) return false;
     return f !== 'txn' || (!isList(value[0]!) && isTransaction(value[1]!));
   };
   const tells = ({ type, f, value }: HistoryEvent): boolean =>
     type === 'invoke' && (f === 'txn' || (isList(value) && value[1] === null));
-  return clients.some(tells) && clients.every(pair);
+  return (
+    events.every((one) => one.process === null || pair(one)) &&
+    events.some((one) => one.process !== null && tells(one))
+  );
 }
 
 function withKeyApart(event: HistoryEvent): HistoryEvent {

@@ -14,13 +14,12 @@ export function logLine({ node, shard, log }: LogRecord): object {
 
 /**
  * Reads the records of logs, the newest of each node and shard. A record with an operation after it is ignored,
- * because no log contained that operation yet.
+ * because no log contained that operation yet. `lastLine`: the last line of a client.
  */
-export function logsIn(forms: readonly Form[]): readonly LogRecord[] {
-  const last = forms.findLast(({ value }) => isFields(value) && typeof value['process'] === 'number');
+export function logsIn(forms: readonly Form[], lastLine: number): readonly LogRecord[] {
   const records = new Map<string, LogRecord>();
   for (const { value, line } of forms) {
-    if (!isFields(value) || value['process'] !== recorder || line < (last?.line ?? 0)) continue;
+    if (!isFields(value) || value['process'] !== recorder || line < lastLine) continue;
     const record = recordIn(value['node'], value['value']);
     if (record === null) {
       const shown = shortText(value['value']);

@@ -52,7 +52,7 @@ export interface Operation {
   /** True for the reads of every node that are made at the end, when the cluster is quiet again. */
   readonly final: boolean;
   /** The position of an acknowledged write in the replication log: `1@n1/12`, or `1=1@n2/4` in shard 1. */
-  readonly at?: string;
+  readonly at?: string | undefined;
   /** The line of the invocation. */
   readonly line: number;
 }

@@ -69,7 +69,7 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
     endMs: completion === undefined || outcome === 'info' ? null : completion.event.atMs,
     node: completion?.event.node ?? invoked.node,
     final: invoked.final || (completion?.event.final ?? false),
-    ...(outcome === 'ok' && completion!.event.at !== null ? { at: completion!.event.at } : {}),
+    at: outcome === 'ok' ? (completion!.event.at ?? undefined) : undefined,
     line: invoked.line,
   };
 }

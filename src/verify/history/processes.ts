@@ -3,16 +3,19 @@ import { canonicalName, isFields } from './events.ts';
 import { isClientAction } from './steps.ts';
 
 /**
- * Gives each client whose process is a text a number, and its name as the session. A process that keeps its text is
- * no client: it never does what clients do, and it only has lines of the type `info` or is called nemesis.
+ * Returns a function that gives a client whose process is a text a number, and its name as the session. It returns null
+ * for a process that is no client: it never does what clients do, and it only has lines of the type `info` or is called
+ * nemesis. `used`: the numbers of the other clients.
  */
-export function numberProcesses(forms: readonly Form[]): readonly Form[] {
+export function numberProcesses(
+  forms: Iterable<Form>,
+  used: ReadonlySet<number>,
+): (form: Form) => Form | null {
   const clients = new Set<string>();
-  const taken = new Set<number>();
+  const taken = new Set(used);
   for (const { value } of forms) {
     if (!isFields(value)) continue;
     const { process, type, f } = value;
-    if (typeof process === 'number') taken.add(process);
     if (typeof process !== 'string' || clients.has(process)) continue;
     const isInfo = typeof type === 'string' && type.toLowerCase() === 'info';
     const actsAsClient = typeof f === 'string' ? isClientAction(canonicalName(f)) : !isInfo;
@@ -20,7 +23,6 @@ export function numberProcesses(forms: readonly Form[]): readonly Form[] {
     if (/nemesis/i.test(process) ? actsAsClient && !isInfo && f !== 'add' : actsAsClient || !isInfo)
       clients.add(process);
   }
-  if (clients.size === 0) return forms;
   const numbers = new Map(
     [...clients].filter((name) => /^(0|[1-9]\d{0,14})$/.test(name)).map((name) => [name, Number(name)]),
   );
@@ -32,12 +34,11 @@ export function numberProcesses(forms: readonly Form[]): readonly Form[] {
     taken.add(next);
     numbers.set(name, next);
   }
-  return forms.map((form) => {
-    const { value, line } = form;
-    if (!isFields(value) || typeof value['process'] !== 'string') return form;
+  return ({ value, line }) => {
+    if (!isFields(value) || typeof value['process'] !== 'string') return null;
     const process = numbers.get(value['process']);
     return process === undefined
-      ? form
+      ? null
       : { line, value: { ...value, process, session: value['session'] ?? value['process'] } };
-  });
+  };
 }

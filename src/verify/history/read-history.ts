@@ -2,11 +2,11 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { hasRepeatedField } from '../../lib/repeated-fields.ts';
 import { type Form, readEdn } from './edn.ts';
-import { eventsOf, isFields, shortText } from './events.ts';
+import { eventOf, isFields, shortText, splitKeys } from './events.ts';
 import { isJepsenLog, readJepsenLog } from './jepsen-log.ts';
 import { logsIn } from './logs.ts';
 import { HistoryMistake, nestedTooDeep } from './mistake.ts';
-import type { Header, History, Operation } from './operation.ts';
+import type { Header, History, HistoryEvent, Operation } from './operation.ts';
 import { pair } from './pair.ts';
 import { numberProcesses } from './processes.ts';
 import { happenedIn, setupIn } from './setup.ts';
@@ -35,19 +35,17 @@ export function readHistory(whole: string, format: HistoryFormat = guessFormat(w
   const skipped = new SkipCounter();
   const text = blankComments(whole.replace(/^\uFEFF/, ''), skipped);
   const torn = format === 'ndjson' ? findTornLine(text) : '';
-  const forms = numberProcesses(formsOf(text.slice(0, text.length - torn.length), format, skipped));
-  const header = headerOf(forms[0]);
-  const lines = forms.filter(
-    ({ value }, i) => i > 0 || header === null || (isFields(value) && 'process' in value),
+  const { header, all, others } = sortForms(
+    formsOf(text.slice(0, text.length - torn.length), format, skipped),
   );
-  const { events, keyed } = eventsOf(lines);
-  for (const { value, line } of lines) {
+  const { events, keyed } = splitKeys(all);
+  for (const { value, line } of others) {
     const process = isFields(value) ? value['process'] : null;
-    const isRecord = header !== null && (process === 'log' || process === 'cluster');
-    if (typeof process === 'string' && !isRecord) skipped.add('fault', line);
+    if (header === null || (process !== 'log' && process !== 'cluster')) skipped.add('fault', line);
   }
-  const logs = header === null ? [] : logsIn(forms);
-  const happened = header === null ? undefined : happenedIn(forms);
+  const lastLine = events.findLast(({ process }) => process !== null)?.line ?? 0;
+  const logs = header === null ? [] : logsIn(others, lastLine);
+  const happened = header === null ? undefined : happenedIn(others);
   return {
     header: header ?? {},
     operations: withLastReads(pair(events)),
@@ -57,6 +55,40 @@ export function readHistory(whole: string, format: HistoryFormat = guessFormat(w
     ...(torn === '' ? {} : { torn: true, lacksOutcome: !/^\{"type":"(?:inv|info","process":\d)/.test(torn) }),
     ...(skipped.all.length === 0 ? {} : { skipped: skipped.all }),
   };
+}
+
+interface SortedForms {
+  readonly header: Header | null;
+  readonly all: readonly HistoryEvent[];
+  /** The forms of processes that are no clients. */
+  readonly others: readonly Form[];
+}
+
+/** Keeps a form only if its process has a name, because all forms together need more memory than the check. */
+function sortForms(forms: Iterable<Form>): SortedForms {
+  let header: Header | null | undefined;
+  const all: HistoryEvent[] = [];
+  /** By the index of its event. */
+  const named = new Map<number, Form>();
+  const numbers = new Set<number>();
+  for (const form of forms) {
+    if (header === undefined) {
+      header = headerOf(form);
+      if (header !== null && isFields(form.value) && !('process' in form.value)) continue;
+    }
+    const event = eventOf(form);
+    if (event.process === null) named.set(all.length, form);
+    else numbers.add(event.process);
+    all.push(event);
+  }
+  const asClient = numberProcesses(named.values(), numbers);
+  const others: Form[] = [];
+  for (const [index, form] of named) {
+    const client = asClient(form);
+    if (client === null) others.push(form);
+    else all[index] = eventOf(client);
+  }
+  return { header: header ?? null, all, others };
 }
 
 /** The start of a comment line. In EDN, `#` also begins a set, a discarded form, or the tag of a form. */
@@ -102,7 +134,7 @@ export function readHeader(text: string): Header | null {
   return headerOf(first);
 }
 
-function formsOf(text: string, format: HistoryFormat, skipped: SkipCounter): readonly Form[] {
+function formsOf(text: string, format: HistoryFormat, skipped: SkipCounter): Iterable<Form> {
   if (format === 'ndjson') return readNdjson(text, skipped);
   if (format === 'json') return readJsonArray(requireStart(text, '['), skipped);
   if (format === 'log') return readJepsenLog(text, skipped);
@@ -156,13 +188,14 @@ function namesIn(field: string, value: Value | undefined, line: number): readonl
 }
 
 /** Reads one document from each line, and skips blank lines and comments. */
-function readNdjson(text: string, skipped: SkipCounter): readonly Form[] {
-  const forms: Form[] = [];
-  text.split('\n').forEach((source, i) => {
-    if (comment.test(source)) skipped.add('comment', i + 1);
-    else if (source.trim() !== '') forms.push({ value: parse(source, i + 1, skipped), line: i + 1 });
-  });
-  return forms;
+function* readNdjson(text: string, skipped: SkipCounter): Generator<Form> {
+  for (let at = 0, line = 1; at < text.length; line += 1) {
+    const end = text.indexOf('\n', at);
+    const source = text.slice(at, end < 0 ? undefined : end);
+    at += source.length + 1;
+    if (comment.test(source)) skipped.add('comment', line);
+    else if (source.trim() !== '') yield { value: parse(source, line, skipped), line };
+  }
 }
 
 /** Reads the elements of an array, each with the line on which it begins. */
