@@ -201,3 +201,38 @@ export function registerTransactionHistory(operations: number, unknownPercent: n
     },
   });
 }
+
+/**
+ * Ten strings that are put, appended to and read, as in porcupine's key-value tests. Texts repeat, so each key needs a
+ * search. The last read of each key in `emptied` wrongly returns the empty string.
+ */
+export function stringHistory(operations: number, clients: number, emptied: readonly string[]): History {
+  const strings = new Map<string | null, string>();
+  const history = legalHistory({
+    seed: 6,
+    operations,
+    clients,
+    next(rng) {
+      const key = String(rng.below(10));
+      if (rng.chance(0.45)) return { f: 'read', key, input: null };
+      return {
+        f: rng.chance(0.1) ? 'put' : 'append',
+        key,
+        input: `x ${rng.below(clients)} ${rng.below(10)} y`,
+      };
+    },
+    apply({ f, key, input }) {
+      const before = strings.get(key) ?? '';
+      if (f === 'read') return before;
+      strings.set(key, (f === 'put' ? '' : before) + (input as string));
+      return input;
+    },
+  });
+  const wrong = new Set(
+    emptied.map((one) => history.operations.findLast(({ f, key }) => f === 'read' && key === one)),
+  );
+  return {
+    ...history,
+    operations: history.operations.map((one) => (wrong.has(one) ? { ...one, output: '' } : one)),
+  };
+}

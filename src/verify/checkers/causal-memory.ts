@@ -1,7 +1,7 @@
-import { addConflicts, checkCausality, findBadPattern } from './causality.ts';
+import { addConflicts, checkCausality, findPatternIn } from './causality.ts';
 import { chainsOf } from './chains.ts';
 import { unknown, timeIsUp, violated, type Checker, type Finding, type OutOfTime } from './checker.ts';
-import { HappensBefore } from './happens-before.ts';
+import { HappensBefore, type ReadFrom } from './happens-before.ts';
 import type { Subject } from './subject.ts';
 import { describeOperation } from './words.ts';
 
@@ -18,23 +18,24 @@ export const causalMemory: Checker = {
 };
 
 function checkUnique(subject: Subject, outOfTime: OutOfTime): Finding {
-  const found = findBadPattern(subject, false, outOfTime);
+  const order = HappensBefore.of(chainsOf(subject), subject);
+  if ('verdict' in order) return order;
+  const found = findPatternIn(order, false, outOfTime);
   if (found.verdict !== 'valid') return found;
-  const chains = chainsOf(subject);
-  const readers = new Set(
-    chains.nodes.filter(({ step }) => step.kind === 'read').map(({ operation }) => operation.session),
-  );
-  for (const session of readers) {
-    const order = HappensBefore.of(chains, subject);
-    const broken = 'verdict' in order ? order : checkSession(order, session, outOfTime);
+  for (const reads of Map.groupBy(order.reads, ({ reader }) => reader.operation.session).values()) {
+    order.removeAdded();
+    const broken = checkSession(order, reads, outOfTime);
     if (broken !== null) return broken;
   }
   return found;
 }
 
 /** Adds the order that the reads of one session imply until nothing is new. Looks for CyclicHB and WriteHBInitRead. */
-function checkSession(order: HappensBefore, session: string, outOfTime: OutOfTime): Finding | null {
-  const reads = order.reads.filter(({ reader }) => reader.operation.session === session);
+function checkSession(
+  order: HappensBefore,
+  reads: readonly ReadFrom[],
+  outOfTime: OutOfTime,
+): Finding | null {
   do {
     const ended = outOfTime() ? unknown(timeIsUp) : order.settle('CyclicHB');
     if (ended !== null) return ended;

@@ -2,6 +2,7 @@ import { checkCollectionCausality } from './causal-collections.ts';
 import { chainsOf } from './chains.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { HappensBefore, type ReadFrom } from './happens-before.ts';
+import { checkWithoutSearch } from './linearizable.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
 import { checkRenamed } from './renaming.ts';
 import type { Subject } from './subject.ts';
@@ -13,6 +14,9 @@ export function checkCausality(
   check: (unique: Subject) => Finding,
   outOfTime: OutOfTime,
 ): Finding {
+  // A linearizable history keeps every causal claim, and that is much quicker to see.
+  const strong = checkWithoutSearch(subject);
+  if ('verdict' in strong && strong.verdict === 'valid') return strong;
   return findUnwrittenRead(subject) ?? checkRenamed(subject, check, outOfTime);
 }
 
@@ -25,7 +29,11 @@ export function checkCausality(
 export function findBadPattern(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
   if (isCollection(subject.kind)) return checkCollectionCausality(subject, converge, outOfTime);
   const order = HappensBefore.of(chainsOf(subject), subject);
-  if ('verdict' in order) return order;
+  return 'verdict' in order ? order : findPatternIn(order, converge, outOfTime);
+}
+
+/** The same for an order that is given. */
+export function findPatternIn(order: HappensBefore, converge: boolean, outOfTime: OutOfTime): Finding {
   const cyclic = order.settle('CyclicCO');
   if (cyclic !== null) return cyclic;
   let seen = 0;
@@ -71,7 +79,7 @@ export function addConflicts(order: HappensBefore, { reader, writer }: ReadFrom)
   if (writer === null) return false;
   let isNew = false;
   for (const other of order.writesBefore(reader.step.key, reader)) {
-    if (other === writer) continue;
+    if (other === writer || order.isBefore(other, writer)) continue;
     const added = order.add(
       other,
       writer,

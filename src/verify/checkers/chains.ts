@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { byKey, type Subject, type TakenStep } from './subject.ts';
 import { entry } from './walk.ts';
-import { withoutUnseen } from './unseen.ts';
+import { isUnknown, withoutUnseen } from './unseen.ts';
 
 /** An operation, with its index in the order of its session. */
 export interface ChainNode extends TakenStep {
@@ -27,9 +27,9 @@ export interface Chains {
 export function chainsOf(subject: Subject): Chains {
   const seen = new Set(
     [...byKey(subject).values()].flatMap((taken) =>
-      withoutUnseen(taken, subject.kind, ({ operation }) => operation.outcome !== 'ok').map(
-        ({ operation }) => operation,
-      ),
+      withoutUnseen(taken, subject.kind, isUnknown)
+        .filter(isUnknown)
+        .map(({ operation }) => operation),
     ),
   );
   const nodes: ChainNode[] = [];
@@ -39,13 +39,11 @@ export function chainsOf(subject: Subject): Chains {
   const sessions = new Map<string, Map<number, ChainNode[]>>();
   for (const operation of subject.operations) {
     const [step] = subject.steps[operation.id]!;
-    if (step === undefined || !seen.has(operation)) continue;
+    if (step === undefined || (operation.outcome !== 'ok' && !seen.has(operation))) continue;
     const at = entry(open, operation.process, () => ({ chain: null, after: null }));
     const processes = entry(sessions, operation.session, () => new Map<number, ChainNode[]>());
-    const after = [
-      ...(at.chain === null && at.after !== null ? [at.after] : []),
-      ...lastOfOtherProcesses(processes, operation),
-    ];
+    const others = lastOfOtherProcesses(processes, operation);
+    const after = at.chain === null && at.after !== null ? [at.after, ...others] : others;
     if (at.chain === null) at.chain = chains.push([]) - 1;
     const chain = chains[at.chain]!;
     const node = { operation, step, node: nodes.length, chain: at.chain, index: chain.length, after };
@@ -60,11 +58,14 @@ export function chainsOf(subject: Subject): Chains {
   return { nodes, chains };
 }
 
+const none: readonly number[] = [];
+
 /** For each other process of the session, its last operation that had ended before. */
 function lastOfOtherProcesses(
   processes: ReadonlyMap<number, readonly ChainNode[]>,
   operation: Operation,
 ): readonly number[] {
+  if (processes.size === 1 && processes.has(operation.process)) return none;
   return [...processes].flatMap(([process, done]) => {
     if (process === operation.process) return [];
     const last = done.findLast((one) => one.operation.end < operation.start);

@@ -10,8 +10,7 @@ import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
 import { HistoryMistake } from '../history/mistake.ts';
 import type { SkippedLines } from '../history/skipped.ts';
-import type { Header, Operation, OperationOutcome } from '../history/operation.ts';
-import { readHistory, type HistoryFormat } from '../history/read-history.ts';
+import type { Header, History, Operation, OperationOutcome } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import { writeElle } from '../history/write-elle.ts';
 import { readVisibility, type ReplicaVisibility } from '../history/replica-facts.ts';
@@ -19,8 +18,6 @@ import { readVisibility, type ReplicaVisibility } from '../history/replica-facts
 export interface CheckRequest {
   /** The name of the history in the report. */
   readonly file: string;
-  readonly text: string;
-  readonly format: HistoryFormat | null;
   readonly kind: SubjectKind | null;
   readonly initial: Value | undefined;
   /** Null: the claims that the header of the history names, or else all that fit it. */
@@ -95,16 +92,16 @@ export interface CheckReport {
 }
 
 /**
- * Reads a history and checks claims about it. Throws HistoryMistake. If the user named a claim and it is undecided, the
+ * Checks claims about a history. Throws HistoryMistake. If the user named a claim and it is undecided, the
  * verdict of the whole history cannot be `valid`. Otherwise undecided claims do not count, and neither do claims that
  * were not promised to a load. If nothing was promised to it, the history is valid if it violates no claim.
  */
 export function checkHistory(
+  history: History,
   request: CheckRequest,
   now: () => number,
   progress: (line: string) => void,
 ): { readonly report: CheckReport; readonly exported: string | null } {
-  const history = readHistory(request.text, request.format ?? undefined);
   requireKnownNames(history.header, request);
   const kind = request.kind ?? kinds.find((one) => one === history.header.model);
   const options = {
@@ -132,7 +129,11 @@ export function checkHistory(
     progress(`checking ${checker.name}`);
     const promise = promisedBy?.(checker.name) ?? null;
     const judged = promise?.inTheEnd === true ? inTheEnd(subject) : subject;
-    const claim = { ...claimOf(checker, promise, judged, request.budgetMs, now), keys };
+    const onViolated = (): void => {
+      if (!lacksStart)
+        progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
+    };
+    const claim = { ...claimOf(checker, promise, judged, request.budgetMs, now, onViolated), keys };
     if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
     return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
@@ -149,7 +150,7 @@ export function checkHistory(
     torn: history.torn ?? false,
     skipped: history.skipped ?? [],
     operations: outcomes,
-    keys: unjudged.length + new Set(subjects.flatMap(({ steps }) => steps.flat().map(({ key }) => key))).size,
+    keys: unjudged.length + countKeys(subjects),
     unjudged,
     heldAtFirst: held === undefined ? null : JSON.stringify(held),
     verdict:
@@ -159,6 +160,12 @@ export function checkHistory(
     claims,
   };
   return { report, exported };
+}
+
+function countKeys(subjects: readonly Subject[]): number {
+  const keys = new Set<string>();
+  for (const { steps } of subjects) for (const own of steps) for (const { key } of own) keys.add(key);
+  return keys.size;
 }
 
 const olderDataClaim = {
@@ -236,6 +243,7 @@ function claimOf(
   subject: Subject,
   budgetMs: number,
   now: () => number,
+  onViolated: () => void,
 ): Omit<CheckedClaim, 'keys'> {
   const begun = now();
   const isAllowed = promise?.state === 'allowed';
@@ -243,6 +251,12 @@ function claimOf(
     checker,
     subject,
     deadline(now, isAllowed ? Math.min(budgetMs, allowedMs) : budgetMs),
+    () => {
+      onViolated();
+      // The witness gets as much time as the verdict took.
+      const end = begun + 2 * (now() - begun);
+      return () => now() > end;
+    },
   );
   const reason = finding.verdict === 'unknown' ? finding.reason : null;
   const seen = finding.verdict === 'valid' ? finding.seen : null;

@@ -11,6 +11,8 @@ export interface Witness {
   /** Sentences that explain the contradiction. They name operations as the lanes do. */
   readonly why: readonly string[];
   readonly operations: readonly Operation[];
+  /** A search names all that it tried. This leaves out operations, which takes more searches than the verdict did. */
+  readonly shrink?: (outOfTime: OutOfTime) => Witness;
 }
 
 /** Counts, or milliseconds if the name says so; null: there was nothing to measure. */

@@ -35,6 +35,12 @@ export class Graph {
     return this.#kinds.length - 1;
   }
 
+  /** Removes all edges but the first ones. */
+  keepEdges(count: number): void {
+    this.#index = null;
+    for (const list of [this.#from, this.#to, this.#kinds]) list.length = count;
+  }
+
   get edges(): number {
     return this.#kinds.length;
   }
@@ -55,6 +61,26 @@ export class Graph {
 
   kind(edge: number): number {
     return this.#kinds[edge]!;
+  }
+
+  /** Visits each edge after all edges that lead to its start. False: a cycle kept it from some edges. */
+  walkInOrder(visit: (from: number, to: number) => void): boolean {
+    const { first, edges } = this.#indexed();
+    const open = new Int32Array(this.#size);
+    for (const to of this.#to) open[to]! += 1;
+    const ready: number[] = [];
+    for (let node = 0; node < this.#size; node += 1) if (open[node] === 0) ready.push(node);
+    let left = this.#size;
+    for (let node = ready.pop(); node !== undefined; node = ready.pop()) {
+      left -= 1;
+      for (let i = first[node]!; i < first[node + 1]!; i += 1) {
+        const to = this.#to[edges[i]!]!;
+        visit(node, to);
+        open[to]! -= 1;
+        if (open[to] === 0) ready.push(to);
+      }
+    }
+    return left === 0;
   }
 
   /**

@@ -44,7 +44,8 @@ export class HappensBefore {
   readonly #chains: Chains;
   readonly #graph: Graph;
   readonly #because: Because[] = [];
-  readonly #edges = new Set<string>();
+  /** The pairs that `add` got. They are the last edges of the graph. */
+  readonly #added = new Set<number>();
   /** By key and chain: the writes, in order. */
   readonly #writes = new Map<string, Map<number, ChainNode[]>>();
   #clock: Int32Array | null = null;
@@ -77,50 +78,44 @@ export class HappensBefore {
     for (const node of chains.nodes) {
       const before = chains.chains[node.chain]![node.index - 1];
       const all = before === undefined ? node.after : [before.node, ...node.after];
-      for (const one of all) this.add(chains.nodes[one]!, node, inSession);
+      for (const one of all) this.#addEdge(chains.nodes[one]!, node, inSession);
       if (node.step.kind !== 'read') {
         const ofKey = entry(this.#writes, node.step.key, () => new Map<number, ChainNode[]>());
         entry(ofKey, node.chain, () => []).push(node);
       }
     }
-    for (const { reader, writer } of reads) if (writer !== null) this.add(writer, reader, readFrom);
+    for (const { reader, writer } of reads) if (writer !== null) this.#addEdge(writer, reader, readFrom);
   }
 
-  /** Adds a pair. False: it was known. Queries use the pair only after `settle`. */
+  /** Adds a pair. False: it was added before. Queries use the pair only after `settle`. */
   add(from: ChainNode, to: ChainNode, because: Because): boolean {
-    const known = this.#edges.size;
-    if (this.#edges.add(`${from.node} ${to.node}`).size === known) return false;
-    this.#graph.addEdge(from.node, to.node, any);
-    this.#because.push(because);
+    const known = this.#added.size;
+    if (this.#added.add(from.node * this.#graph.size + to.node).size === known) return false;
+    this.#addEdge(from, to, because);
     return true;
+  }
+
+  /** Takes back all that `add` did. Queries need `settle` first. */
+  removeAdded(): void {
+    this.#because.length -= this.#added.size;
+    this.#graph.keepEdges(this.#because.length);
+    this.#added.clear();
   }
 
   /** Computes the order. Returns the contradiction if there is a cycle. */
   settle(anomaly: string): Finding | null {
-    const component = this.#graph.components(any);
-    const some = component.findIndex((one) => one >= 0);
-    if (some >= 0) return this.#cycle(component, some, anomaly);
-    const width = this.#chains.chains.length;
-    const clock = new Int32Array(this.#chains.nodes.length * width);
-    const open = new Int32Array(this.#chains.nodes.length);
-    for (let edge = 0; edge < this.#graph.edges; edge += 1) open[this.#graph.to(edge)]! += 1;
-    const ready = this.#chains.nodes.filter(({ node }) => open[node] === 0);
-    for (let node = ready.pop(); node !== undefined; node = ready.pop()) {
-      const from = node.node * width;
-      // Later operations count this one too.
-      for (const edge of this.#graph.edgesOf(node.node)) {
-        const next = this.#graph.to(edge);
-        for (let i = 0; i < width; i += 1) {
-          if (clock[from + i]! > clock[next * width + i]!) clock[next * width + i] = clock[from + i]!;
-        }
-        const own = next * width + node.chain;
-        if (clock[own]! < node.index + 1) clock[own] = node.index + 1;
-        open[next]! -= 1;
-        if (open[next] === 0) ready.push(this.#chains.nodes[next]!);
-      }
-    }
+    const { nodes, chains } = this.#chains;
+    const width = chains.length;
+    const clock = this.#clock?.fill(0) ?? new Int32Array(nodes.length * width);
     this.#clock = clock;
-    return null;
+    const isOrder = this.#graph.walkInOrder((from, to) => {
+      for (let i = 0; i < width; i += 1)
+        clock[to * width + i] = Math.max(clock[to * width + i]!, clock[from * width + i]!);
+      // Later operations count this one too.
+      const { chain, index } = nodes[from]!;
+      clock[to * width + chain] = Math.max(clock[to * width + chain]!, index + 1);
+    });
+    return isOrder ? null : this.#cycle(anomaly);
   }
 
   isBefore(a: ChainNode, b: ChainNode): boolean {
@@ -128,16 +123,25 @@ export class HappensBefore {
   }
 
   /** For each chain, the last write of the key that comes before `node`. */
-  *writesBefore(key: string, node: ChainNode): Generator<ChainNode> {
-    for (const { writes, count } of this.allWritesBefore(key, node)) if (count > 0) yield writes[count - 1]!;
+  writesBefore(key: string, node: ChainNode): readonly ChainNode[] {
+    const last: ChainNode[] = [];
+    for (const writes of this.#writes.get(key)?.values() ?? []) {
+      const count = this.#countBefore(writes, node);
+      if (count > 0) last.push(writes[count - 1]!);
+    }
+    return last;
   }
 
   /** For each chain: all its writes of the key, and how many of them come before `node`. */
   *allWritesBefore(key: string, node: ChainNode): Generator<{ writes: readonly ChainNode[]; count: number }> {
-    for (const [chain, writes] of this.#writes.get(key) ?? []) {
-      const known = this.#clock![node.node * this.#chains.chains.length + chain]!;
-      yield { writes, count: countBefore(writes.length, (i) => writes[i]!.index >= known) };
-    }
+    for (const writes of this.#writes.get(key)?.values() ?? [])
+      yield { writes, count: this.#countBefore(writes, node) };
+  }
+
+  /** `writes` are of one chain. */
+  #countBefore(writes: readonly ChainNode[], { node }: ChainNode): number {
+    const known = this.#clock![node * this.#chains.chains.length + writes[0]!.chain]!;
+    return countBefore(writes.length, (i) => writes[i]!.index >= known);
   }
 
   /** By chain: the number of its operations that come before `node`. */
@@ -170,7 +174,14 @@ export class HappensBefore {
     }
   }
 
-  #cycle(component: Int32Array, some: number, anomaly: string): Finding {
+  #addEdge(from: ChainNode, to: ChainNode, because: Because): void {
+    this.#graph.addEdge(from.node, to.node, any);
+    this.#because.push(because);
+  }
+
+  #cycle(anomaly: string): Finding {
+    const component = this.#graph.components(any);
+    const some = component.findIndex((one) => one >= 0);
     const path = this.#graph.path(some, some, any, component, () => false)!;
     const { why, operations } = this.#describePath(path, this.#chains.nodes[some]!);
     return violated(anomaly, [...why, 'so each of them would have to come before itself'], operations);

@@ -22,14 +22,23 @@ export function reasonNotApplicable(
 
 /**
  * Checks a claim. A history with too few observations to show a violation is `unknown`, and not `valid`. A violation
- * is shown by the fewest operations.
+ * is shown by the fewest operations. `onViolated` is called before the search for them, and returns a test of whether that
+ * search is late.
  */
-export function judgeHistory(checker: Checker, subject: Subject, outOfTime: OutOfTime): Finding {
+export function judgeHistory(
+  checker: Checker,
+  subject: Subject,
+  outOfTime: OutOfTime,
+  onViolated?: () => OutOfTime,
+): Finding {
   const reason = reasonNotApplicable(checker, subject);
   if (reason !== null) return unknown(reason);
   const finding = checker.check(subject, outOfTime);
   if (finding.verdict === 'violated') {
-    return { ...finding, witness: smallestWitness(checker, subject, finding.witness, outOfTime) };
+    return {
+      ...finding,
+      witness: smallestWitness(checker, subject, finding.witness, outOfTime, onViolated?.()),
+    };
   }
   const doubt = finding.verdict === 'valid' ? doubtSiblings(checker, subject, outOfTime) : null;
   if (doubt !== null) return doubt;

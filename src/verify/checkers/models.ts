@@ -1,3 +1,4 @@
+import { findBoundary } from '../../lib/sorted.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { isList, formatValue, type Value } from '../history/value.ts';
 import { stringIn } from './pieces.ts';
@@ -11,7 +12,12 @@ export interface KeyModel {
   initial(value: Value): ModelState;
   /** The state after the step, or null: it could not have had this outcome in this state. */
   step(state: ModelState, step: KeyStep): ModelState | null;
+  /** The model for these steps only, which has the one state `unread` for all that their reads cannot tell apart. */
+  narrow?(steps: readonly KeyStep[]): KeyModel;
 }
+
+/** The state of a string that no read begins with. Only a put leaves it. */
+export const unread = -Infinity;
 
 const register: KeyModel = {
   initial: formatValue,
@@ -58,6 +64,19 @@ const string: KeyModel = {
     const text = stringIn(value);
     if (kind === 'read') return text === state ? state : null;
     return kind === 'append' ? `${state}${text}` : text;
+  },
+  narrow(steps) {
+    const reads = steps.flatMap(({ kind, value }) => (kind === 'read' ? [stringIn(value)] : [])).toSorted();
+    const isRead = (text: string): boolean =>
+      reads[findBoundary(reads, (read) => read < text)]?.startsWith(text) === true;
+    return {
+      initial: stringIn,
+      step(state, step) {
+        if (state === unread && step.kind === 'append') return unread;
+        const next = string.step(state, step);
+        return step.kind === 'read' || isRead(next as string) ? next : unread;
+      },
+    };
   },
 };
 

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { isList, formatValue, valuesIn, type Value } from '../history/value.ts';
 import { violated, type Finding } from './checker.ts';
-import { byKey, elementsOf, type SubjectKind, type Subject } from './subject.ts';
+import { byKey, elementsOf, oncePerSubject, type SubjectKind, type Subject } from './subject.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 /**
@@ -10,7 +10,7 @@ import { keyIs, describeOperation } from './words.ts';
  * for every value that was read there is a write that happened or may have happened. Counters and strings are not
  * checked, because their reads show the result of several writes. Locks have no reads.
  */
-export function findUnwrittenRead(subject: Subject): Finding | null {
+export const findUnwrittenRead = oncePerSubject((subject): Finding | null => {
   const { kind, operations, steps, initial } = subject;
   if (kind === 'counter' || kind === 'string' || kind === 'lock') return null;
   const written = new Map<string, Set<string>>();
@@ -36,7 +36,7 @@ export function findUnwrittenRead(subject: Subject): Finding | null {
     }
   }
   return null;
-}
+});
 
 /**
  * The value that keys had before the history began, if it differs from the one that the history names. The first

@@ -3,7 +3,7 @@ import type { KeyStep } from '../history/steps.ts';
 import { formatValue, isList, printValue, type Value } from '../history/value.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
-import { elementsOf, withoutRead, type Subject } from './subject.ts';
+import { elementsOf, oncePerSubject, withoutRead, type Subject } from './subject.ts';
 import { entry } from './walk.ts';
 import { listed } from './words.ts';
 
@@ -128,7 +128,7 @@ interface Renamed {
 }
 
 /** Null: all values are unique. */
-function renameWrites(subject: Subject): Renamed | null {
+const renameWrites = oncePerSubject((subject): Renamed | null => {
   const { kind, operations, initial } = subject;
   const atFirst = isCollection(kind) ? (isList(initial) ? initial : []) : [initial];
   const initials = new Set(atFirst.map(formatValue));
@@ -168,7 +168,7 @@ function renameWrites(subject: Subject): Renamed | null {
     });
   }
   return { steps, open, size, added, sources };
-}
+});
 
 /** Each way in which a step can show the new names, the most likely one first. */
 function* renameRead(

@@ -1,6 +1,6 @@
 import { formatValue, type Value } from '../history/value.ts';
 import type { OutOfTime } from './checker.ts';
-import type { KeyModel, ModelState } from './models.ts';
+import { unread, type KeyModel, type ModelState } from './models.ts';
 import type { TakenStep } from './subject.ts';
 
 export type SearchResult = 'yes' | 'no' | 'out of time' | 'out of memory';
@@ -10,11 +10,12 @@ const memoryMax = 3_000_000;
 
 /**
  * Is there an order of these operations on one key that real time and the model allow? This is Wing and Gong's search
- * with Lowe's memory of configurations ("Testing for linearizability", 2017), and three shortcuts that lose no
+ * with Lowe's memory of configurations ("Testing for linearizability", 2017), and four shortcuts that lose no
  * answer:
  * - a read that fits the state is taken at once, because it changes nothing;
  * - of several unknown operations that do the same, only the earliest is tried: if there is an order with another
  *   one, there is one with the earliest;
+ * - all states that no read can show, now or after more appends, count as one, and no unknown operation leads there;
  * - the search ends when all `ok` operations are taken, because unknown operations need not have happened.
  */
 export function searchOrder(
@@ -23,7 +24,56 @@ export function searchOrder(
   initial: Value,
   outOfTime: OutOfTime,
 ): SearchResult {
-  return new Search(taken, model, model.initial(initial)).run(outOfTime);
+  const found = searchKeys([taken], model, initial, outOfTime);
+  return typeof found === 'string' ? found : 'no';
+}
+
+/** The operations of a key that has no order, and the first moment up to which they have none. */
+export interface DeadEnd {
+  readonly taken: readonly TakenStep[];
+  readonly moment: number;
+}
+
+/** A turn takes about a millisecond. */
+const turnSteps = 2000;
+
+/**
+ * Searches an order for each key, until one key has none. The searches take turns, so that a hard key cannot hide the
+ * violation of an easy one. If they need too much memory together, the largest begins again after the others.
+ */
+export function searchKeys(
+  keys: readonly (readonly TakenStep[])[],
+  model: KeyModel,
+  initial: Value,
+  outOfTime: OutOfTime,
+  mostRemembered = memoryMax,
+): DeadEnd | Exclude<SearchResult, 'no'> {
+  const running = new Set(keys.map((taken) => new Search(taken, model, model.initial(initial))));
+  const postponed: (readonly TakenStep[])[] = [];
+  let remembered = 0;
+  const end = (search: Search): void => {
+    running.delete(search);
+    remembered -= search.remembered;
+  };
+  let result: 'yes' | 'out of memory' = 'yes';
+  while (running.size > 0) {
+    for (const search of running) {
+      const before = search.remembered;
+      const answer = search.takeTurn(outOfTime);
+      remembered += search.remembered - before;
+      if (answer === 'no') return search.deadEnd;
+      if (answer === 'out of time') return answer;
+      if (answer === 'yes') end(search);
+      if (remembered <= mostRemembered) continue;
+      const largest = [...running].reduce((a, b) => (b.remembered > a.remembered ? b : a));
+      if (running.size === 1) result = 'out of memory';
+      else postponed.push(largest.deadEnd.taken);
+      end(largest);
+    }
+    const next = running.size === 0 ? postponed.shift() : undefined;
+    if (next !== undefined) running.add(new Search(next, model, model.initial(initial)));
+  }
+  return result;
 }
 
 interface Frame {
@@ -47,10 +97,14 @@ class Search {
   readonly #tail: number;
   #state: ModelState;
   #open = 0;
+  /** Where the next turn goes on. */
+  #paused: { readonly at: number; readonly minEnd: number };
+  /** The latest end of an operation that the search could not pass. */
+  #furthest = -1;
 
   constructor(taken: readonly TakenStep[], model: KeyModel, state: ModelState) {
     this.#taken = taken.toSorted((a, b) => a.operation.start - b.operation.start);
-    this.#model = model;
+    this.#model = model.narrow?.(taken.map(({ step }) => step)) ?? model;
     this.#state = state;
     const n = taken.length;
     this.#tail = n;
@@ -68,15 +122,27 @@ class Search {
         last.set(text, i);
       }
     });
+    this.#takeReads();
+    this.#paused = { at: this.#next[this.#tail]!, minEnd: Infinity };
   }
 
-  run(outOfTime: OutOfTime): SearchResult {
-    this.#takeReads();
-    let at = this.#next[this.#tail]!;
-    let minEnd = Infinity;
-    while (this.#open > 0) {
+  get remembered(): number {
+    return this.#seen.size;
+  }
+
+  get deadEnd(): DeadEnd {
+    return { taken: this.#taken, moment: this.#furthest };
+  }
+
+  /** Null: it needs another turn. */
+  takeTurn(outOfTime: OutOfTime): Exclude<SearchResult, 'out of memory'> | null {
+    let { at, minEnd } = this.#paused;
+    for (let steps = 0; this.#open > 0; steps += 1) {
       if (outOfTime()) return 'out of time';
-      if (this.#seen.size > memoryMax) return 'out of memory';
+      if (steps === turnSteps) {
+        this.#paused = { at, minEnd };
+        return null;
+      }
       const candidate = at === this.#tail ? undefined : this.#taken[at]!;
       if (candidate !== undefined && candidate.operation.start < minEnd) {
         minEnd = Math.min(minEnd, candidate.operation.end);
@@ -89,7 +155,7 @@ class Search {
           minEnd = Infinity;
           continue;
         }
-      }
+      } else this.#furthest = Math.max(this.#furthest, minEnd);
       const frame = this.#backtrack();
       if (frame === null) return 'no';
       at = this.#next[frame.index]!;
@@ -104,7 +170,7 @@ class Search {
     const twin = this.#twin[index]!;
     if (step.kind === 'read' || (twin >= 0 && this.#done[twin] === 0)) return false;
     const state = this.#model.step(this.#state, step);
-    if (state === null) return false;
+    if (state === null || (state === unread && operation.outcome !== 'ok')) return false;
     this.#stack.push({ index, state: this.#state, minEnd, forced: false });
     this.#state = state;
     this.#take(index, operation.outcome === 'ok');

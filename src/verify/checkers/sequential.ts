@@ -1,6 +1,14 @@
 import type { Operation } from '../history/operation.ts';
 import { chainsOf, type Chains } from './chains.ts';
-import { timeIsUp, unknown, violated, type Checker, type Finding, type OutOfTime } from './checker.ts';
+import {
+  timeIsUp,
+  unknown,
+  violated,
+  type Checker,
+  type Finding,
+  type OutOfTime,
+  type Witness,
+} from './checker.ts';
 import { HappensBefore, type ReadFrom } from './happens-before.ts';
 import { linearizable, showsState } from './linearizable.ts';
 import { models } from './models.ts';
@@ -8,6 +16,7 @@ import { findUnwrittenRead } from './provenance.ts';
 import { searchSessions } from './session-search.ts';
 import type { SearchResult } from './search.ts';
 import { dropChunks } from './shrink.ts';
+import { sessionStringContradiction } from './session-strings.ts';
 import { sessionSumContradiction } from './session-sums.ts';
 import type { Subject } from './subject.ts';
 import { listed, describeOperation } from './words.ts';
@@ -33,8 +42,12 @@ export const sequential: Checker = {
     if (strong.verdict === 'valid') return strong;
     const chains = chainsOf(subject);
     const tooLittle = subject.kind === 'counter' ? sessionSumContradiction(chains, subject.initial) : null;
+    const tooShort = subject.kind === 'string' ? sessionStringContradiction(chains) : null;
     return (
-      tooLittle ?? checkForcedOrder(chains, subject, outOfTime) ?? searchForOrder(chains, subject, outOfTime)
+      tooLittle ??
+      tooShort ??
+      checkForcedOrder(chains, subject, outOfTime) ??
+      searchForOrder(chains, subject, outOfTime)
     );
   },
 };
@@ -98,20 +111,29 @@ function addForced(order: HappensBefore, { reader, writer }: ReadFrom): boolean 
 }
 
 function searchForOrder(chains: Chains, subject: Subject, outOfTime: OutOfTime): Finding {
-  const search = (of: Chains): SearchResult =>
-    searchSessions(of, models[subject.kind], subject.initial, outOfTime);
-  const answer = search(chains);
+  const search = (of: Chains, isOver: OutOfTime): SearchResult =>
+    searchSessions(of, models[subject.kind], subject.initial, isOver);
+  const answer = search(chains, outOfTime);
   if (answer === 'out of time') return unknown(timeIsUp);
   if (answer === 'out of memory') return unknown('there are too many orders to try');
   const isRead = ({ id }: Operation): boolean => subject.steps[id]!.some(({ kind }) => kind === 'read');
   if (answer === 'yes') return { verdict: 'valid', seen: readsOfWritten(chains) };
-  const few = dropChunks(
-    chains.nodes.map(({ operation }) => operation),
-    isRead,
-    (some) => (search(chainsOf({ ...subject, operations: some })) === 'no' ? some : null),
-    outOfTime,
-  );
-  return violated(null, [`no order of these ${few.length} explains what they saw: ${listed(few)}`], few);
+  const all = chains.nodes.map(({ operation }) => operation);
+  const shrink = (isOver: OutOfTime): Witness =>
+    describeNoOrder(
+      dropChunks(
+        all,
+        isRead,
+        (some) => (search(chainsOf({ ...subject, operations: some }), isOver) === 'no' ? some : null),
+        isOver,
+      ),
+    );
+  return { verdict: 'violated', witness: { ...describeNoOrder(all), shrink } };
+}
+
+function describeNoOrder(operations: readonly Operation[]): Witness {
+  const why = `no order of these ${operations.length} explains what they saw: ${listed(operations)}`;
+  return { anomaly: null, why: [why], operations };
 }
 
 function readsOfWritten({ nodes }: Chains): number {

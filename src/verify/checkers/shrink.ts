@@ -5,7 +5,6 @@ import { withoutUnseen } from './unseen.ts';
 /**
  * Finds fewer operations of one key that have no valid order either. It leaves out operations only if a valid order
  * of the whole would stay valid without them:
- * - all that began after some moment, while those that had not ended by then become unknown;
  * - reads;
  * - writes that no remaining read shows (except on counters).
  * So if the rest has no order, the whole history has none. The result is not the smallest one, but none of its reads
@@ -18,7 +17,7 @@ export function shrink(
   outOfTime: OutOfTime,
 ): readonly TakenStep[] {
   const seen = (some: readonly TakenStep[]): readonly TakenStep[] => withoutUnseen(some, kind, () => true);
-  let few = shortestPrefix(taken, impossible, outOfTime);
+  let few = taken;
   const test = (some: readonly TakenStep[]): boolean => {
     if (!impossible(some)) return false;
     few = some;
@@ -58,28 +57,8 @@ export function dropChunks<T>(
   }
 }
 
-function shortestPrefix(
-  taken: readonly TakenStep[],
-  impossible: (some: readonly TakenStep[]) => boolean,
-  outOfTime: OutOfTime,
-): readonly TakenStep[] {
-  const ends = taken.map(({ operation }) => operation.end).filter((end) => end !== Infinity);
-  const moments = ends.toSorted((a, b) => a - b);
-  let low = 0;
-  let high = moments.length - 1;
-  let shortest = taken;
-  while (low < high && !outOfTime()) {
-    const middle = (low + high) >> 1;
-    const some = upTo(taken, moments[middle]!);
-    if (impossible(some)) {
-      shortest = some;
-      high = middle;
-    } else low = middle + 1;
-  }
-  return shortest;
-}
-
-function upTo(taken: readonly TakenStep[], moment: number): readonly TakenStep[] {
+/** The steps as they were known at a moment: those that had not ended are unknown. */
+export function upTo(taken: readonly TakenStep[], moment: number): readonly TakenStep[] {
   return taken.flatMap(({ operation, step }) => {
     if (operation.start > moment) return [];
     if (operation.end <= moment) return [{ operation, step }];

@@ -3,17 +3,17 @@ import type { KeyStep } from '../history/steps.ts';
 import { formatValue } from '../history/value.ts';
 import { alikeMax, type Checker, type OutOfTime, type Witness } from './checker.ts';
 import { copyName } from './copies.ts';
+import { Effort } from './effort.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
 import { dropChunks } from './shrink.ts';
 import { elementsOf, withoutRead, type Subject } from './subject.ts';
 import { entry } from './walk.ts';
+import { findBoundary } from '../../lib/sorted.ts';
 import { count } from '../../lib/text.ts';
 import { listed } from './words.ts';
 
 /** With at most so many operations, all pairs and triples are tried. */
 const triedMax = 24;
-/** The most operations to check in total, which takes some seconds. */
-const workMax = 2_000_000;
 /** If every write takes part in a search, one step of it counts as so many checked operations. */
 const stepWork = 20;
 
@@ -22,23 +22,26 @@ const stepWork = 20;
  * history no other two or three are enough. Most other operations cannot resolve the contradiction, because reads
  * need not have been made, and writes may have taken effect at any time, or never. Only other writes of the same
  * values could, so each result is also checked together with them. In the end the witness gets the writes
- * whose values its argument is about.
+ * whose values its argument is about. If the effort ends before, the witness may have needless operations.
  */
 export function smallestWitness(
   checker: Checker,
   subject: Subject,
-  witness: Witness,
+  first: Witness,
   outOfTime: OutOfTime,
+  isLate: OutOfTime = () => false,
 ): Witness {
-  const { operations } = witness;
-  const isPlain = operations.length < 2 || operations.some(({ outcome }) => outcome === 'fail');
-  if (checker.isSmall === true || isPlain) return witness;
-  const parts = new HistoryParts(checker, subject, outOfTime);
+  if (checker.isSmall === true || isPlain(first)) return first;
   const all = subject.operations.filter(({ outcome }) => outcome !== 'fail');
-  const wider = parts.readsShowWrites
-    ? [inOrder([...operations, ...parts.otherWriters(operations)]), all]
-    : [];
-  const begin = [operations, ...wider].find((some) => parts.contradict(some));
+  const effort = new Effort(outOfTime, () => all.length > triedMax && isLate());
+  const parts = new HistoryParts(checker, subject, effort);
+  const tail = first.shrink === undefined ? undefined : findTail(first.operations, parts);
+  effort.beginStage();
+  const witness = (tail === undefined ? first.shrink?.(() => effort.isOverAfterStep(0)) : undefined) ?? first;
+  const { operations } = witness;
+  if (isPlain(witness)) return witness;
+  effort.beginStage();
+  const begin = tail ?? widen(operations, all, parts);
   if (begin === undefined) return witness;
   let few = dropChunks(
     begin,
@@ -50,7 +53,40 @@ export function smallestWitness(
   for (let size = 2; size <= 3 && size < few.length && among.length <= triedMax; size += 1) {
     few = subsets(among, size).find((some) => parts.contradict(some)) ?? few;
   }
-  return parts.finish(few);
+  if (parts.isOver() && few.length > Math.max(triedMax, operations.length)) return witness;
+  effort.beginStage();
+  const best = parts.finish(few);
+  return { anomaly: best.anomaly, why: best.why, operations: best.operations };
+}
+
+function isPlain({ operations }: Witness): boolean {
+  return operations.length < 2 || operations.some(({ outcome }) => outcome === 'fail');
+}
+
+/** A long search names all operations up to its dead end. The last few of them are often enough. */
+function findTail(operations: readonly Operation[], parts: HistoryParts): readonly Operation[] | undefined {
+  if (operations.length <= triedMax) return undefined;
+  for (let size = 8; size < operations.length / 2; size *= 2) {
+    const tail = operations.slice(-size);
+    if (parts.contradict(tail)) return tail;
+  }
+  return undefined;
+}
+
+/** Finds a part that contradicts the claim, because a checker need not name all operations that its argument rests on. */
+function widen(
+  operations: readonly Operation[],
+  all: readonly Operation[],
+  parts: HistoryParts,
+): readonly Operation[] | undefined {
+  if (parts.contradict(operations)) return operations;
+  if (!parts.readsShowWrites) return undefined;
+  const wider = [inOrder([...operations, ...parts.otherWriters(operations)])];
+  const from = findBoundary(all, ({ start }) => start < operations[0]!.start);
+  const until = findBoundary(all, ({ start }) => start <= operations.at(-1)!.start);
+  for (let more = triedMax; more < all.length; more *= 8)
+    wider.push(all.slice(Math.max(0, from - more), until + more));
+  return [...wider, all].find((some) => parts.contradict(some));
 }
 
 /** Checks parts of a history as if they were histories. */
@@ -66,17 +102,15 @@ class HistoryParts {
   readonly #found = new Map<readonly Operation[], Witness>();
   /** By version: all operations that may have written it. */
   readonly #writers = new Map<string, Operation[]>();
-  #work = 0;
+  readonly #effort: Effort;
 
-  constructor(checker: Checker, subject: Subject, outOfTime: OutOfTime) {
+  constructor(checker: Checker, subject: Subject, effort: Effort) {
+    this.#effort = effort;
     this.#checker = checker;
     // A part of a history does not show all that its sessions have seen.
     this.#subject = { ...subject, blindWrites: 'all' };
     this.readsShowWrites = subject.kind.endsWith('register') || isCollection(subject.kind);
-    this.isOver = () => {
-      if (!this.readsShowWrites) this.#work += stepWork;
-      return this.#work > workMax || outOfTime();
-    };
+    this.isOver = () => effort.isOverAfterStep(this.readsShowWrites ? 0 : stepWork);
     for (const operation of subject.operations) {
       if (operation.outcome === 'fail') continue;
       for (const { text } of this.#written(operation)) entry(this.#writers, text, () => []).push(operation);
@@ -108,7 +142,6 @@ class HistoryParts {
 
   /** Completes the witness of a part. The times of the added writes can make some of its reads needless. */
   finish(few: readonly Operation[]): Witness {
-    this.#work = Math.min(this.#work, workMax * 0.9);
     let best = this.#complete(few);
     if (best.operations.length === few.length || best.operations.length > triedMax) return best;
     for (let i = 0; i < best.operations.length; i += 1) {
@@ -192,13 +225,23 @@ class HistoryParts {
   #witnessOf(some: readonly Operation[], around: Surroundings = {}): Witness | null {
     if (this.isOver()) return null;
     const named = inOrder([...some, ...(around.writers ?? [])]);
-    this.#work += named.length;
-    const finding = this.#checker.check(this.#historyOf(some, around), this.isOver);
+    const history = this.#historyOf(some, around);
+    const { isOver } = this;
+    const finding = this.#checker.check(history, isOver);
+    this.#effort.countCheck(named.length, history.operations.length);
     if (finding.verdict !== 'violated') return null;
-    const { anomaly, why } = finding.witness;
-    const namesOthers = why.some((sentence) => sentence.includes(otherSession));
-    const plain = `these contradict each other, in every order of the other writes: ${listed(named)}`;
-    return { anomaly, why: namesOthers ? [plain] : why, operations: named };
+    const { witness } = finding;
+    return {
+      anomaly: witness.anomaly,
+      operations: named,
+      // Only the last of many parts needs its sentences, which can take more searches.
+      get why(): readonly string[] {
+        const { why } = witness.shrink?.(isOver) ?? witness;
+        return why.some((sentence) => sentence.includes(otherSession))
+          ? [`these contradict each other, in every order of the other writes: ${listed(named)}`]
+          : why;
+      },
+    };
   }
 
   /**

@@ -93,7 +93,7 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
   operations.forEach(({ line }, i) => {
     for (const step of steps[i]!) requireStep(step, kind, line);
   });
-  const answered = operations.flatMap(({ node }) => (node === null ? [] : [node]));
+  const answered = [...new Set(operations.map(({ node }) => node))].filter((node) => node !== null);
   return {
     kind,
     operations: lists === null ? operations : operations.map((one, i) => withOutput(one, lists[i]!)),
@@ -102,7 +102,7 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
       ({ f, id }) => f === 'txn' && steps[id]!.length !== 1,
     ),
     initial: lists === null ? initial : null,
-    nodes: listFinalNodes(header.nodes ?? [...new Set(answered)].toSorted(), history),
+    nodes: listFinalNodes(header.nodes ?? answered.toSorted(), history),
     logs: history.logs ?? [],
     marksFinal: header.setup !== undefined || operations.some(({ final }) => final),
     blindWrites: header.setup === undefined ? 'all' : 'none',
@@ -170,8 +170,17 @@ export interface TakenStep<S extends KeyStep = KeyStep> {
   readonly step: S;
 }
 
+/** Computes something once for each subject, so that all claims share it. */
+export function oncePerSubject<T>(compute: (subject: Subject) => T): (subject: Subject) => T {
+  const known = new WeakMap<Subject, T>();
+  return (subject) => {
+    if (!known.has(subject)) known.set(subject, compute(subject));
+    return known.get(subject)!;
+  };
+}
+
 /** The steps on each key, in order of invocation. Failed operations did not happen, and are left out. */
-export function byKey(subject: Subject): ReadonlyMap<string, readonly TakenStep[]> {
+export const byKey = oncePerSubject((subject): ReadonlyMap<string, readonly TakenStep[]> => {
   const keys = new Map<string, TakenStep[]>();
   for (const operation of subject.operations) {
     if (operation.outcome === 'fail') continue;
@@ -182,7 +191,7 @@ export function byKey(subject: Subject): ReadonlyMap<string, readonly TakenStep[
     }
   }
   return keys;
-}
+});
 
 /** Keeps only the write of a step, if it has one. */
 export function withoutRead(step: KeyStep): readonly KeyStep[] {

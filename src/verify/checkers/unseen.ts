@@ -14,7 +14,7 @@ export function withoutUnseen(
   kind: SubjectKind,
   mayGo: (one: TakenStep) => boolean,
 ): readonly TakenStep[] {
-  if (kind === 'counter' || kind === 'lock') return taken;
+  if (kind === 'counter' || kind === 'lock' || !taken.some(mayGo)) return taken;
   if (kind === 'string') return withoutUnseenText(taken, mayGo);
   let rest = taken;
   for (;;) {
@@ -43,4 +43,8 @@ function seenBy(step: KeyStep, kind: SubjectKind): readonly string[] {
   return kind === 'set' || kind === 'list'
     ? elementsOf(step.value).map(formatValue)
     : valuesIn(step.value).map(formatValue);
+}
+
+export function isUnknown({ operation }: TakenStep): boolean {
+  return operation.outcome !== 'ok';
 }

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { formatValue, isSiblings, type Value } from '../history/value.ts';
-import type { Subject } from './subject.ts';
+import { oncePerSubject, type Subject } from './subject.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { entry } from './walk.ts';
 
@@ -74,10 +74,13 @@ export class ValueVersions {
   readonly #writes = new Map<string, Operation[]>();
   readonly #steps: Subject['steps'];
   readonly #initial: string;
+  /** By the id of an operation: the result of `shownIn`, which each claim asks for. */
+  readonly #shown: (readonly ValueVersion[] | undefined)[];
   #repeats = false;
 
   constructor({ operations, steps, initial }: Subject) {
     this.#steps = steps;
+    this.#shown = steps.map(() => undefined);
     this.#initial = formatValue(initial);
     for (const operation of operations) {
       if (operation.outcome === 'fail') continue;
@@ -124,12 +127,9 @@ export class ValueVersions {
 
   /** The versions that an operation saw, in the order of its steps. */
   shownIn(operation: Operation): readonly ValueVersion[] {
-    const versions: ValueVersion[] = [];
-    for (const step of this.#steps[operation.id]!) {
-      const shown = shownBy(step);
-      if (shown !== undefined) versions.push(this.of(step.key, shown, operation, step));
-    }
-    return versions;
+    return (this.#shown[operation.id] ??= this.#steps[operation.id]!.filter(
+      (step) => shownBy(step) !== undefined,
+    ).map((step) => this.of(step.key, shownBy(step)!, operation, step)));
   }
 
   /** Acknowledged writes of a key, in order of invocation. */
@@ -166,6 +166,8 @@ export class ValueVersions {
     return { key, value, writers: [], count: initial ? 1 : 0, from: -1, until: initial ? -1 : Infinity };
   }
 }
+
+export const versionsOf = oncePerSubject((subject) => new ValueVersions(subject));
 
 /** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
 function together(key: string, value: Value, each: readonly ValueVersion[]): ValueVersion {

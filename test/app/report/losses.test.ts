@@ -59,14 +59,13 @@ test.each([
     .join('\n');
   const request = {
     file: '',
-    text,
-    format: null,
     kind: null,
     initial: undefined,
     budgetMs: 1,
     exported: false,
   };
   const { claims } = checkHistory(
+    readHistory(text),
     { ...request, claims: ['lost-writes'] },
     () => 0,
     () => {},

@@ -53,7 +53,6 @@ function tell(
   } as unknown as Recording;
   const request = {
     file: '',
-    format: null,
     kind: null,
     initial: undefined,
     claims: null,
@@ -69,7 +68,8 @@ function tell(
     check: (own) =>
       Promise.resolve(
         checkHistory(
-          { ...request, text: own.text },
+          readHistory(own.text),
+          request,
           () => 0,
           () => {},
         ).report,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
+import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { happenedLine, type ClusterSetup } from '../../../src/verify/history/setup.ts';
@@ -17,9 +18,10 @@ function judged(read: string, isWhole: boolean, claims: readonly string[] | null
   const setup: ClusterSetup = { ...cluster, read, guarantees: [] };
   const recorded = writeHistory(stale.operations, { nodes: ['n1', 'n2'], setup });
   const text = isWhole ? `${recorded}${JSON.stringify(happenedLine([]))}\n` : recorded;
-  const how = { file: 'l1', format: null, kind: null, initial: undefined, budgetMs: 5000, exported: false };
+  const how = { file: 'l1', kind: null, initial: undefined, budgetMs: 5000, exported: false };
   return checkHistory(
-    { ...how, text, claims },
+    readHistory(text),
+    { ...how, claims },
     () => 0,
     () => {},
   ).report;
@@ -70,14 +72,14 @@ test('keys of several kinds are judged apart, and one of no kind leaves the whol
       .join('');
     const how = {
       file: 'manual',
-      format: null,
       kind: null,
       initial: undefined,
       budgetMs: 5000,
       exported: false,
     };
     return checkHistory(
-      { ...how, text, claims: [claim] },
+      readHistory(text),
+      { ...how, claims: [claim] },
       () => 0,
       () => {},
     ).report;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
+import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { judgeHistory } from '../../../src/verify/checkers/judge.ts';
 import { lostWrites } from '../../../src/verify/checkers/lost-writes.ts';
@@ -31,7 +32,6 @@ test.for([
 ] as const)('a deletion leaves what its session has not seen, and this may be older: %s', ([, history]) => {
   const how = {
     file: 'manual',
-    format: null,
     kind: null,
     initial: undefined,
     budgetMs: 5000,
@@ -39,7 +39,8 @@ test.for([
   };
   const header = { life: 'one', nodes: ['n1', 'n2', 'n3'], initial: null, siblings: true };
   const { report } = checkHistory(
-    { ...how, text: writeHistory(history.operations, header), claims: null },
+    readHistory(writeHistory(history.operations, header)),
+    { ...how, claims: null },
     () => 0,
     () => {},
   );

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
+import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';
@@ -105,9 +106,10 @@ test('guarantees hold on small quorums too, unless the newest time wins', () => 
 function checked({ operations }: History, options: ClusterSetup['options']): CheckReport {
   const header = { nodes, model: 'multi-value-register', setup: setupWith(options) };
   const text = `${writeHistory(operations, header)}${JSON.stringify(happenedLine([]))}\n`;
-  const how = { file: 'l1', format: null, kind: null, initial: undefined, budgetMs: 5000, exported: false };
+  const how = { file: 'l1', kind: null, initial: undefined, budgetMs: 5000, exported: false };
   return checkHistory(
-    { ...how, text, claims: null },
+    readHistory(text),
+    { ...how, claims: null },
     () => 0,
     () => {},
   ).report;

@@ -2,12 +2,14 @@ import { expect, test } from 'vitest';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
+import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { HistoryMistake } from '../../../src/verify/history/mistake.ts';
 
 function check(text: string, claims: readonly string[] | null = ['linearizable']): CheckReport {
-  const how = { file: 'h', format: null, kind: null, initial: undefined, budgetMs: 5000, exported: false };
+  const how = { file: 'h', kind: null, initial: undefined, budgetMs: 5000, exported: false };
   return checkHistory(
-    { ...how, text, claims },
+    readHistory(text),
+    { ...how, claims },
     () => 0,
     () => {},
   ).report;

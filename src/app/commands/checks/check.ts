@@ -89,19 +89,28 @@ export const checkCommand = defineCommand({
   async run(context, { args, options }) {
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
-    const recorded = await textOf(context, given);
+    const recorded = await bytesOf(context, given);
     const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
-    const { report, exported } = await checkInThread(context, {
-      file,
-      text: given === args.history ? recorded : await withLogsNow(context, given, recorded),
-      format: options.format === 'guess' ? null : options.format,
-      kind: options.model === 'guess' ? null : options.model,
-      initial,
-      claims: options.as === null ? null : namesIn(options.as),
-      budgetMs: options.budget,
-      exported: options.export !== null,
-    });
+    const lacksLogs = given !== args.history && !recorded.includes('"process":"log"');
+    const { report, exported } = await checkInThread(
+      context,
+      {
+        file,
+        bytes: lacksLogs
+          ? Buffer.from(
+              await withLogsNow(context, given, decodeUserText(recorded, given, { allowNul: true })),
+            )
+          : recorded,
+        format: options.format === 'guess' ? null : options.format,
+        kind: options.model === 'guess' ? null : options.model,
+        initial,
+        claims: options.as === null ? null : namesIn(options.as),
+        budgetMs: options.budget,
+        exported: options.export !== null,
+      },
+      nameInput(given),
+    );
     if (options.export !== null) await writeOut(options.export, exported!);
     const isByHand = basename(file, '.ndjson') === manualHistory && options.as === null;
     return {
@@ -138,13 +147,10 @@ function jsonText(given: string): string {
 }
 
 /** The first bytes show whether the file is compressed, so its name does not matter. */
-async function textOf(context: Context, file: string): Promise<string> {
+async function bytesOf(context: Context, file: string): Promise<Buffer<ArrayBuffer>> {
   const bytes = await readInput(context, file, inputLimits.history);
   const packed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const plain = packed ? await unpack(bytes, file) : bytes;
-  const history = decodeUserText(plain, nameInput(file), { allowNul: true });
-  if (history.trim() === '') throw usageError('check', `${nameInput(file)} is empty; expected a history.`);
-  return history;
+  return (packed ? await unpack(bytes, file) : bytes) as Buffer<ArrayBuffer>;
 }
 
 async function unpack(bytes: Buffer, file: string): Promise<Buffer> {
@@ -176,7 +182,6 @@ function codeOf(error: unknown): string {
  * history decides nothing.
  */
 async function withLogsNow(context: Context, file: string, history: string): Promise<string> {
-  if (history.includes('"process":"log"')) return history;
   try {
     return await withCluster(context, async (cluster) => {
       if (dirname(file) !== paths.histories(cluster.dir)) return history;

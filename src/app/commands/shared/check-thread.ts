@@ -1,23 +1,41 @@
-import { getHeapStatistics } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { CheckReport, CheckRequest } from '../../../verify/checkers/check-report.ts';
-import type { FromChecker } from './check-worker.ts';
+import type { FromChecker, ToChecker } from './check-worker.ts';
 import type { Context } from '../command.ts';
 
-/** Checks a history in a thread, so that progress and Ctrl-C work meanwhile. Throws `bad-history`, `over-limit`. */
+/**
+ * Checks a history in a thread, so that progress and Ctrl-C work meanwhile. The thread takes the bytes away from the
+ * caller. `source` names the file at the start of a sentence. Throws `bad-history`, `over-limit`, `usage`.
+ */
 export async function checkInThread(
   context: Pick<Context, 'progress' | 'signal'>,
-  request: CheckRequest,
+  request: ToChecker,
+  source = request.file,
 ): Promise<{ readonly report: CheckReport; readonly exported: string | null }> {
   // One allocation far past the limit would end the whole process, and not only the thread.
-  if (request.text.length * leastBytesPerLetter > heapBytes()) throw outOfMemory(request);
+  if (request.bytes.length * leastBytesPerLetter > heapBytes()) throw outOfMemory(request);
   const url = new URL(import.meta.url.endsWith('.ts') ? './check-worker.ts' : './check.js', import.meta.url);
-  const worker = new Worker(url, { name: 'check', workerData: request, execArgv: [] });
+  const isLarge = request.bytes.length > largeBytes;
+  // Small buffers share their memory with others.
+  const bytes =
+    request.bytes.length === request.bytes.buffer.byteLength ? request.bytes : new Uint8Array(request.bytes);
+  const worker = new Worker(url, {
+    name: 'check',
+    workerData: { ...request, bytes },
+    transferList: [bytes.buffer],
+    execArgv: [],
+    resourceLimits: { maxYoungGenerationSizeMb: 48 },
+  });
+  if (isLarge) limitHeapGrowth(50);
   const { promise, resolve, reject } = Promise.withResolvers<Extract<FromChecker, { type: 'done' }>>();
   worker.on('message', (message: FromChecker) => {
     if (message.type === 'progress') context.progress(message.line);
     else if (message.type === 'done') resolve(message);
+    else if (message.type === 'empty') reject(usageError('check', `${source} is empty; expected a history.`));
+    else if (message.type === 'no-text')
+      reject(new ReplabError('usage', { message: `${source} ${message.wrong}.` }));
     else
       reject(
         new ReplabError('bad-history', { file: request.file, line: message.line, detail: message.message }),
@@ -32,8 +50,19 @@ export async function checkInThread(
     return await promise;
   } finally {
     context.signal.removeEventListener('abort', abort);
+    if (isLarge) limitHeapGrowth(0);
     await worker.terminate();
   }
+}
+
+const largeBytes = 8 * 2 ** 20;
+
+/**
+ * V8 lets a heap grow to four times its live data before it collects the garbage. No option of a thread changes that,
+ * so this holds for the whole process. 0 is V8's own rule.
+ */
+function limitHeapGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
 /** The text, and the values that are read from it. */

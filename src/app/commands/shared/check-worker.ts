@@ -1,12 +1,23 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
+import type { History } from '../../../verify/history/operation.ts';
+import { readHistory, type HistoryFormat } from '../../../verify/history/read-history.ts';
+import { decodeFile } from '../../../lib/decode-file.ts';
 import { assert } from '../../../lib/assert.ts';
 import { checkHistory, type CheckReport, type CheckRequest } from '../../../verify/checkers/check-report.ts';
+
+export interface ToChecker extends CheckRequest {
+  /** The contents of the file. */
+  readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly format: HistoryFormat | null;
+}
 
 /** The messages of the thread: lines of progress, and at the end the report or the mistake in the file. */
 export type FromChecker =
   | { readonly type: 'progress'; readonly line: string }
   | { readonly type: 'done'; readonly report: CheckReport; readonly exported: string | null }
+  | { readonly type: 'no-text'; readonly wrong: string }
+  | { readonly type: 'empty' }
   | { readonly type: 'mistake'; readonly line: number; readonly message: string };
 
 /**
@@ -18,13 +29,20 @@ assert(parentPort !== null, 'checks run in a worker thread');
 const host = parentPort;
 const tell = (message: FromChecker): void => host.postMessage(message);
 
+/** Neither the bytes nor their text outlive this call. Each needs as much memory as the operations. */
+function read({ bytes, format }: ToChecker): History | FromChecker {
+  const decoded = decodeFile(bytes, { allowNul: true });
+  bytes.buffer.transfer(0);
+  if ('wrong' in decoded) return { type: 'no-text', wrong: decoded.wrong };
+  return decoded.text.trim() === '' ? { type: 'empty' } : readHistory(decoded.text, format ?? undefined);
+}
+
 try {
-  const done = checkHistory(
-    workerData as CheckRequest,
-    () => performance.now(),
-    (line) => tell({ type: 'progress', line }),
-  );
-  tell({ type: 'done', ...done });
+  const request = workerData as ToChecker;
+  const history = read(request);
+  const progress = (line: string): void => tell({ type: 'progress', line });
+  if ('type' in history) tell(history);
+  else tell({ type: 'done', ...checkHistory(history, request, () => performance.now(), progress) });
 } catch (error) {
   if (!(error instanceof HistoryMistake)) throw error;
   tell({ type: 'mistake', line: error.line, message: error.message });

@@ -83,7 +83,7 @@ async function readWhole(stream: Readable, path: string, limit: InputLimit): Pro
     if (length > limit.bytes) throw tooLarge(nameInput(path), limit);
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks, length);
+  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, length);
 }
 
 /**
@@ -95,8 +95,10 @@ function openInput(path: string, limit: InputLimit): Readable {
   try {
     checkKnownSize(fd, path, limit);
     if (isatty(fd)) return new ReadStream(fd);
-    if (fstatSync(fd).isFIFO()) return new Socket({ fd, readable: true, writable: false });
-    return createReadStream(path, { fd });
+    const file = fstatSync(fd);
+    if (file.isFIFO()) return new Socket({ fd, readable: true, writable: false });
+    // A file in one chunk needs no second copy.
+    return createReadStream(path, { fd, highWaterMark: Math.max(file.size, 2 ** 16) });
   } catch (error) {
     closeSync(fd);
     throw error;

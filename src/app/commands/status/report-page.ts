@@ -75,7 +75,8 @@ async function buildTimelines(
   const check: CheckRecorded = async ({ name, text }) => {
     const request = { format: null, kind: null, initial: undefined, claims: null, exported: false };
     try {
-      return (await checkInThread(context, { ...request, file: name, text, budgetMs })).report;
+      return (await checkInThread(context, { ...request, file: name, bytes: Buffer.from(text), budgetMs }))
+        .report;
     } catch (error) {
       if (!(error instanceof ReplabError && ['bad-history', 'over-limit'].includes(error.code))) throw error;
       return `${String(error.facts['detail'])}.`;
