@@ -7,6 +7,9 @@ export type Hash48 = number;
 
 const modulus = 2 ** 48;
 
+/** V8 has many kinds of strings. Once it has seen five, `text.charCodeAt` looks the method up for every unit. */
+const { charCodeAt } = String.prototype;
+
 export function hash48(text: string, seed: Hash48 = 0): Hash48 {
   let a = (seed | 0) ^ 0x2c1b3c6d;
   let b = (Math.floor(seed / 4294967296) | 0) ^ 0x297a2d39;
@@ -14,7 +17,7 @@ export function hash48(text: string, seed: Hash48 = 0): Hash48 {
   // alone.
   const { length } = text;
   for (let i = 0; i < length; i += 2) {
-    const units = text.charCodeAt(i) | (i + 1 < length ? text.charCodeAt(i + 1) << 16 : 0);
+    const units = charCodeAt.call(text, i) | (i + 1 < length ? charCodeAt.call(text, i + 1) << 16 : 0);
     a = Math.imul(a ^ units, 0xcc9e2d51);
     a = (a << 13) | (a >>> 19);
     b = Math.imul(b ^ units ^ (a >>> 7), 0x1b873593);
@@ -27,16 +30,21 @@ export function hash48(text: string, seed: Hash48 = 0): Hash48 {
 
 /** The sum modulo 2^48. A digest made with it does not depend on the order in which its rows were added. */
 export function addHash(sum: Hash48, hash: Hash48): Hash48 {
-  return (sum + hash) % modulus;
+  return wrap(sum + hash);
 }
 
 export function subtractHash(sum: Hash48, hash: Hash48): Hash48 {
-  return (sum - hash + modulus) % modulus;
+  return wrap(sum - hash + modulus);
 }
 
 /** Twelve hex digits. */
 export function formatHash(hash: Hash48): string {
   return hash.toString(16).padStart(12, '0');
+}
+
+/** `value % modulus`, for which V8 would call a function in C. */
+function wrap(value: number): Hash48 {
+  return value - Math.trunc(value / modulus) * modulus;
 }
 
 function mixBits(value: number): number {
