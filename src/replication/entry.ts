@@ -187,7 +187,16 @@ export function sealTexts(
   // The same number as `entryBytes`, without making the JSON text of the body and the writes again.
   const { number, disk } = at.epoch;
   const names = '{"at":{"epoch":{"number":,"disk":},"index":},"chain":,"wall":,"body":}'.length;
-  const numbers = `${number}${disk}${at.index}${chain}${wall}`.length;
+  const numbers =
+    countChars(number) + countChars(disk) + countChars(at.index) + countChars(chain) + countChars(wall);
   const bytes = names + numbers + body.length + (writes === null ? 0 : ',"writes":'.length + writes.length);
   return { chain, bytes };
+}
+
+/** `String(value).length`. V8 takes long to print an integer of more than 32 bits. */
+function countChars(value: number): number {
+  if (!Number.isSafeInteger(value) || value < 0) return String(value).length;
+  let digits = 1;
+  for (let limit = 10; value >= limit; limit *= 10) digits += 1;
+  return digits;
 }

@@ -14,8 +14,23 @@ export function digestAfter(digest: Hash48, { table, old, new: now }: RowChange)
   return now === null ? without : addHash(without, rowHash(table, now));
 }
 
+/** `rowHash('kv', { key, value })`. `JSON.stringify` takes longer than the hash. */
+export function pairHash(key: string, value: string): Hash48 {
+  if (mayNeedEscape.test(key) || mayNeedEscape.test(value)) return rowHash('kv', { key, value });
+  return hash48(`kv|{"key":"${key}","value":"${value}"}`);
+}
+
+/** Control characters, the quote, the backslash and surrogates. */
+const mayNeedEscape = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+
+/** `digestAfter` for a change of a key. */
+export function digestAfterKey(digest: Hash48, { key, old, new: now }: KeyChange): Hash48 {
+  const without = old === null ? digest : subtractHash(digest, pairHash(key, old));
+  return now === null ? without : addHash(without, pairHash(key, now));
+}
+
 /** The number of rows that `change` adds to the table: 1, 0 or -1. */
-export function growth(change: RowChange): number {
+export function growth(change: RowChange | KeyChange): number {
   return (change.old === null ? 1 : 0) - (change.new === null ? 1 : 0);
 }
 

@@ -86,8 +86,12 @@ function executeKeyWrite(medium: Medium, op: KeyWriteOp): Executed {
 
 function assignKeys({ write, kv }: Medium, assignments: readonly Assignment[]): readonly RowChange[] {
   write();
-  for (const { key, value } of assignments) kv.assign(key, value);
-  return kv.takeChanges();
+  const changes: RowChange[] = [];
+  for (const { key, value } of assignments) {
+    const old = kv.assign(key, value);
+    if (old !== null || value !== null) changes.push(keyChange(key, old, value));
+  }
+  return changes;
 }
 
 /** Only entries with all old values can be undone. */

@@ -67,12 +67,10 @@ export interface Head {
 
 export interface KvTable {
   get(key: string): string | null;
-  /** Null removes the key. */
-  assign(key: string, value: string | null): void;
+  /** Null removes the key. Returns the old value. */
+  assign(key: string, value: string | null): string | null;
   /** Makes the change if the row has the change's old value. Otherwise does nothing and returns false. */
   tryChange(change: RowChange): boolean;
-  /** Returns the rows that `assign` has changed since the last call, in order, with all old and new values. */
-  takeChanges(): readonly RowChange[];
   pairsAfter(after: string | null): Iterable<Pair>;
 }
 

@@ -17,7 +17,7 @@ test('seal: size, texts and chain are those of the entry, and outlive a trip thr
   fc.assert(
     fc.property(
       body,
-      fc.nat(),
+      fc.oneof(fc.maxSafeInteger(), fc.constantFrom(0, 9, 10, 1e12, 0.5)),
       fc.array(fc.record({ client: fc.string(), seq: fc.nat(), result })),
       (...given) => {
         const [made, wall, writes] = given;

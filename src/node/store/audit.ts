@@ -3,7 +3,7 @@ import { addHash, type Hash48 } from '../../lib/hash.ts';
 import { sealTexts, type IdentifiedWrite } from '../../replication/entry.ts';
 import type { LogFormat } from '../../replication/log-kinds.ts';
 import { itemHash } from '../../replication/sql/tables.ts';
-import { rowHash } from '../../replication/rows.ts';
+import { pairHash } from '../../replication/rows.ts';
 import {
   emptyPartition,
   hashesOfRow,
@@ -49,7 +49,7 @@ function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generat
   let [sum, count]: [Hash48, number] = [0, 0];
   const rows = sql.prepare('select key, value from kv').iterate();
   for (const { key, value } of rows as Iterable<unknown> as Iterable<{ key: string; value: string }>) {
-    sum = addHash(sum, rowHash('kv', { key, value }));
+    sum = addHash(sum, pairHash(key, value));
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }

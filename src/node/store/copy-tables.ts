@@ -12,6 +12,7 @@ import { freezeItems, freezeTables } from './frozen-tables.ts';
 import { replaceHistory } from './head.ts';
 import { kvSchema } from './kv-rows.ts';
 import { entryWriter, logSchema } from './log-rows.ts';
+import type { LogWriter } from './log-writer.ts';
 import type { DataParts } from './sql/row-tables.ts';
 import type { TableStore } from './table-store.ts';
 
@@ -35,6 +36,7 @@ const purgeRows = 32;
 
 interface CopiedParts extends DataParts {
   readonly capture: Capture;
+  readonly logWriter: LogWriter;
   readonly tables: TableStore;
   readonly format: LogFormat;
 }
@@ -128,9 +130,9 @@ export class SqliteCopyTables implements CopyTables {
     this.#mayHaveLeftovers = true;
   }
 
-  /** SQLite prepares all statements again, so they then use the new tables. Triggers would stay with the old ones. */
+  /** SQLite prepares all statements again, so they then use the new tables. */
   #swapTables(prefix: string): void {
-    this.#parts.capture.pause();
+    this.#parts.logWriter.flush();
     for (const { name } of copiedTables) {
       this.#sql.exec(`alter table ${name} rename to ${prefix}old_${name}`);
       this.#sql.exec(`alter table ${prefix}${name} rename to ${name}`);

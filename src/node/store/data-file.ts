@@ -24,6 +24,7 @@ import { dedupeRows, dedupeSchema } from './dedupe-rows.ts';
 import { headSchema, headWriter, loadHead } from './head.ts';
 import { kvRows, kvSchema } from './kv-rows.ts';
 import { logRows, logSchema } from './log-rows.ts';
+import { LogWriter } from './log-writer.ts';
 import { pageSchema } from './pages/page-rows.ts';
 import { PageTables } from './pages/page-tables.ts';
 import { RowTables } from './sql/row-tables.ts';
@@ -42,8 +43,8 @@ export interface DataFile {
   readonly snapshots: Snapshots;
   readonly versions: Versions;
   readonly transaction: Transaction;
-  /** Writes the applied position and the digests. Call it right before the commit. */
-  saveHead(): void;
+  /** Writes what waits in memory (entries, the applied position and the digests), and commits. */
+  commit(): void;
   /** Replaces the state in memory with the state on disk. */
   reload(): void;
   checkpoint: TableStore['checkpoint'];
@@ -106,12 +107,13 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   let current = loadHead(sql, file);
   const head = (): Head => current;
   const transaction = transactionOf(sql, turn, state);
-  const capture = captureOf(sql, head);
+  const capture = captureOf(head);
+  const logWriter = new LogWriter(sql, 'replab_log');
   const versions = new VersionRows(sql, file, transaction.read);
   const parts = { file, sql, transaction, head };
   const pages = setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : null;
   const tables = pages ?? new RowTables(parts, setting);
-  const copies = new SqliteCopyTables({ ...parts, capture, tables, format: setting.format });
+  const copies = new SqliteCopyTables({ ...parts, capture, logWriter, tables, format: setting.format });
   const limited = new LimitedTables(tables, setting);
   const medium: Medium = {
     turn,
@@ -122,7 +124,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     kv: pages?.kv ?? kvRows(sql, capture, transaction.read),
     tables: limited,
     ...(pages !== null && { commitPages: () => pages.commitPages() }),
-    log: logRows(sql),
+    log: logRows(sql, logWriter),
     dedupe: dedupeRows(sql),
     copies,
     versions,
@@ -137,14 +139,16 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     snapshots: snapshotsOf(medium, log),
     versions: versionsOf(medium),
     transaction,
-    saveHead() {
-      writeHead(current);
-      versions.save();
-    },
+    commit: () =>
+      transaction.commit(() => {
+        logWriter.flush();
+        writeHead(current);
+        versions.save();
+      }),
     reload() {
       current = loadHead(sql, file);
       versions.reload();
-      capture.reset();
+      logWriter.discard();
       tables.forget();
       copies.reset();
       log.startTurn();

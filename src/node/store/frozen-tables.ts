@@ -8,7 +8,6 @@
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { compareText } from '../../lib/text.ts';
 import type { Pair } from '../../replication/read-answer.ts';
-import { asKeyChange } from '../../replication/rows.ts';
 import type { FrozenTables } from '../../replication/store-medium.ts';
 import type { Capture } from './capture.ts';
 import { readWritesUpTo } from './dedupe-rows.ts';
@@ -54,8 +53,7 @@ export function freezeTables(
     }
   }
 
-  const stopWatching = capture.watch((row) => {
-    const { key, old } = asKeyChange(row)!;
+  const stopWatching = capture.watch(({ key, old }) => {
     if (from !== null && compareText(key, from) >= 0) save.run(key, old);
   });
   return {

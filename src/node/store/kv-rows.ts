@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { asKeyChange, keyChange, type KeyChange } from '../../replication/rows.ts';
+import { asKeyChange, type KeyChange } from '../../replication/rows.ts';
 import type { KvTable } from '../../replication/store-medium.ts';
 import type { Capture } from './capture.ts';
 
@@ -10,25 +10,45 @@ import type { Capture } from './capture.ts';
 export const kvSchema = 'create table kv (key text primary key not null, value text not null)';
 
 /** Reads and writes the table `kv` of any connection. */
-export type KvStatements = Pick<KvTable, 'get' | 'assign' | 'pairsAfter'>;
+export type KvStatements = Omit<KvTable, 'tryChange'>;
 
 export function kvStatements(sql: DatabaseSync): KvStatements {
   const get = sql.prepare('select value from kv where key = ?');
   // An array costs half as much as an object.
   get.setReturnArrays(true);
-  const put = sql.prepare('insert into kv values (?, ?) on conflict do update set value = excluded.value');
-  const remove = sql.prepare('delete from kv where key = ?');
   const all = sql.prepare('select key, value from kv order by key');
   const after = sql.prepare('select key, value from kv where key > ? order by key');
   return {
     get: (key) => (get.get(key) as unknown as readonly [string] | undefined)?.[0] ?? null,
-    assign: (key, value) => void (value === null ? remove.run(key) : put.run(key, value)),
+    assign: keyWriter(sql),
     *pairsAfter(key) {
       const rows = key === null ? all.iterate() : after.iterate(key);
       for (const row of rows as Iterable<unknown> as Iterable<{ key: string; value: string }>) {
         yield [row.key, row.value];
       }
     },
+  };
+}
+
+/**
+ * The statements pass the old value to a function. RETURNING cannot give it, a SELECT would search the key twice, and
+ * for a trigger SQLite copies each page before it changes. They run with `get`, because `run` builds a result.
+ */
+function keyWriter(sql: DatabaseSync): KvTable['assign'] {
+  let old: string | null = null;
+  sql.function('replab_note_value', (value) => {
+    old = value as string;
+    return 1;
+  });
+  const add = sql.prepare('insert into kv values (?, ?)');
+  const replace = sql.prepare('update or fail kv set value = ? where key = ? and replab_note_value(value)');
+  const remove = sql.prepare('delete from kv where key = ? and replab_note_value(value)');
+  return (key, value) => {
+    old = null;
+    if (value === null) remove.get(key);
+    else replace.get(value, key);
+    if (old === null && value !== null) add.get(key, value);
+    return old;
   };
 }
 
@@ -48,19 +68,16 @@ export function kvRows(sql: DatabaseSync, capture: Capture, beginRead: () => voi
       return get(key);
     },
     assign(key, value) {
-      capture.resume();
-      assign(key, value);
+      const old = assign(key, value);
+      capture.count({ key, old, new: value });
+      return old;
     },
     tryChange(row) {
       const change = asKeyChange(row);
-      if (change === null) return false;
-      // The statement checks the old value, and the entry has both values. So there is nothing to capture.
-      capture.pause();
-      if (replaceOld(change).changes !== 1) return false;
-      capture.count(keyChange(change.key, change.old, change.new));
+      if (change === null || replaceOld(change).changes !== 1) return false;
+      capture.count(change);
       return true;
     },
-    takeChanges: capture.take,
     pairsAfter,
   };
 }

@@ -1,8 +1,9 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
-import type { EntryBody, Entry, IdentifiedWrite, Sealed } from '../../replication/entry.ts';
+import type { EntryBody, Entry, IdentifiedWrite } from '../../replication/entry.ts';
 import type { LogTable, Measure } from '../../replication/store-medium.ts';
 import { saveBase, saveEpoch } from './head.ts';
+import { LogWriter } from './log-writer.ts';
 
 /**
  * Each entry has a row. `total` is the size of all entries up to this one, so that a read finds its last entry before
@@ -30,7 +31,8 @@ export interface LogRow {
 const columns = 'idx, number, disk, chain, wall, writes, body';
 const configIndexUpTo = `select max(idx) from replab_log where kind <> 'rows' and kind = 'config' and idx <= ?1`;
 
-export function logRows(sql: DatabaseSync): LogTable {
+/** `page` and `trimTo` concern only committed entries, so they need none of the rows that wait in `writer`. */
+export function logRows(sql: DatabaseSync, writer: LogWriter): LogTable {
   const measure = sql.prepare('select chain, total from replab_log where idx = ?');
   const firstBeyond = sql.prepare(
     'select idx from replab_log where idx > ? and idx <= ? and total > ? order by idx limit 1',
@@ -48,18 +50,23 @@ export function logRows(sql: DatabaseSync): LogTable {
   const cutEpochs = sql.prepare('delete from replab_epoch where first > ?');
   const trim = sql.prepare(`delete from replab_log where idx <= ?1 and idx is not (${configIndexUpTo})`);
   return {
-    add: entryWriter(sql, 'replab_log'),
+    add: (sealed, total) => writer.add(sealed, total),
     addEpoch: (start) => saveEpoch(sql, start),
-    measureAt: (index) => measure.get(index) as unknown as Measure | undefined,
+    measureAt(index) {
+      writer.flush();
+      return measure.get(index) as unknown as Measure | undefined;
+    },
     page(from, to, total) {
       const beyond = (firstBeyond.get(from + 1, to, total) as { idx: number } | undefined)?.idx;
       return entriesOf(between.all(from, beyond === undefined ? to : beyond - 1));
     },
     newest(kind) {
+      writer.flush();
       const row = kind === 'rows' ? newestRows.get() : newestOther.get(kind);
       return row === undefined ? null : entryOf(row as unknown as LogRow);
     },
     cutAfter(index) {
+      writer.flush();
       const entries = entriesOf(after.all(index));
       cut.run(index);
       cutEpochs.run(index);
@@ -72,15 +79,12 @@ export function logRows(sql: DatabaseSync): LogTable {
   };
 }
 
-export function entryWriter(
-  sql: DatabaseSync,
-  table: string,
-): (sealed: Omit<Sealed, 'bytes'>, total: number) => void {
-  const add = sql.prepare(`insert into ${table} values (?, ?, ?, ?, ?, ?, ?, ?, ?)`);
-  return ({ entry, body, writes }, total) => {
-    const { at, chain, wall } = entry;
-    const { number, disk } = at.epoch;
-    add.run(at.index, number, disk, chain, total, wall, entry.body.kind, writes, body);
+/** Writes each entry at once. */
+export function entryWriter(sql: DatabaseSync, table: string): LogWriter['add'] {
+  const writer = new LogWriter(sql, table);
+  return (sealed, total) => {
+    writer.add(sealed, total);
+    writer.flush();
   };
 }
 

@@ -165,8 +165,7 @@ function commitTurn({ node, state }: DiskFiles, data: DataFile): readonly Entry[
   const entries = data.log.fresh();
   const wrote = node.transaction.begun || data.transaction.begun;
   node.transaction.commit();
-  if (data.transaction.begun) data.saveHead();
-  data.transaction.commit();
+  data.commit();
   if (wrote) state.committed();
   data.log.startTurn();
   return entries;

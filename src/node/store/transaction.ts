@@ -14,7 +14,8 @@ export interface Transaction {
   read(): void;
   /** The turn has written to this database. */
   readonly begun: boolean;
-  commit(): void;
+  /** `finish` makes the last writes, if the turn has written. */
+  commit(finish?: () => void): void;
   /** Never throws, even if SQLite has rolled back already or cannot roll back. */
   rollback(): void;
 }
@@ -50,11 +51,12 @@ export function transactionOf(
       beginReading.run();
       reading = true;
     },
-    commit() {
+    commit(finish) {
       if (!begun) return endReading();
       begun = false;
       // After some errors SQLite rolls back by itself. Later writes were then committed one by one.
       if (!sql.isTransaction) throw new Error('SQLite has rolled back the transaction');
+      finish?.();
       commit.run();
     },
     rollback() {

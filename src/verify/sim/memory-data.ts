@@ -108,12 +108,10 @@ export function memoryData(
     versions: versionsOf(medium),
     rollback() {
       journal.rollback();
-      kv.takeChanges();
       log.startTurn();
     },
     lose(commits) {
       journal.lose(commits);
-      kv.takeChanges();
       log.startTurn();
     },
     copy: () => ({ ...tables.copy(), head: { ...head }, versions: versions.copy() }),

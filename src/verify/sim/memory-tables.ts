@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.ts';
 import { addHash, subtractHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
-import { zeroChain, type Entry, type RowChange, type Sealed } from '../../replication/entry.ts';
+import { zeroChain, type Entry, type Sealed } from '../../replication/entry.ts';
 import { dedupeWindow } from '../../replication/limits.ts';
 import { zeroPosition } from '../../replication/position.ts';
 import type { Pair } from '../../replication/read-answer.ts';
@@ -37,7 +37,6 @@ export type Values = ReadonlyMap<string, string>;
 
 export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values> {
   const values = new Map<string, string>();
-  let captured: RowChange[] = [];
   /** The keys in order; null if they have to be sorted again. */
   let sorted: readonly string[] | null = null;
 
@@ -46,14 +45,13 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
     if (value !== null) values.set(key, value);
   }
 
-  function change(key: string, old: string | null, value: string | null): RowChange {
+  function change(key: string, old: string | null, value: string | null): void {
     journal.write(() => set(key, old));
     set(key, value);
     const row = keyChange(key, old, value);
     if (old !== null) head.digest = subtractHash(head.digest, pairHash(key, old));
     if (value !== null) head.digest = addHash(head.digest, pairHash(key, value));
     head.keys += growth(row);
-    return row;
   }
 
   const get = (key: string): string | null => values.get(key.toWellFormed()) ?? null;
@@ -61,18 +59,14 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
     get,
     assign(key, value) {
       const old = get(key);
-      if (old !== null || value !== null) captured.push(change(key, old, value));
+      if (old !== null || value !== null) change(key, old, value);
+      return old;
     },
     tryChange(row) {
       const wanted = asKeyChange(row);
       if (wanted === null || get(wanted.key) !== wanted.old) return false;
       change(wanted.key, wanted.old, wanted.new);
       return true;
-    },
-    takeChanges() {
-      const taken = captured;
-      captured = [];
-      return taken;
     },
     *pairsAfter(after) {
       sorted ??= [...values.keys()].toSorted(compareText);

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import type { EntryBody } from '../../../replication/entry.ts';
 import { maxEntryBytes } from '../../../replication/limits.ts';
+import { growth } from '../../../replication/rows.ts';
 import type {
   OrRefused,
   SqlReadOp,
@@ -53,10 +54,10 @@ export class PageTables implements TableStore {
     assign: (key, value) => {
       const { sql, keys } = this.#opened;
       if (!sql.isTransaction) sql.exec('begin');
-      this.#growth += Number(value !== null) - Number(keys.get(key) !== null);
-      keys.assign(key, value);
+      const old = keys.assign(key, value);
+      this.#growth += growth({ key, old, new: value });
+      return old;
     },
-    takeChanges: () => [],
     tryChange: () => false,
   };
 
