@@ -7,9 +7,6 @@ export type Hash48 = number;
 
 const modulus = 2 ** 48;
 
-/** V8 has many kinds of strings. Once it has seen five, `text.charCodeAt` looks the method up for every unit. */
-const { charCodeAt } = String.prototype;
-
 export function hash48(text: string, seed: Hash48 = 0): Hash48 {
   let a = (seed | 0) ^ 0x2c1b3c6d;
   let b = (Math.floor(seed / 4294967296) | 0) ^ 0x297a2d39;
@@ -17,7 +14,9 @@ export function hash48(text: string, seed: Hash48 = 0): Hash48 {
   // alone.
   const { length } = text;
   for (let i = 0; i < length; i += 2) {
-    const units = charCodeAt.call(text, i) | (i + 1 < length ? charCodeAt.call(text, i + 1) << 16 : 0);
+    // V8 has many kinds of strings. Once it has seen five, `text.charCodeAt` looks the method up for every unit.
+    const second = i + 1 < length ? String.prototype.charCodeAt.call(text, i + 1) : 0;
+    const units = String.prototype.charCodeAt.call(text, i) | (second << 16);
     a = Math.imul(a ^ units, 0xcc9e2d51);
     a = (a << 13) | (a >>> 19);
     b = Math.imul(b ^ units ^ (a >>> 7), 0x1b873593);
