@@ -1,7 +1,8 @@
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { loadExeca } from '../control/load-execa.ts';
+import { listPids, readProcStat } from '../control/process-identity.ts';
 
 /** One end of a TCP connection. */
 export interface PortPair {
@@ -151,16 +152,11 @@ async function readParents(): Promise<readonly (readonly number[])[]> {
     const lines = (await readOutput('ps', ['-A', '-o', 'pid=,ppid='])).trim().split('\n');
     return lines.map((line) => line.trim().split(/\s+/).map(Number));
   }
-  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
-  const pairs = pids.map(async (pid) => {
-    // The system may hide the processes of other users.
-    const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
-    return [Number(pid), Number(readStatFields(stat)[parentField])];
-  });
-  return Promise.all(pairs);
+  // The system may hide the processes of other users.
+  return listPids().map((pid) => [pid, readProcStat(pid)?.parent ?? 0]);
 }
 
-const [parentField, virtualSizeField] = [1, 20];
+const virtualSizeField = 20;
 
 /** The fields of proc(5) behind the name of the command, which may contain spaces. */
 function readStatFields(stat: string): readonly string[] {

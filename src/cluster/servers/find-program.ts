@@ -1,6 +1,7 @@
+import { statSync } from 'node:fs';
 import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
-import { loadExeca } from '../control/load-execa.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import type { Installation } from './kind.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
@@ -49,17 +50,31 @@ export function buildEngineEnv(): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(passed), LC_ALL: 'C' };
 }
 
+/** A text that changes when the file is changed or replaced. */
+export function stampFile(path: string): string {
+  const stat = tryOr(() => statSync(path), null);
+  return [path, stat?.ino, stat?.size, stat?.mtimeMs].join();
+}
+
+/** Several steps of one `up` ask for the same program. */
+const versions = new Map<string, string>();
+
 /** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
 export async function readProgramVersion(
   path: string,
   options: readonly string[] = [],
 ): Promise<string | null> {
-  const execa = await loadExeca();
-  const { failed, stdout } = await execa(path, [...options, '--version'], {
-    env: buildEngineEnv(),
-    extendEnv: false,
-    timeout: 20_000,
-    reject: false,
-  });
-  return failed ? null : (/\d+(?:\.\d+)+/.exec(stdout.replace(path, ''))?.[0] ?? null);
+  const env = buildEngineEnv();
+  const key = JSON.stringify([stampFile(path), env]);
+  if (versions.has(key)) return versions.get(key)!;
+  // Most commands run no program, and should not pay for this module.
+  const { execFile } = process.getBuiltinModule('node:child_process');
+  const output = await new Promise<string>((resolve) => {
+    execFile(path, [...options, '--version'], { cwd: '/', env, timeout: 20_000 }, (error, stdout) =>
+      resolve(error === null ? stdout : ''),
+    );
+  }).catch(() => '');
+  const version = /\d+(?:\.\d+)+/.exec(output.replace(path, ''))?.[0] ?? null;
+  if (version !== null) versions.set(key, version);
+  return version;
 }

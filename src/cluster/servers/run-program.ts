@@ -1,4 +1,7 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { basename } from 'node:path';
+import { text } from 'node:stream/consumers';
 import {
   descendantsOf,
   identify,
@@ -8,7 +11,6 @@ import {
 } from '../control/process-identity.ts';
 import type { RunOptions } from './server.ts';
 import { buildEngineEnv } from './find-program.ts';
-import { loadExeca } from '../control/load-execa.ts';
 
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
   return { ...buildEngineEnv(), [markVariable]: mark };
@@ -27,25 +29,30 @@ export function killTree(root: ProcessIdentity): readonly ProcessIdentity[] {
 }
 
 interface Surroundings extends RunOptions {
-  readonly prefix: readonly string[];
-  readonly signal: AbortSignal;
+  readonly prefix?: readonly string[];
+  readonly signal?: AbortSignal;
 }
 
-/** Returns the output of a program. If it fails, the error has the end of its messages. */
+/**
+ * Returns the output of a program. If it fails, the error has the end of its messages. Each `up` comes here, and execa
+ * takes longer to load than most of these programs run.
+ */
 export async function runProgram(
   command: readonly string[],
-  { prefix, signal, env, input = '' }: Surroundings,
+  { prefix = [], signal, env = buildEngineEnv(), input = '' }: Surroundings = {},
 ): Promise<string> {
-  const execa = await loadExeca();
-  signal.throwIfAborted();
+  signal?.throwIfAborted();
   const [program, ...args] = [...prefix, ...command];
-  const child = execa(program!, args, { env: { ...env }, extendEnv: false, input, reject: false });
-  const identity = child.pid === undefined ? null : identify(child.pid);
+  const child = spawn(program!, args, { cwd: '/', env });
+  if (child.pid === undefined) throw (await once(child, 'error'))[0];
+  const identity = identify(child.pid);
   const kill = (): void => void (identity !== null && killTree(identity));
-  signal.addEventListener('abort', kill);
-  const { stdout, stderr, exitCode = null, cause } = await child;
-  signal.removeEventListener('abort', kill);
-  if (child.pid === undefined) throw cause;
+  signal?.addEventListener('abort', kill);
+  // A program may end before it has read its input.
+  child.stdin.on('error', () => {}).end(input);
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
+  signal?.removeEventListener('abort', kill);
+  const { exitCode } = child;
   if (exitCode === 0) return stdout;
   const last = (stderr.trim() || stdout.trim()).split('\n').slice(-3).join(' ');
   throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${exitCode}`}`);

@@ -1,7 +1,7 @@
 import { ReplabError } from '../control/errors/errors.ts';
 import { parentDeathCommand } from './parent-death.ts';
 import type { ServerRecipe } from './server.ts';
-import { loadExeca } from '../control/load-execa.ts';
+import { runProgram } from './run-program.ts';
 
 /** The user as which the programs of an engine run. */
 export interface ServerUser {
@@ -33,18 +33,22 @@ export async function chooseServerUser({
   // A change of the user clears the signal for the parent's death, so that comes last.
   const mortal = parentDeathCommand() ?? [];
   if (refusesRoot !== true || process.getuid?.() !== 0) return { prefix: mortal, adopt: async () => {} };
-  const execa = await loadExeca();
-  const runs = async ([program, ...args]: readonly string[]): Promise<boolean> =>
-    !(await execa(program!, [...args, 'true'], { stdio: 'ignore', reject: false })).failed;
   if (await runs(inNamespace)) return { prefix: [...inNamespace, ...mortal], adopt: async () => {} };
   if (await runs(asNobody))
     return {
       prefix: [...asNobody, ...mortal],
-      adopt: async (dir) => void (await execa('chown', ['-R', `${id}:${id}`, dir])),
+      adopt: async (dir) => void (await runProgram(['chown', '-R', `${id}:${id}`, dir])),
     };
   throw new ReplabError('unsupported', {
     detail:
       'This engine refuses to run as root, and neither `unshare` nor `setpriv` can change the user here',
     advice: 'Run replab as another user than root.',
   });
+}
+
+function runs(prefix: readonly string[]): Promise<boolean> {
+  return runProgram(['true'], { prefix }).then(
+    () => true,
+    () => false,
+  );
 }

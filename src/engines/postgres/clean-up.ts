@@ -2,7 +2,7 @@ import { readdir, readFile, readlink, realpath, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { locatePgFiles } from './data-dir.ts';
-import { loadExeca } from '../../cluster/control/load-execa.ts';
+import { runProgram } from '../../cluster/servers/run-program.ts';
 
 /**
  * Removes what a killed server leaves: its backends, its System V segment, and its lock file. The lock file would
@@ -43,9 +43,8 @@ async function killBackends(data: string): Promise<void> {
 /** The id may belong to another program after a reboot, so the key must match too. */
 async function removeSegment(key: number, id: string): Promise<void> {
   const hexKey = `0x${(key >>> 0).toString(16).padStart(8, '0')}`;
-  const execa = await loadExeca();
-  const { stdout } = await execa('ipcs', ['-m']);
+  const stdout = await runProgram(['ipcs', '-m']);
   const segments = stdout.split('\n').map((line) => line.split(/\s+/).slice(0, 3));
   if (segments.some((words) => words.includes(hexKey) && words.includes(id)))
-    await execa('ipcrm', ['-m', id]);
+    await runProgram(['ipcrm', '-m', id]);
 }

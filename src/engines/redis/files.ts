@@ -42,5 +42,6 @@ export async function readSavedSource(dir: string): Promise<NodeId | null> {
 }
 
 export async function saveSource(dir: string, source: NodeId | null): Promise<void> {
-  await replaceFile(join(dir, 'source'), source ?? '');
+  // On ext4, a rename over a file waits for the disk.
+  if (source !== (await readSavedSource(dir))) await replaceFile(join(dir, 'source'), source ?? '');
 }
