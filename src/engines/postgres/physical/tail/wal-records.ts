@@ -1,4 +1,5 @@
 /** The format is that of xlogrecord.h and xlog_internal.h, on a little-endian machine with pages of 8 kB. */
+import { crc32c } from '../../crc32c.ts';
 
 export interface WalRecord {
   /** The LSN of its first byte. */
@@ -142,18 +143,6 @@ export function listCommittedXids(
   return [main.readUInt32LE(at), ...children];
 }
 
-/** CRC-32C, which node:zlib lacks. */
-const crcTable = Int32Array.from({ length: 256 }, (_, byte) => {
-  let crc = byte;
-  for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
-  return crc;
-});
-
 function hasRightChecksum(record: Buffer): boolean {
-  const extend = (start: number, from: number, to: number): number => {
-    let crc = start;
-    for (let i = from; i < to; i += 1) crc = crcTable[(crc ^ record[i]!) & 0xff]! ^ (crc >>> 8);
-    return crc;
-  };
-  return ~extend(extend(-1, headerBytes, record.length), 0, 20) === record.readInt32LE(20);
+  return crc32c(record.subarray(0, 20), crc32c(record.subarray(headerBytes))) === record.readInt32LE(20);
 }
