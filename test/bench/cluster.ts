@@ -29,7 +29,12 @@ export interface Leader {
 /** Runs `work` with the package in `root`, and removes its state directory. */
 export async function withBench<T>(root: string, work: (bench: Bench) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'rl-bench-'));
-  const env = { ...process.env, XDG_STATE_HOME: dir, REPLAB_CLUSTER: undefined };
+  const env = {
+    ...process.env,
+    XDG_STATE_HOME: dir,
+    XDG_CACHE_HOME: join(dir, 'cache'),
+    REPLAB_CLUSTER: undefined,
+  };
   const program = join(root, 'bin/replab');
   let count = 0;
   const replab: Bench['replab'] = (...args) => runProcess(program, [...args, '--json'], env);

@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { databases } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, type Figure } from './measure.ts';
@@ -14,21 +16,26 @@ export async function engineStarts(bench: Bench, runs: number): Promise<readonly
     }
     const pairs = await repeat(runs, async () => {
       const plain = await withPlainCluster(engine.name, installation.server, ({ startMs }) => startMs);
-      const start = performance.now();
-      const ms = await bench.withCluster(
-        3,
-        () => Promise.resolve(performance.now() - start),
-        '--engine',
-        engine.name,
-      );
-      return { ms, plain };
+      rmSync(join(bench.env['XDG_CACHE_HOME']!, 'replab/data'), { recursive: true, force: true });
+      const first = await timeUp(bench, engine.name);
+      return { plain, first, ms: await timeUp(bench, engine.name) };
     });
     const title = `${engine.title} ${installation.version}`;
     figures.push(
       { name: `\`up\` of 3 nodes, ${title}`, unit: 'ms', values: pairs.map(({ ms }) => ms) },
       { name: `a script with the tools of ${title}`, unit: 'ms', values: pairs.map(({ plain }) => plain) },
       { name: `\`up\` / script, ${title}`, unit: 'x', values: pairs.map(({ ms, plain }) => ms / plain) },
+      {
+        name: `\`up\` with an empty cache / script, ${title}`,
+        unit: 'x',
+        values: pairs.map(({ first, plain }) => first / plain),
+      },
     );
   }
   return figures;
+}
+
+function timeUp(bench: Bench, engine: string): Promise<number> {
+  const start = performance.now();
+  return bench.withCluster(3, () => Promise.resolve(performance.now() - start), '--engine', engine);
 }

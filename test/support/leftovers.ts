@@ -17,6 +17,8 @@ export function setup(): () => Promise<void> {
   // All processes of the run start faster with code that is compiled already. `replab` itself keeps it in the same place.
   const compiled = join(tmpdir(), 'node-compile-cache');
   Object.assign(process.env, { [mark]: run, XDG_STATE_HOME: stateHome, NODE_COMPILE_CACHE: compiled });
+  // All tests share the data directories that the installers of the engines have made.
+  process.env['XDG_CACHE_HOME'] = join(stateHome, 'cache');
   // After Ctrl-C no test takes its clusters down, and a supervisor does not end with its parent.
   process.once('SIGHUP', () => process.exit(129));
   process.once('exit', () => {

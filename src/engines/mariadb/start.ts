@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { installData } from '../../cluster/servers/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
 import { listLoginStatements } from './accounts.ts';
 import { createMariaKeyTable } from './tables.ts';
@@ -48,21 +50,25 @@ export function explainMariaStart({ logFile }: ServerNode, error: unknown): stri
 
 async function install(node: ServerNode): Promise<void> {
   await writeFile(locateIncompleteMark(node), '');
-  await rm(join(node.dir, 'data'), { recursive: true, force: true });
+  const data = join(node.dir, 'data');
+  await rm(data, { recursive: true, force: true });
+  await mkdir(data, { mode: 0o700 });
   const format = Object.entries(readNodeConfig(node)).filter(([name]) => formatSettings.includes(name));
   // The program is a shell script that splits paths at spaces, so it gets relative ones.
-  await node.run([
-    '/bin/sh',
-    '-c',
-    'cd "$0" && exec "$@"',
-    node.dir,
+  const command = [
     node.installation.programs['mariadb-install-db']!,
     '--no-defaults',
     '--datadir=./data',
     '--skip-test-db',
     '--skip-name-resolve',
     ...formatMariaFlags({ ...resolveRows(mariaInstallRows, node), ...Object.fromEntries(format) }),
-  ]);
+  ];
+  await installData(node, {
+    data,
+    // The grant tables name the host.
+    inputs: [...command, hostname()],
+    run: () => node.run(['/bin/sh', '-c', 'cd "$0" && exec "$@"', node.dir, ...command]),
+  });
   await rm(locateIncompleteMark(node));
 }
 

@@ -5,6 +5,9 @@ import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { quotePgText } from './connection.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import { mergeAlteredSettings } from './altered-settings.ts';
+import { stampFile } from '../../cluster/servers/find-program.ts';
+import { installData } from '../../cluster/servers/install-data.ts';
+import { renewPgIdentity } from './identity.ts';
 
 /** The role of the supervisor and of the other nodes. With it, a server can lock out its clients alone. */
 export const pgNodeRole = 'replab_node';
@@ -128,6 +131,18 @@ async function runAloneIn(
   });
 }
 
+const initdbFlags = [
+  '--username=postgres',
+  '--auth=reject',
+  '--encoding=UTF8',
+  '--locale=C',
+  // Small segments make copies and rewinds fast.
+  '--wal-segsize=1',
+];
+
+/** `initdb` creates a collation for each locale of the system. */
+const localeFiles = ['/usr/lib/locale', '/usr/lib/locale/locale-archive'];
+
 /**
  * Creates the data of a new server, with the roles and the table of replab. `writePgConfig` must have run. `more`:
  * further statements, each on one line.
@@ -137,17 +152,18 @@ export async function initPgData(node: ServerNode, more: readonly string[] = [])
   const password = quotePgText(node.endpoint.password ?? '');
   await changePgData(node, async () => {
     await emptyPgData(node.dir);
-    await node.run([
-      node.installation.programs['initdb']!,
-      `--pgdata=${data}`,
-      '--username=postgres',
-      '--auth=reject',
-      '--encoding=UTF8',
-      '--locale=C',
-      // Small segments make copies and rewinds fast.
-      '--wal-segsize=1',
-      ...listPgSyncFlags(node),
-    ]);
+    await installData(node, {
+      data,
+      inputs: [...initdbFlags, ...localeFiles.map(stampFile)],
+      run: () =>
+        node.run([
+          node.installation.programs['initdb']!,
+          `--pgdata=${data}`,
+          ...initdbFlags,
+          ...listPgSyncFlags(node),
+        ]),
+      renew: renewPgIdentity,
+    });
     const home = node.endpoint.database!;
     const roles = [
       `alter role postgres password ${password}`,
@@ -172,4 +188,11 @@ export function listPgHomeStatements(home: string): readonly string[] {
 
 export function listPgSyncFlags({ durability }: ServerNode): readonly string[] {
   return durability === 'full' ? [] : ['--no-sync'];
+}
+
+/** Syncs files that no tool of PostgreSQL has written, if the durability asks for that. */
+export async function syncPgData(node: ServerNode): Promise<void> {
+  const { data } = locatePgFiles(node.dir);
+  if (node.durability === 'full')
+    await node.run([node.installation.programs['initdb']!, '--sync-only', `--pgdata=${data}`]);
 }

@@ -12,6 +12,7 @@ import {
   giveToPgOwner,
   listPgSyncFlags,
   locatePgFiles,
+  syncPgData,
   writePgFile,
 } from '../data-dir.ts';
 import { readMajorVersion } from '../find-postgres.ts';
@@ -99,8 +100,7 @@ async function copyFiles(node: ServerNode, source: PgConnection): Promise<void> 
     (name) => !/^[\dA-F]{24}/.test(name) || name >= first,
   );
   writePgFile(node.dir, join(data, 'backup_label'), label);
-  if (node.durability === 'full')
-    await node.run([node.installation.programs['initdb']!, '--sync-only', `--pgdata=${data}`]);
+  await syncPgData(node);
 }
 
 async function copyTree(

@@ -8,6 +8,7 @@ import { buildPgCommand, hasPgData, initPgData, locatePgFiles, writePgFile } fro
 import { cleanUpPostgres } from '../clean-up.ts';
 import { PhysicalControl } from './control.ts';
 import { copyPgSource } from './copy.ts';
+import { awaitFirstCopy, giveFirstCopies } from './first-copy.ts';
 import { rewindPgData } from './rewind.ts';
 import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan, type StandbyPlan } from './settings.ts';
 import { forgetUnusedTimelines } from './timelines.ts';
@@ -24,6 +25,7 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
     else if (!hasPgData(node.dir)) {
       if (plan.source !== null) throw new Error(`its copy of the data of ${plan.source} is not complete`);
       await initPgData(node);
+      await giveFirstCopies(node);
     } else writeStandbyPlan(node.dir, { source: null, repair: null });
     if (existsSync(locateSignal(node))) forgetUnusedTimelines(node.dir);
     return { server: buildPgCommand(node) };
@@ -38,8 +40,10 @@ async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPla
   const mayDiscard = node.readSetting().options['rejoin'] !== 'refuse';
   const repair = plan.repair ?? (hasLed && mayDiscard ? 'rewind' : null);
   writeStandbyPlan(node.dir, { source, repair });
-  if (!hasPgData(node.dir)) await copyPgSource(node, source);
-  else if (repair !== null && node.reaches(source)) {
+  if (!hasPgData(node.dir)) {
+    if (node.isFirstStart) await awaitFirstCopy(node, source);
+    if (!hasPgData(node.dir)) await copyPgSource(node, source);
+  } else if (repair !== null && node.reaches(source)) {
     const isRewound = repair === 'rewind' && (await rewindPgData(node, source));
     if (!isRewound) await copyPgSource(node, source);
   }

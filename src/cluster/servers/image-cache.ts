@@ -1,0 +1,80 @@
+/**
+ * Keeps images of directories in the user's cache. Each is one file that begins with a checksum and appears by a rename,
+ * so no lock and no sync is needed. A cache that cannot be used is like an empty one.
+ */
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { crc32 } from 'node:zlib';
+import { tryOr } from '../../lib/try-or.ts';
+import { makePrivateDir } from '../control/state-dir.ts';
+import { whyNotPrivate } from '../control/trust.ts';
+import type { DirImage } from './dir-image.ts';
+
+/** The drafts of killed processes count too, so they leave in their turn. */
+const mostFiles = 6;
+const sumBytes = 4;
+
+export function readCachedImage(name: string): DirImage | null {
+  return tryOr(() => {
+    const path = join(openCache(), name);
+    const file = readFileSync(path);
+    const body = file.subarray(sumBytes);
+    if (file.readUInt32BE() !== crc32(body)) return null;
+    tryOr(() => utimesSync(path, new Date(), new Date()), undefined);
+    return deserialize(body) as DirImage;
+  }, null);
+}
+
+export async function cacheImage(name: string, image: DirImage): Promise<void> {
+  try {
+    const cache = openCache();
+    await makeRoom(cache);
+    const [sum, body] = [Buffer.alloc(sumBytes), serialize(shareEqualFiles(image))];
+    sum.writeUInt32BE(crc32(body));
+    const draft = join(cache, `draft-${randomUUID()}`);
+    await writeFile(draft, [sum, body], { mode: 0o600, flag: 'wx' })
+      .then(() => rename(draft, join(cache, name)))
+      .finally(() => rm(draft, { force: true }));
+  } catch (error) {
+    console.error('The new data directory is not cached.', error);
+  }
+}
+
+/** Throws unless only this user can have written there: an image decides who may log in. */
+function openCache(): string {
+  const given = process.env['XDG_CACHE_HOME'] ?? '';
+  const cache = join(isAbsolute(given) ? given : join(homedir(), '.cache'), 'replab', 'data');
+  let existing = cache;
+  while (!existsSync(existing)) existing = dirname(existing);
+  // Under sudo, a folder of root would lock the user out of their own cache.
+  if (process.getuid?.() === 0 && statSync(existing).uid !== 0)
+    throw new Error(`${existing} belongs to another user`);
+  if (existing !== cache) makePrivateDir(cache);
+  const reason = whyNotPrivate(cache);
+  if (reason !== null) throw new Error(`${cache}: ${reason}`);
+  return cache;
+}
+
+/** Removes the files that have not been used for the longest time. */
+async function makeRoom(cache: string): Promise<void> {
+  const files = readdirSync(cache)
+    .map((name) => join(cache, name))
+    .map((path) => ({ path, usedMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .toSorted((a, b) => b.usedMs - a.usedMs);
+  for (const { path } of files.slice(mostFiles - 1)) await rm(path, { force: true });
+}
+
+/** `serialize` writes an object only once, and the three databases of a new PostgreSQL have the same files. */
+function shareEqualFiles(image: DirImage): DirImage {
+  const seen = new Map<number, Buffer>();
+  const share = (bytes: Buffer): Buffer => {
+    const sum = crc32(bytes);
+    if (seen.get(sum)?.equals(bytes) !== true) seen.set(sum, bytes);
+    return seen.get(sum)!;
+  };
+  return new Map([...image].map(([name, bytes]) => [name, bytes && share(bytes)]));
+}

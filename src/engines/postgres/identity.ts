@@ -1,0 +1,40 @@
+import { randomBytes, randomFillSync } from 'node:crypto';
+import type { DirImage } from '../../cluster/servers/dir-image.ts';
+import { crc32c } from './crc32c.ts';
+
+const controlFile = 'global/pg_control';
+/** `pg_control` begins with the identifier and its version. In these versions, it ends with a nonce and a checksum. */
+const knownVersions = new Set([1300, 1700, 1800]);
+const [idBytes, nonceBytes] = [8, 32];
+/** The place of the identifier in the header of a WAL segment, which has no checksum. */
+const idInSegment = 24;
+
+/**
+ * Gives the result of `initdb` a new system identifier, and a new nonce for logins of unknown roles. No tool of
+ * PostgreSQL does that. Null if the files have an unknown layout.
+ */
+export function renewPgIdentity(image: DirImage): DirImage | null {
+  const control = Buffer.from(image.get(controlFile)!);
+  const sumAt = findChecksum(control);
+  if (sumAt === null || !knownVersions.has(control.readUInt32LE(idBytes))) return null;
+  // As with `initdb`, the upper half is the time of creation.
+  const id = randomBytes(idBytes);
+  id.writeUInt32LE(Math.floor(Date.now() / 1000), idBytes / 2);
+  const renewed = new Map(image).set(controlFile, control);
+  for (const [name, bytes] of image) {
+    if (!name.startsWith('pg_wal/') || bytes?.indexOf(control.subarray(0, idBytes)) !== idInSegment) continue;
+    renewed.set(name, Buffer.from(bytes).fill(id, idInSegment, idInSegment + idBytes));
+  }
+  id.copy(control);
+  // Version 18 has three bytes of padding there, so as many of its nonce stay.
+  randomFillSync(control, sumAt - nonceBytes, nonceBytes);
+  control.writeInt32LE(crc32c(control.subarray(0, sumAt)), sumAt);
+  return renewed;
+}
+
+/** Its place depends on the version and the platform. It covers all bytes before it, and only zeros follow. */
+function findChecksum(control: Buffer): number | null {
+  const last = control.findLastIndex((byte) => byte !== 0);
+  const at = last - (last % 4);
+  return crc32c(control.subarray(0, at)) === control.readInt32LE(at) ? at : null;
+}
