@@ -34,6 +34,7 @@ function openUserShell() {
   const env = {
     XDG_STATE_HOME: join(home, 'my state'),
     HOME: home,
+    XDG_CACHE_HOME: undefined,
     XDG_RUNTIME_DIR: undefined,
     NODE_COMPILE_CACHE: undefined,
   };
