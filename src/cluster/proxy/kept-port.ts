@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { listenAt } from '../../node/process/local-port.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 
 const host = '127.0.0.1';
@@ -74,7 +75,7 @@ export class KeptPort {
   }
 
   #listen(port: number): Server {
-    this.#server = createServer({ ...socketOptions, pauseOnConnect: true }).listen({ host, port });
+    this.#server = listenAt(createServer({ ...socketOptions, pauseOnConnect: true }), port);
     return this.#server;
   }
 

@@ -6,6 +6,7 @@ import type { Counters, DropReason } from './counters.ts';
 import { FrameDecoder, type Decoded } from './frame-codec.ts';
 import { checkHello, compareIncarnations, type Hello, type HelloExpectation } from './hello.ts';
 import type { Inbox } from './inbox.ts';
+import { listenAt } from './local-port.ts';
 import type { MessageRecorder } from './recording/message-recorder.ts';
 
 export interface ReceiverOptions extends HelloExpectation {
@@ -154,7 +155,7 @@ function compareHellos(a: Hello, b: Hello): number {
 export async function listenLocally(server: Server): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   server.once('error', reject);
-  server.listen({ host: '127.0.0.1', port: 0 }, () => {
+  listenAt(server, 0).once('listening', () => {
     server.off('error', reject);
     const address = server.address();
     if (address === null || typeof address === 'string') reject(new Error('no TCP address'));
