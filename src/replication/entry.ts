@@ -1,4 +1,5 @@
 import { addHash, hash48, type Hash48 } from '../lib/hash.ts';
+import { BodyText, EntrySize } from './entry-caches.ts';
 import { formatPosition, type Position } from './position.ts';
 import type { KeyWriteOp, Result } from './request.ts';
 
@@ -141,16 +142,14 @@ export function chainOf(previous: Hash48, entry: Omit<Entry, 'chain'>): Hash48 {
   return seal(previous, entry).entry.chain;
 }
 
-/** A cache, because many parts need the size of an entry, and `seal` knows it without making the JSON text again. */
-const sizes = new WeakMap<Entry, number>();
+/** A body as JSON. The text is made once, for the chain hash, the log and all messages. */
+export function bodyText(body: EntryBody): string {
+  return BodyText.get(body) ?? BodyText.set(body, JSON.stringify(body));
+}
 
 /** The size of an entry for windows, lag and logs: the characters of its JSON form. */
 export function entryBytes(entry: Entry): number {
-  const known = sizes.get(entry);
-  if (known !== undefined) return known;
-  const bytes = JSON.stringify(entry).length;
-  sizes.set(entry, bytes);
-  return bytes;
+  return EntrySize.get(entry) ?? EntrySize.set(entry, JSON.stringify(entry).length);
 }
 
 /** An entry with its body and writes as text. Its chain hash, its size and its row in a log are made from them. */
@@ -169,10 +168,10 @@ interface Unsealed extends Pick<Entry, 'at' | 'wall' | 'body'> {
 
 /** Chains an entry to the previous one. Its keys are in the order of `Entry`, so that its JSON form is canonical. */
 export function seal(previous: Hash48, { at, wall, writes, body }: Unsealed): Sealed {
-  const texts = { body: JSON.stringify(body), writes: writes === undefined ? null : JSON.stringify(writes) };
+  const texts = { body: bodyText(body), writes: writes === undefined ? null : JSON.stringify(writes) };
   const { chain, bytes } = sealTexts(previous, { at, wall }, texts);
   const entry = writes === undefined ? { at, chain, wall, body } : { at, chain, wall, writes, body };
-  sizes.set(entry, bytes);
+  EntrySize.set(entry, bytes);
   return { entry, body: texts.body, writes: texts.writes, bytes };
 }
 

@@ -3,6 +3,7 @@ import type { Entry } from '../../replication/entry.ts';
 import { classOfNumber, messageClasses, type MessageClass } from '../../replication/message-class.ts';
 import type { Message } from '../../replication/protocol.ts';
 import { ByteFeed } from './byte-feed.ts';
+import { formatEntries, keepBodyTexts } from './entries-text.ts';
 import {
   frameFault,
   frameHeaderBytes,
@@ -35,41 +36,46 @@ export type Decoded =
  * the body with `sentUs`, which identifies the message. Throws a RangeError above `maxMessageBytes`.
  */
 export function encodeFrames(message: Message, shard = 0, sentUs: number | null = null): readonly Buffer[] {
-  const json = messageText(message);
-  const text = shard === 0 ? json : `{"shard":${shard},"message":${json}}`;
-  const bodyBytes = (sentUs === null ? 0 : stampBytes) + Buffer.byteLength(text);
+  const json = encodeMessage(message);
+  const pieces = shard === 0 ? json : [`{"shard":${shard},"message":`, ...json, '}'];
+  let bodyBytes = sentUs === null ? 0 : stampBytes;
+  for (const piece of pieces) bodyBytes += Buffer.byteLength(piece);
   const { number } = messageClasses[message.class];
   if (bodyBytes <= maxBodyBytes) {
     const frame = Buffer.allocUnsafe(frameHeaderBytes + bodyBytes);
-    writeBody(frame, frameHeaderBytes, text, sentUs);
+    writeBody(frame, frameHeaderBytes, pieces, sentUs);
     return [sealFrame(frame, number, 0, 1)];
   }
   if (bodyBytes > maxMessageBytes) {
     throw new RangeError(`the ${message.class} has ${bodyBytes} bytes; the limit is ${maxMessageBytes}`);
   }
   const body = Buffer.allocUnsafe(bodyBytes);
-  writeBody(body, 0, text, sentUs);
+  writeBody(body, 0, pieces, sentUs);
   return splitBody(body, number);
 }
 
-function writeBody(bytes: Buffer, offset: number, text: string, sentUs: number | null): void {
+type Pieces = readonly (string | Buffer)[];
+
+function writeBody(bytes: Buffer, offset: number, pieces: Pieces, sentUs: number | null): void {
   if (sentUs !== null) writeSentUs(bytes, offset, sentUs);
-  bytes.write(text, sentUs === null ? offset : offset + stampBytes, 'utf8');
+  let at = sentUs === null ? offset : offset + stampBytes;
+  for (const piece of pieces)
+    at += typeof piece === 'string' ? bytes.write(piece, at) : piece.copy(bytes, at);
 }
 
-const entriesTexts = new WeakMap<readonly Entry[], string>();
+const encodedEntries = new WeakMap<readonly Entry[], Buffer>();
 
-/** The message as JSON. A list of entries is made into text only once, however many nodes it goes to. */
-function messageText(message: Message): string {
+/** The message as JSON. A list of entries is encoded only once, however many nodes it goes to. */
+function encodeMessage(message: Message): Pieces {
   const { entries } = message;
-  if (entries === undefined) return JSON.stringify(message);
-  let text = entriesTexts.get(entries);
-  if (text === undefined) {
-    text = JSON.stringify(entries);
-    entriesTexts.set(entries, text);
+  if (entries === undefined) return [JSON.stringify(message)];
+  let encoded = encodedEntries.get(entries);
+  if (encoded === undefined) {
+    encoded = Buffer.from(formatEntries(entries));
+    encodedEntries.set(entries, encoded);
   }
   const others = JSON.stringify({ ...message, entries: undefined });
-  return `${others.slice(0, -1)},"entries":${text}}`;
+  return [`${others.slice(0, -1)},"entries":`, encoded, '}'];
 }
 
 function splitBody(body: Buffer, classNumber: number): readonly Buffer[] {
@@ -167,15 +173,17 @@ export class FrameDecoder {
 
 function parseBody(body: Buffer, messageClass: MessageClass): Decoded {
   const sentUs = readSentUs(body, 0);
+  const text = body.toString('utf8', sentUs === null ? 0 : stampBytes);
   let value: unknown;
   try {
-    value = JSON.parse(body.toString('utf8', sentUs === null ? 0 : stampBytes));
+    value = JSON.parse(text);
   } catch {
     return fault('frame-body', `a ${messageClass} that is not JSON`);
   }
   const { shard = 0, message } = unwrap(value);
   if (!isMessage(message, messageClass)) return fault('frame-body', `no ${messageClass} within`);
   if (!Number.isSafeInteger(shard)) return fault('frame-body', `a ${messageClass} of no shard`);
+  keepBodyTexts(message.entries, text);
   const bytes = body.length + frameHeaderBytes;
   return sentUs !== null
     ? { type: 'message', message, shard: shard as number, bytes, sentUs }

@@ -6,6 +6,8 @@ import {
   maxMessageBytes,
   readFrameHeader,
 } from '../../../src/node/process/frame.ts';
+import { BodyText } from '../../../src/replication/entry-caches.ts';
+import { seal, type Entry } from '../../../src/replication/entry.ts';
 import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
 import type { Message } from '../../../src/replication/protocol.ts';
 import { fc } from '../../support/property.ts';
@@ -19,6 +21,12 @@ const samples: fc.Arbitrary<Sample> = fc.record({
   class: fc.constantFrom(...classNames),
   text: fc.string({ unit: 'grapheme', maxLength: 300 }),
 });
+
+function entryWith(sql: string): Entry {
+  const at = { epoch: { number: 1, disk: 2 }, index: 3 };
+  const writes = [{ client: 'a\nb', seq: 1, result: { kind: 'count', count: 1 } }] as const;
+  return seal(0, { at, wall: 4, writes, body: { kind: 'statement', sql } }).entry;
+}
 
 function decodeAll(decoder: FrameDecoder, chunks: readonly Buffer[]): Decoded[] {
   const all: Decoded[] = [];
@@ -110,13 +118,30 @@ describe('frames', () => {
 
   test('a list of entries is encoded once for all nodes, and each message has its own other fields', () => {
     let encoded = 0;
-    const entry = { text: 'é', toJSON: () => ({ text: 'é', encoded: (encoded += 1) }) };
+    const entry = { ...entryWith('é'), writes: { toJSON: () => (encoded += 1) } };
     const entries = [entry] as unknown as NonNullable<Message['entries']>;
     const messages = [1, 2].map((stream) => ({ class: 'append', stream, entries, committed: 3 }) as Message);
     const bytes = Buffer.concat(messages.flatMap((message) => encodeFrames(message)));
     expect(messagesOf(decodeAll(new FrameDecoder(), [bytes]))).toEqual(
-      messages.map((message) => ({ ...message, entries: [{ text: 'é', encoded: 1 }] })),
+      messages.map((message) => ({ ...message, entries: [{ ...entry, writes: 1 }] })),
     );
+  });
+
+  test.each([0, 1])('the receiver at shard %i has the text of each body, whatever it contains', (shard) => {
+    const entries = ['a\nb', '\n},"body":\n', '😀\u2028\ud800', 'x'.repeat(maxBodyBytes)].map(entryWith);
+    const frames = encodeFrames({ class: 'append', entries }, shard, 10);
+    const received = messagesOf(decodeAll(new FrameDecoder(), frames))[0]!.entries!;
+    expect(JSON.stringify(received)).toBe(JSON.stringify(entries));
+    expect(received.map(({ body }) => BodyText.get(body))).toEqual(
+      entries.map(({ body }) => JSON.stringify(body)),
+    );
+  });
+
+  test('entries in one line, as earlier releases send them, keep their chain', () => {
+    const entry = entryWith('a');
+    const message = { class: 'append', toJSON: () => ({ class: 'append', entries: [entry] }) } as const;
+    const [received] = messagesOf(decodeAll(new FrameDecoder(), encodeFrames(message)))[0]!.entries!;
+    expect(seal(0, received!).entry).toEqual(entry);
   });
 
   test('one that came in small chunks costs no more copying than its size', () => {
