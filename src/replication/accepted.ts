@@ -17,14 +17,14 @@ export interface Accepted {
  * understands the request.
  */
 export function refuseUnaccepted({ operations, parts, without }: Accepted, request: Request): Outcome | null {
-  const { op, ...given } = request;
+  const { op } = request;
   if (!operations.includes(op.kind)) {
     const why = without?.[op.kind];
     return unsupported(
       `this mode has no operation \`${op.kind}\`${why === undefined ? '' : `, because ${why}`}`,
     );
   }
-  const unknown = Object.keys(given).find((part) => !parts.includes(part as RequestPart));
+  const unknown = Object.keys(request).find((part) => part !== 'op' && !parts.includes(part as RequestPart));
   return unknown === undefined ? null : unsupported(`this mode does not follow \`${unknown}\``);
 }
 

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { isWrite, type Outcome } from '../../replication/request.ts';
 import type { Guest } from '../../lib/crowd.ts';
+import { afterTask } from './after-task.ts';
 import { clientMemory, heldFull, openFull, type ClientMemory, type Holder } from './client-memory.ts';
 import type { Counters, DropReason } from './counters.ts';
 import type { Requester, Submitted } from './request-queue.ts';
@@ -145,6 +146,7 @@ export class ClientConnection implements Requester, Guest, Holder {
     while (!this.#ending && !this.#closed) {
       if (!this.#hasRoom()) {
         this.#writeReady();
+        this.#flushSoon();
         if (!this.#hasRoom()) {
           this.#stall();
           break;
@@ -159,7 +161,8 @@ export class ClientConnection implements Requester, Guest, Holder {
       else if (parsed.inline && isHttp(parsed.args)) this.#reset('http-on-client-port');
       else this.#execute(parsed.args, parsed.bytes);
     }
-    this.#flushSoon();
+    // Usually the commands wait for a turn, and their answers cause the flush.
+    if (this.#ending || !this.#replies.isWaiting) this.#flushSoon();
   }
 
   #hasRoom(): boolean {
@@ -192,9 +195,9 @@ export class ClientConnection implements Requester, Guest, Holder {
   }
 
   #execute(args: readonly string[], bytes: number): void {
-    const name = args[0]!.toUpperCase();
+    const { commands } = this.#context;
     const slot = this.#replies.add(bytes);
-    const row = this.#context.commands.get(name);
+    const row = commands.get(args[0]!) ?? commands.get(args[0]!.toUpperCase());
     const wrong = findCommandError(row, args);
     const texts = row?.takesBytes ? args : decodeTexts(args);
     if (this.#context.session.inMulti && !row?.inMulti) this.#fill(slot, error(multiRefusal));
@@ -261,8 +264,8 @@ export class ClientConnection implements Requester, Guest, Holder {
   #flushSoon(): void {
     if (this.#flushing) return;
     this.#flushing = true;
-    // A microtask runs after the current turn, so all replies of the turn leave in one write.
-    queueMicrotask(() => {
+    // So all replies of a turn leave in one write.
+    afterTask(() => {
       this.#flushing = false;
       this.#flush();
     });

@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Outcome, RequestId } from '../../replication/request.ts';
+import { afterTask } from './after-task.ts';
 import { Crowd } from '../../lib/crowd.ts';
 import { ClientMemory } from './client-memory.ts';
 import { ClientConnection } from './client-connection.ts';
@@ -125,8 +126,8 @@ export class ClientPort {
     for (const shard of this.requests.keys()) this.#add(from, shard, { request, bytes, answer: collect });
   }
 
-  #add(from: ClientConnection, shard: number, submitted: Submitted): void {
-    this.requests[shard]!.add(from, { id: this.#options.nextRequestId(), ...submitted });
+  #add(from: ClientConnection, shard: number, { request, bytes, answer }: Submitted): void {
+    this.requests[shard]!.add(from, { id: this.#options.nextRequestId(), request, bytes, answer });
     this.#options.onRequest(shard);
   }
 
@@ -144,9 +145,9 @@ export class ClientPort {
 function endingWith(submitted: Submitted, end: () => void): Submitted {
   const answer = (outcome: Outcome): void => {
     submitted.answer(outcome);
-    queueMicrotask(end);
+    afterTask(end);
   };
-  return { ...submitted, answer };
+  return { request: submitted.request, bytes: submitted.bytes, answer };
 }
 
 /** The sum of all counts. If an outcome is not a count, that outcome. */

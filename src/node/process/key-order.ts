@@ -1,3 +1,4 @@
+import { PassingMap } from '../../lib/passing-map.ts';
 import { type Op, keyOfOp } from '../../replication/request.ts';
 
 interface Step {
@@ -14,12 +15,12 @@ interface Step {
  */
 export class KeyOrder {
   /** The newest open request of each key. `null`: the newest one on all keys; those of single keys came after it. */
-  readonly #newest = new Map<string | null, Step>();
+  readonly #newest = new PassingMap<string | null, Step>();
 
   /** `start` gets a function that it must call when the request has ended. */
   add(op: Op, start: (end: () => void) => void): void {
     const key = keyOfOp(op);
-    const earlier = key === null ? [...this.#newest.values()] : this.#newestOn(key);
+    const earlier = key === null ? this.#newest.values() : this.#newestOn(key);
     const step: Step = {
       waitsFor: earlier.length,
       next: [],

@@ -35,6 +35,12 @@ export class ReplyOrder {
     return this.#openBytes;
   }
 
+  /** The oldest command runs and has no reply yet, so none can leave. */
+  get isWaiting(): boolean {
+    const oldest = this.#slots[0];
+    return oldest !== undefined && oldest.text === null && oldest.deferred === null;
+  }
+
   add(bytes: number): Slot {
     this.#number += 1;
     this.#openBytes += bytes;

@@ -2,6 +2,7 @@ import type { Outcome, Request, RequestId } from '../../replication/request.ts';
 import type { Clock } from '../../replication/turn.ts';
 import type { Counters } from './counters.ts';
 import { Fifo } from '../../lib/fifo.ts';
+import { PassingMap } from '../../lib/passing-map.ts';
 import type { Source, TakenInput } from './source.ts';
 
 /** A client whose requests wait in the queue. */
@@ -52,13 +53,13 @@ export class RequestQueue implements Source {
   readonly #counters: Counters;
   readonly #gate: RequestGate;
   readonly #now: () => number;
-  readonly #queues = new Map<Requester, RequesterQueue>();
+  readonly #queues = new PassingMap<Requester, RequesterQueue>();
   readonly #ready = new Fifo<RequesterQueue>();
   /** The client that is served next again, and the number of requests it has had in a row. */
   #serving: RequesterQueue | null = null;
   #served = 0;
   /** Requests that a turn has taken and that have no outcome yet. */
-  readonly #open = new Map<RequestId, QueuedRequest>();
+  readonly #open = new PassingMap<RequestId, QueuedRequest>();
 
   constructor(counters: Counters, gate: RequestGate, now: () => number) {
     this.#counters = counters;
@@ -84,13 +85,13 @@ export class RequestQueue implements Source {
     return { requests: count, oldestMs: now - since };
   }
 
-  add(requester: Requester, queued: QueuedRequest): void {
+  add(requester: Requester, { id, request, bytes, answer }: QueuedRequest): void {
     let queue = this.#queues.get(requester);
     if (queue === undefined) {
       queue = { requester, requests: new Fifo<WaitingRequest>(), ready: false };
       this.#queues.set(requester, queue);
     }
-    queue.requests.push({ ...queued, since: this.#now() });
+    queue.requests.push({ id, request, bytes, answer, since: this.#now() });
     this.#makeReady(queue);
   }
 
@@ -139,7 +140,7 @@ export class RequestQueue implements Source {
   answerAll(taken: Outcome, waiting: Outcome): void {
     for (const { answer } of this.#open.values()) answer(taken);
     this.#open.clear();
-    const queues = [...this.#queues.values()];
+    const queues = this.#queues.values();
     this.#queues.clear();
     for (const { requests } of queues) {
       for (let next = requests.shift(); next !== undefined; next = requests.shift()) next.answer(waiting);

@@ -124,6 +124,16 @@ export class RespParser {
 
   /** Reads the decimal number after a type byte. */
   #readNumber(wrong: string): number | ParsedResp | null {
+    const { bytes, offset } = this.#feed;
+    // Nearly always a few digits and CR LF have arrived together. They need not become text.
+    let end = offset + 1;
+    let number = 0;
+    for (const limit = Math.min(offset + 9, bytes.length); end < limit && isDigit(bytes[end]!); end += 1)
+      number = number * 10 + bytes[end]! - zero;
+    if (end > offset + 1 && bytes[end] === 13 && bytes[end + 1] === 10) {
+      this.#feed.skipLine(end);
+      return number;
+    }
     const line = this.#readLine(numberLineBytes, wrong);
     if (typeof line !== 'string') return line;
     return /^.-?\d{1,10}$/.test(line) ? Number(line.slice(1)) : fault(wrong);
@@ -147,6 +157,11 @@ export class RespParser {
 const controlBytes = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;
 const star = 42;
 const dollar = 36;
+const zero = 48;
+
+function isDigit(byte: number): boolean {
+  return byte >= zero && byte <= zero + 9;
+}
 
 function fault(what: string): ParsedResp {
   return { type: 'fault', text: `ERR Protocol error: ${what}` };

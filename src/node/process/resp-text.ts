@@ -14,14 +14,14 @@ export function decodeText(latin1: string): { readonly text: string } | { readon
 
 /** Decodes all arguments, or answers the error reply about the first that is not text. */
 export function decodeTexts(args: readonly string[]): readonly string[] | { readonly refusal: string } {
-  let texts: string[] | null = null;
+  if (args.every((arg) => plain.test(arg))) return args;
+  const texts: string[] = [];
   for (const [i, arg] of args.entries()) {
     const answer = decodeText(arg);
     if ('wrong' in answer) {
       return { refusal: `ERR argument ${i + 1} holds ${answer.wrong}; keys and values are text in UTF-8` };
     }
-    if (answer.text !== arg) texts ??= [...args];
-    if (texts !== null) texts[i] = answer.text;
+    texts.push(answer.text);
   }
-  return texts ?? args;
+  return texts;
 }

@@ -1,11 +1,11 @@
 import { unreachable } from '../../lib/assert.ts';
-import type { Reply, RespValue, RespVersion } from './resp-value.ts';
+import { ok, type Reply, type RespValue, type RespVersion } from './resp-value.ts';
 
 /** Encodes a reply as latin1 text, with one character for each byte, so that its length is its size. */
 export function encodeReply(value: Reply, version: RespVersion): string {
   switch (value.kind) {
     case 'simple':
-      return `+${encodeUtf8(joinLines(value.text))}\r\n`;
+      return value === ok ? '+OK\r\n' : `+${encodeUtf8(joinLines(value.text))}\r\n`;
     case 'error':
       return `-${encodeUtf8(joinLines(value.text))}\r\n`;
     case 'integer':
