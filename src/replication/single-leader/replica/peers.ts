@@ -110,7 +110,9 @@ export class Peers {
   }
 
   streams(): readonly Stream[] {
-    return [...this.#peers.values()].flatMap(({ stream }) => (stream === null ? [] : [stream]));
+    const streams: Stream[] = [];
+    for (const { stream } of this.#peers.values()) if (stream !== null) streams.push(stream);
+    return streams;
   }
 
   /** Called for every message of this epoch, because it shows that the member is alive. */

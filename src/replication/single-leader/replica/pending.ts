@@ -24,7 +24,8 @@ export class PendingWrites {
   add(write: PendingWrite): void {
     let i = this.#writes.length;
     while (i > 0 && this.#writes[i - 1]!.at.index > write.at.index) i -= 1;
-    this.#writes.splice(i, 0, write);
+    if (i === this.#writes.length) this.#writes.push(write);
+    else this.#writes.splice(i, 0, write);
   }
 
   /** Removes and returns those at or before `index`. */

@@ -24,7 +24,8 @@ export class Stream {
   readonly #core: Core;
   #sent: Position;
   #sentChain: Hash48;
-  readonly #unacked: { readonly index: number; readonly bytes: number }[] = [];
+  /** The sizes of the entries in flight. The last one is that of `#sent`. */
+  readonly #unacked: number[] = [];
   #unackedBytes = 0;
   /** When the follower last made progress, or had nothing to acknowledge. */
   #progressAt: number;
@@ -44,16 +45,16 @@ export class Stream {
 
   /** Tells the follower that its stream is accepted, with the first entries or with an empty append. */
   open(): void {
-    if (!this.pump([])) this.#sendAppend([]);
+    if (!this.pump([], this.#core.durable.index)) this.#sendAppend([]);
   }
 
   /**
-   * Sends as many entries as the window allows. `fresh` are those just committed, which need not be read back from the
-   * log.
+   * Sends entries until it has sent `index` or the window is full. `fresh` are those just committed, which need not be
+   * read back from the log.
    */
-  pump(fresh: readonly Entry[]): boolean {
+  pump(fresh: readonly Entry[], index: number): boolean {
     let sent = false;
-    while (this.#sent.index < this.#core.durable.index) {
+    while (this.#sent.index < index) {
       const entries = this.#limitToWindow(this.#readNext(fresh));
       if (entries.length === 0) break;
       this.#sendAppend(entries);
@@ -68,9 +69,8 @@ export class Stream {
     if (ack.received.index > this.received.index) this.received = ack.received;
     if (ack.durable.index > this.durable.index) this.durable = ack.durable;
     if (ack.applied.index > this.applied.index) this.applied = ack.applied;
-    while (this.#unacked.length > 0 && this.#unacked[0]!.index <= this.received.index) {
-      this.#unackedBytes -= this.#unacked.shift()!.bytes;
-    }
+    const arrived = this.#unacked.length - (this.#sent.index - this.received.index);
+    for (const bytes of this.#unacked.splice(0, arrived)) this.#unackedBytes -= bytes;
     if (progress) this.#progressAt = this.#core.now;
     return progress;
   }
@@ -129,7 +129,7 @@ export class Stream {
     const previousChain = this.#sentChain;
     if (this.#unacked.length === 0) this.#progressAt = this.#core.now;
     for (const entry of entries) {
-      this.#unacked.push({ index: entry.at.index, bytes: entryBytes(entry) });
+      this.#unacked.push(entryBytes(entry));
       this.#unackedBytes += entryBytes(entry);
       this.#sent = entry.at;
       this.#sentChain = entry.chain;
