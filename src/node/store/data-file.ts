@@ -191,10 +191,12 @@ const sqliteMaxPages = 4294967294;
  * inside a transaction. Unless durability is `full`, the file
  * is created without syncs: a power failure may lose an empty store, as it may lose the last writes. A checkpoint
  * syncs with every durability. With one for every 16 MiB of WAL instead of SQLite's 4 MiB, puts were a fifth to a third
- * faster on disk, and the longest turn took no longer.
+ * faster on disk, and the longest turn took no longer. The cache grows only as pages are used. With SQLite's 2 MB, the
+ * new pages of the log push out those of the keys.
  */
 const setUp = `
   pragma foreign_keys = 0;
+  pragma cache_size = -8192;
   pragma temp_store = memory;
   pragma wal_autocheckpoint = 4000;
   pragma synchronous = off`;
