@@ -37,6 +37,7 @@ export function storeStateOf(medium: Medium, log: Log): State {
       turn.unlogged += changes.length;
       return changes;
     },
+    assignUnlogged: (assignments) => void assignKeys(medium, assignments),
     read: (op) => answerRead(op, view),
     query: (op) => tables.read(op),
     repeated(client, seq) {

@@ -58,6 +58,8 @@ export interface State {
   readonly draft: SqlTables['draft'];
   /** Like `execute`, for a mode that plans its own rows, and limits their size. Texts must be well-formed. */
   assign(assignments: readonly Assignment[]): readonly RowChange[];
+  /** For rows that no entry will name. Only a store whose log nobody applies or undoes may have such rows. */
+  assignUnlogged(assignments: readonly Assignment[]): void;
   read(op: StateReadOp): Result;
   readonly query: SqlTables['read'];
   /** The result of the write with this (client, seq), or null if this replica's state does not contain it. */
