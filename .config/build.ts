@@ -7,12 +7,12 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type BuildOptions } from 'esbuild';
+import type { BuildOptions } from 'esbuild';
 import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
 import { nodeFlags } from '../src/engines/replab/node-flags.ts';
 import { buildPage } from './build-page.ts';
-import { withoutImpliedImports } from './implied-imports.ts';
+import { buildChunks } from './chunks/build.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled, type Precompiled } from './precompiled/build.ts';
 import { withCommonCore } from './common-core.ts';
@@ -32,6 +32,15 @@ const entryPoints: Readonly<Record<string, string>> = {
   // The precompiled scripts load it by this name.
   execa: 'execa',
 };
+
+/** Nearly every command needs these modules and their imports. */
+const core = [
+  'src/app/cli/execute.ts',
+  'src/app/cli/parse.ts',
+  'src/app/commands/shared/key-value.ts',
+  'src/app/commands/shared/session-options.ts',
+];
+const commandLines = ['cli', 'execute', 'library'].map((name) => entryPoints[name]!);
 
 /** These start with each cluster or load, or while a node waits, and use most of their code. */
 const processes: readonly Precompiled[] = [
@@ -68,26 +77,14 @@ try {
 
 /** The files of dist/, by name. */
 async function bundle(): Promise<Map<string, string | Uint8Array>> {
-  const [page, commands, ...precompiled] = await Promise.all([
+  const [page, ...scripts] = await Promise.all([
     buildPage(root),
-    build({
-      ...options,
-      entryPoints,
-      splitting: true,
-      plugins: [
-        withCommonCore(['src/engines/engines.ts', 'src/cluster/control/attach.ts'], entryPoints['cli']!),
-      ],
-      // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
-      chunkNames: 'chunk-[hash]',
-      // Bundled CommonJS code requires modules of Node.js, and an ES module has no `require`.
-      banner: { js: 'const require = (name) => process.getBuiltinModule(name);' },
-    }),
+    buildChunks(entryPoints, { ...options, plugins: [withCommonCore(core, commandLines)] }),
     ...processes.map((one) => buildPrecompiled(one, options)),
   ]);
-  const inputs = [...Object.keys(commands.metafile.inputs), ...precompiled.flatMap((one) => one.inputs)];
+  const inputs = scripts.flatMap((one) => one.inputs);
   return new Map([
-    ...precompiled.flatMap(({ files }) => files),
-    ...withoutImpliedImports(commands),
+    ...scripts.flatMap(({ files }) => files),
     // A page travels without the package, so its script carries the licences of the code in it.
     ['page.js', `${page.script}/*!\n${collectNotices(root, page.inputs)}*/\n`],
     ['page.css', page.style],

@@ -1,6 +1,9 @@
 // What replab needs before it can load: its build, and a Node.js that is new enough.
-import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
+
+// An `import` would also load the parts of node:fs that Node.js otherwise loads on first use.
+const { existsSync } = /** @type {typeof import('node:fs')} */ (createRequire(import.meta.url)('node:fs'));
 
 /** The nodes call `setAuthorizer` of node:sqlite, which this release added. */
 export const oldest = '24.10';

@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 // Runs the command line: in this process if this Node.js can, else under another one. Node.js 20 must be able to load
 // all files in this folder.
-import module from 'node:module';
 import { isBuilt, isNewEnough } from './needs.js';
 
 const { env } = process;
@@ -12,7 +11,6 @@ const isMisnamed =
 
 if (isBuilt && isNewEnough(process.versions.node) && !isMisnamed) {
   if (env['REPLAB_HANDED_OVER'] !== undefined) endWithParent();
-  module.enableCompileCache();
   await import(new URL('../dist/cli.js', import.meta.url).href);
 } else {
   const { handOver } = await import('./hand-over.js');

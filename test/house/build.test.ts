@@ -57,28 +57,14 @@ describe('notices', () => {
   });
 });
 
-test.for(['cli', 'execute', 'library'])(
-  '%s starts without execa and the drivers of PostgreSQL and MariaDB',
-  (entry) => {
-    const reached = new Set([`./${entry}.js`]);
-    for (const file of reached) {
-      if (!file.startsWith('./')) continue;
-      for (const [, name] of readBuilt(file).matchAll(/^(?:import|}) (?:.*from )?"(.+)";$/gm))
-        reached.add(name!);
-    }
-    expect(reached).toContain('node:fs');
-    expect([...reached].filter((name) => /^(?:pg|mysql2|\.\/execa)\b/.test(name))).toEqual([]);
-  },
-);
-
-test('execa is a file of its own, and the node has no valibot', () => {
+test('only the chunks have execa, and the node has no valibot', () => {
   const scripts = readdirSync(join(root, 'dist')).filter((file) => file.endsWith('.js'));
   const holding = (name: string): string[] =>
-    scripts.filter((file) => readBuilt(file).includes(`// node_modules/${name}/`));
-  expect(holding('execa')).toEqual(['execa.js']);
-  expect(new Set(holding('valibot').map((file) => file.split('-')[0]))).toEqual(
-    new Set(['chunk', 'load', 'supervisor']),
-  );
+    scripts
+      .filter((file) => readBuilt(file).includes(`// node_modules/${name}/`))
+      .map((file) => file.split('-')[0]!);
+  expect(holding('execa')).toEqual(['chunks']);
+  expect(holding('valibot')).toEqual(['chunks', 'load', 'supervisor']);
 });
 
 // V8 rejects bytecode without a word, and every cluster would only start more slowly.

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { saveNameFault } from '../../cluster/control/saved-results.ts';
 import { parseDuration, waitable } from '../../lib/duration.ts';
 import type { AnyInput, Command } from '../commands/command.ts';
@@ -36,7 +35,8 @@ export function onlyTimeout({ timeout }: Globals): Globals {
 
 /** Without `--seed`, picks a random seed that is short enough to type again. */
 export function seedOf(command: string, given: string | undefined): number {
-  if (given === undefined) return randomInt(1_000_000);
+  // Not `randomInt`: every command would have to load node:crypto.
+  if (given === undefined) return Math.floor(Math.random() * 1_000_000);
   if (/^\d{1,15}$/.test(given)) return Number(given);
   throw usageError(command, `--seed is ${JSON.stringify(given)}; expected a whole number.`);
 }

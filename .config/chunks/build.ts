@@ -1,0 +1,98 @@
+/**
+ * Builds the entries that use only a part of their code, such as the command line. esbuild splits the code into chunks
+ * at its lazy imports. All chunks go into one file, from which `loader.ts` reads those that are needed.
+ */
+import { createHash } from 'node:crypto';
+import { basename, join } from 'node:path';
+import { build, type BuildOptions, type Metafile } from 'esbuild';
+import { commands } from '../../src/app/commands/commands.ts';
+import { withoutImpliedImports } from '../implied-imports.ts';
+import type { ChunkPlace } from './loader.ts';
+import { hasTopLevelAwait, toFunction, writeLoad, type ChunkFacts } from './to-function.ts';
+
+type Options = BuildOptions & { readonly metafile: true; readonly write: false };
+type BuiltFile = [name: string, text: string];
+type Output = Metafile['outputs'][string];
+
+/** Returns the files for dist/ by name, and the paths of the bundled modules. */
+export async function buildChunks(
+  entryPoints: Readonly<Record<string, string>>,
+  options: Options,
+): Promise<{ files: BuiltFile[]; inputs: string[] }> {
+  const split = await build({ ...options, entryPoints, splitting: true, chunkNames: '[hash]' });
+  const outputs = new Map(Object.entries(split.metafile.outputs).map(([path, one]) => [basename(path), one]));
+  const modules = withoutImpliedImports(split);
+  const waits = await findWaiting(modules, outputs);
+  const names = modules.map(([name]) => name);
+  const factsOf = (name: string): ChunkFacts => ({ index: names.indexOf(name), waits: waits(name) });
+  const chunks = await Promise.all(modules.map(([name, text]) => toFunction(name, text, factsOf)));
+  const { text, places } = joinChunks(chunks, (index) => Object.keys(outputs.get(names[index]!)!.inputs));
+  const file = `chunks-${createHash('sha256').update(text).digest('hex').slice(0, 12)}.js`;
+  const { outputFiles } = await build({
+    ...options,
+    plugins: [],
+    entryPoints: {
+      loader: join(import.meta.dirname, 'shared-loader.ts'),
+      cli: join(import.meta.dirname, 'start-cli.ts'),
+    },
+    define: {
+      CHUNKS: JSON.stringify(file),
+      PLACES: JSON.stringify(JSON.stringify(places)),
+      CLI: String(factsOf('cli.js').index),
+      COMMANDS: JSON.stringify([...Object.keys(commands), '__complete', 'help']),
+    },
+  });
+  const others = Object.keys(entryPoints).flatMap((name) => (name === 'cli' ? [] : `${name}.js`));
+  return {
+    // The chunks come first, because a command may start at any moment.
+    files: [
+      [file, text],
+      ...outputFiles.map((one): BuiltFile => [basename(one.path), one.text]),
+      ...others.map((name): BuiltFile => [name, writeEntry(outputs.get(name)!, factsOf(name))]),
+    ],
+    inputs: Object.keys(split.metafile.inputs),
+  };
+}
+
+/** Tells whether a chunk has a top-level `await`, or imports one that has. */
+async function findWaiting(
+  modules: readonly BuiltFile[],
+  outputs: ReadonlyMap<string, Output>,
+): Promise<(chunk: string) => boolean> {
+  const found = await Promise.all(modules.map(([, text]) => hasTopLevelAwait(text)));
+  const waiting = new Set(modules.filter((_, i) => found[i]).map(([name]) => name));
+  for (const chunk of waiting) {
+    for (const [name, { imports }] of outputs) {
+      if (imports.some(({ kind, path }) => kind === 'import-statement' && basename(path) === chunk))
+        waiting.add(name);
+    }
+  }
+  return (chunk) => waiting.has(chunk);
+}
+
+/** A comment before each chunk names its modules, for those who follow a stack trace. */
+function joinChunks(
+  chunks: readonly string[],
+  modulesOf: (index: number) => readonly string[],
+): { text: string; places: ChunkPlace[] } {
+  const places: ChunkPlace[] = [];
+  let text = '';
+  let offset = 0;
+  let line = 0;
+  const append = (part: string): void => {
+    text += part;
+    offset += Buffer.byteLength(part);
+    line += part.split('\n').length - 1;
+  };
+  for (const [index, chunk] of chunks.entries()) {
+    for (const path of modulesOf(index)) append(`// ${path}\n`);
+    places.push([offset, Buffer.byteLength(chunk), line]);
+    append(chunk);
+  }
+  return { text, places };
+}
+
+function writeEntry({ exports }: Output, facts: ChunkFacts): string {
+  const loading = writeLoad('load', facts);
+  return `import { load } from './loader.js';\nexport const { ${exports.join(', ')} } = ${loading};\n`;
+}

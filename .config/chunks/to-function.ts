@@ -1,0 +1,79 @@
+/**
+ * Turns a chunk, an ES module, into a function that returns its exports. Node.js takes several times as long to load a
+ * module as to run a script, and only a script gives the bytecode of the functions that have run.
+ *
+ * The patterns rely on how esbuild prints a chunk; what they miss is a syntax error, and fails the build. An import
+ * becomes a constant, which is right because chunks have no cycles and the source has no `export let`.
+ */
+import { transform } from 'esbuild';
+
+const importStatement = /^import (?:(?:\* as )?([\w$]+)|\{([^}]*)\})?(?: from )?"([^"]+)";$/gm;
+const exportStatement = /^export (\{[^}]*\});$/m;
+
+export interface ChunkFacts {
+  readonly index: number;
+  /** It has a top-level `await`, or imports a chunk that has. */
+  readonly waits: boolean;
+}
+
+/** The expression for the exports of a chunk, where `load` is the loader. */
+export function writeLoad(load: string, { index, waits }: ChunkFacts): string {
+  return `${waits ? 'await ' : ''}${load}(${index})`;
+}
+
+export async function toFunction(
+  name: string,
+  text: string,
+  factsOf: (chunk: string) => ChunkFacts,
+): Promise<string> {
+  const define: Record<string, string> = { 'import.meta': '$loader.meta' };
+  const imports: string[] = [];
+  for (const [, whole, list = '', from = ''] of text.matchAll(importStatement)) {
+    const names = readNames(list);
+    if (from.startsWith('node:')) {
+      // So a built-in module loads at its first use: node:crypto alone takes a fifth as long as the start of Node.js.
+      const builtIn = `$loader.builtIn.${from.slice('node:'.length).replace('/', '$')}`;
+      if (whole !== undefined) define[whole] = builtIn;
+      for (const [theirs, ours] of names) define[ours] = `${builtIn}.${theirs}`;
+      continue;
+    }
+    const loaded = from.startsWith('./')
+      ? writeLoad('$loader.load', factsOf(from.slice(2)))
+      : `require("${from}")`;
+    imports.push(`const ${whole ?? `{ ${names.map(toProperty).join(', ')} }`} = ${loaded};`);
+  }
+  const exported = readNames(exportStatement.exec(text)?.[1] ?? '');
+  const body = text
+    .replaceAll(importStatement, '')
+    .replace(exportStatement, '')
+    .replaceAll(/\bimport\("\.\/([^"]+)"\)/g, (_, chunk: string) => `$loader.import(${factsOf(chunk).index})`)
+    .replaceAll('await import(', 'await $loader.import(');
+  const { code } = await transform(
+    `(${factsOf(name).waits ? 'async ' : ''}function ($loader, require) {
+      'use strict';
+      ${imports.join('\n')}
+      ${body}
+      return { ${exported.map(([ours, theirs]) => toProperty([theirs, ours])).join(', ')} };
+    })`,
+    { define, sourcefile: name, legalComments: 'none', minifyWhitespace: true, lineLimit: 160 },
+  );
+  return code;
+}
+
+type Renamed = readonly [from: string, to: string];
+
+/** Reads a list such as `a, b as c`. */
+function readNames(list: string): Renamed[] {
+  return [...list.matchAll(/([\w$]+)(?: as ([\w$]+))?/g)].map(([, from = '', to = from]) => [from, to]);
+}
+
+function toProperty([key, value]: Renamed): string {
+  return `${key}: ${value}`;
+}
+
+export function hasTopLevelAwait(text: string): Promise<boolean> {
+  return transform(text, { supported: { 'top-level-await': false } }).then(
+    () => false,
+    () => true,
+  );
+}

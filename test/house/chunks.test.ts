@@ -1,0 +1,106 @@
+import { chownSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { keptFiles, openBytecodeCache } from '../../.config/chunks/bytecode-cache.ts';
+import { toFunction } from '../../.config/chunks/to-function.ts';
+import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
+
+test('a chunk becomes a function that imports and exports the same', async () => {
+  const chunk = [
+    'import {\n  one as uno\n} from "./waits.js";',
+    'import pg from "pg";',
+    'import { rm as rm2 } from "node:fs/promises";',
+    'var all = [uno, pg, rm2, ((rm2) => rm2)("own"), await import("./lazy.js"), import.meta.url];',
+    'export {\n  all as found\n};',
+  ].join('\n');
+  const code = await toFunction('main.js', chunk, (name) => ({ index: name.length, waits: true }));
+  const loader = {
+    load: (index: number) => Promise.resolve({ one: index }),
+    import: (index: number) => Promise.resolve(index),
+    builtIn: { fs$promises: { rm: 'rm' } },
+    meta: { url: 'url' },
+  };
+  const run = runInThisContext(code) as (...given: unknown[]) => Promise<unknown>;
+  expect(await run(loader, String)).toEqual({ found: [8, 'pg', 'rm', 'own', 7, 'url'] });
+});
+
+test('the source exports no variable, because another chunk would not see it change', async () => {
+  const found = await execa('grep', ['-rlE', '^export (let|var) ', 'src'], { cwd: root, reject: false });
+  expect([found.exitCode, found.stdout]).toEqual([1, '']);
+});
+
+describe('the cache of bytecode', () => {
+  /** Stands for one run of a command. Tells for each chunk whether it had bytecode. */
+  function run(dir: string, chunks: readonly number[], name = 'get'): boolean[] {
+    const { compile, save } = openBytecodeCache(dir, name);
+    const scripts = chunks.map((index) => compile(`${index} * 2`, {}, index));
+    expect(scripts.map((script): unknown => script.runInThisContext())).toEqual(chunks.map((one) => one * 2));
+    save();
+    return scripts.map(({ cachedDataRejected }) => cachedDataRejected === false);
+  }
+
+  function fill(): { dir: string; file: string } {
+    const dir = tempDir();
+    run(dir, [1]);
+    return { dir, file: join(dir, readdirSync(dir)[0]!) };
+  }
+
+  test('has the chunks of all earlier runs', () => {
+    const { dir } = fill();
+    run(dir, [2]);
+    expect(run(dir, [1, 2, 3])).toEqual([true, true, false]);
+  });
+
+  test('replaces a damaged file', () => {
+    const { dir, file } = fill();
+    const whole = readFileSync(file);
+    for (const damaged of [whole.with(60, whole[60]! ^ 1), whole.subarray(0, 60), Buffer.alloc(0)]) {
+      writeFileSync(file, damaged);
+      expect([...run(dir, [1]), ...run(dir, [1])]).toEqual([false, true]);
+    }
+  });
+
+  test.runIf(process.geteuid?.() === 0)('ignores the file of another user', () => {
+    const { dir, file } = fill();
+    chownSync(file, 65_534, 65_534);
+    expect(run(dir, [1])).toEqual([false]);
+  });
+
+  test('is no obstacle if it cannot be written', () => {
+    expect(run(join(tempDir(), 'missing'), [1])).toEqual([false]);
+  });
+
+  test('removes its oldest files, and no others', () => {
+    const { dir, file } = fill();
+    writeFileSync(join(dir, 'of-node'), '');
+    for (const old of [file, join(dir, 'of-node')]) utimesSync(old, 0, 0);
+    for (let i = 0; i < keptFiles; i++) run(dir, [1], `put${i}`);
+    expect(readdirSync(dir).filter((name) => !name.startsWith('put'))).toEqual(['of-node']);
+  });
+
+  // V8 rejects bytecode without a word, and every command would only start more slowly.
+  test('serves the second run of a command, which loads no driver and no slow built-in module', async () => {
+    const dir = tempDir();
+    const spy = join(tempDir(), 'spy.cjs');
+    writeFileSync(
+      spy,
+      `process.on('exit', () => console.error([...process.moduleLoadList, ...Object.keys(require.cache)].join('\\n')))`,
+    );
+    const args = ['--require', spy, join(root, 'bin/replab.js'), 'version'];
+    const env = { NODE_COMPILE_CACHE: dir, NODE_DISABLE_COMPILE_CACHE: undefined };
+    await execa(process.execPath, args, { env });
+    const names = readdirSync(dir, { recursive: true, encoding: 'utf8' });
+    const file = join(
+      dir,
+      names.find((name) => name.includes('.version.'))!,
+    );
+    const { ino } = statSync(file);
+    const { stderr } = await execa(process.execPath, args, { env });
+    expect(statSync(file).ino).toBe(ino);
+    expect(stderr).toContain('NativeModule zlib');
+    expect(stderr).not.toMatch(/NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\//m);
+  });
+});
