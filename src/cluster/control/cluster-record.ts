@@ -126,8 +126,10 @@ export function newToken(): string {
   return randomBytes(16).toString('hex');
 }
 
+const lifeBytes = 6;
+
 export function newLife(): string {
-  return randomBytes(6).toString('hex');
+  return randomBytes(lifeBytes).toString('hex');
 }
 
 /** The mark in the environment of a cluster's processes. It identifies them, but gives no access to the cluster. */
@@ -229,9 +231,13 @@ function findNewerFormat(formats: unknown): string | undefined {
 /** Adds fields that older versions did not write: they had one shard, and their token also identified the data. */
 function addMissingFields(record: ClusterRecord): ClusterRecord {
   const { shards = 1 } = record.spec as Partial<ClusterSpec>;
+  const spec = { ...record.spec, shards };
+  const { life: stored } = record as Partial<ClusterRecord>;
+  // A `newLife` is shorter than a hash. So most commands need not load node:crypto.
+  if (stored?.length === 2 * lifeBytes) return { ...record, spec };
   const unnamedLife = hashToken(record.token);
-  const { life = unnamedLife } = record as Partial<ClusterRecord>;
-  return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec: { ...record.spec, shards } };
+  const life = stored ?? unnamedLife;
+  return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec };
 }
 
 const texts = v.array(v.string());
