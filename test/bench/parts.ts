@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { checkCost } from './check.ts';
 import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
 import { commands } from './commands.ts';
@@ -53,6 +54,7 @@ export const parts = {
   page: pageCost,
   recording: recordingCost,
   'recording-idle': idleRecordingCost,
+  check: checkCost,
   checkers,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,
