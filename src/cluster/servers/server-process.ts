@@ -121,6 +121,7 @@ export class ServerProcess implements NodeProcess {
     node.signal.throwIfAborted();
     this.#running = init;
     this.#child.stdin!.end(scriptOf(commands));
+    if (recipe.awaitServices !== undefined) await within(recipe.awaitServices(node), answerMs);
     // Servers that elect their leader may answer only after they have talked to each other.
     const { server: _, ...ofPeers } = node.ports;
     this.#start.onServices?.(ofPeers);

@@ -25,6 +25,8 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
    * kill can end it at any point, and the next call must cope with what is left.
    */
   prepare(node: ServerNode): Promise<ServerCommands>;
+  /** Runs after the server has been started. Until it resolves, the hubs of the node refuse calls. */
+  awaitServices?(node: ServerNode): Promise<void>;
   /** True while a server cannot answer because it misses other nodes. It counts as started without an answer then. */
   missesPeers?(node: ServerNode): boolean;
   /** The reason, if this error of a starting server shows that it will never answer. */

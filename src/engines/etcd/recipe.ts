@@ -1,11 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
+import { get } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { startPause } from '../../cluster/control/growing-pause.ts';
 import { withEtcdGateway } from './gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
@@ -20,6 +22,12 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
   // After SIGTERM, a leader first tries to hand over, which takes seconds when the others stop too. The log is safe.
   stopSignal: 'SIGKILL',
   control: (view) => new EtcdControl(view),
+  // A new member first asks each other one for the cluster, and waits a second if that listens but does not serve yet.
+  async awaitServices(node) {
+    const beganMs = performance.now();
+    while (node.isFirstStart && !(await servesPeers(node)))
+      await sleep(startPause(beganMs), null, { signal: node.signal });
+  },
   missesPeers(node) {
     const { members } = node.readSetting();
     const reached = members.filter((id) => id === node.id || node.reaches(id));
@@ -35,6 +43,15 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
     return { server: [node.installation.server, '--config-file', file] };
   },
 };
+
+function servesPeers({ endpoint: { host }, ports, signal }: ServerNode): Promise<boolean> {
+  return new Promise((resolve) => {
+    get({ host, port: ports['peer'], path: '/version', agent: false, signal }, (answer) => {
+      answer.resume();
+      resolve(true);
+    }).on('error', () => resolve(false));
+  });
+}
 
 function describeServer(node: ServerNode): object {
   const settings = Object.entries(resolveSettings(etcdRows, node));
