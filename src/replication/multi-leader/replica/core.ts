@@ -47,6 +47,11 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return this.settings.regions.names.filter((name) => name !== this.region);
   }
 
+  /** Whether it is the only node of its region. That never changes, because this mode cannot add nodes. */
+  get isAlone(): boolean {
+    return this.settings.regions.nodesIn(this.region).length === 1;
+  }
+
   /** It grows with the number of regions, to limit the traffic. */
   get tickMs(): number {
     return Math.max(100, Math.min(15 * this.settings.regions.names.length, this.settings.suspectMs / 3));

@@ -55,7 +55,7 @@ export class Ledger {
     this.actor = actorOf(epoch.disk, epoch.number);
     this.#core = core;
     this.#epoch = epoch;
-    this.#entry = new OpenEntry(core.store);
+    this.#entry = new OpenEntry(core);
     this.#totals = { ...readTotals(core.store.state) };
     this.deletions = new OwnDeletions(counterIn(this.have, this.actor));
   }
@@ -93,7 +93,7 @@ export class Ledger {
   /** M13: call it before anything else uses the rows or the log, and before the commit. */
   save(): void {
     if (this.hasUnsaved) this.#append();
-    else this.#entry = new OpenEntry(this.#core.store);
+    else this.#entry = new OpenEntry(this.#core);
   }
 
   /** Applies a deliverable change, and returns its key. `before`: the key as it is now. */
@@ -233,8 +233,8 @@ export class Ledger {
   }
 
   #append(): void {
-    this.#entry.append(this.#epoch, this.#core.wall, this.#totals);
-    this.#entry = new OpenEntry(this.#core.store);
+    this.#entry.append(this.#epoch, this.#totals);
+    this.#entry = new OpenEntry(this.#core);
   }
 }
 

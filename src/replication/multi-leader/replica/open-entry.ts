@@ -1,9 +1,9 @@
 import type { IdentifiedWrite } from '../../entry.ts';
-import type { Store } from '../../store.ts';
 import type { Epoch } from '../../position.ts';
 import type { Assignment } from '../../write-plan.ts';
 import { bodyWithChanges, changeBytes, type Change } from '../data/change.ts';
 import { readRow, rowNames, type RegionTotals } from '../data/rows.ts';
+import type { MultiLeaderCore } from './core.ts';
 
 interface OpenRow extends Assignment {
   /** The value in the store. */
@@ -13,14 +13,14 @@ interface OpenRow extends Assignment {
 
 /** The next entry of a leader's log. The store sees none of its rows before `append`. */
 export class OpenEntry {
-  readonly #store: Store;
+  readonly #core: MultiLeaderCore;
   readonly #rows = new Map<string, OpenRow>();
   readonly #changes: Change[] = [];
   readonly #writes = new Map<string, IdentifiedWrite>();
   #chars = 0;
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(core: MultiLeaderCore) {
+    this.#core = core;
   }
 
   get hasChanges(): boolean {
@@ -55,19 +55,25 @@ export class OpenEntry {
     return this.#writes.get(nameWrite(client, seq));
   }
 
-  append(epoch: Epoch, wall: number, totals: RegionTotals): void {
-    const { state, log } = this.#store;
-    const rows: Assignment[] = [...this.#rows.values()].filter(({ old, value }) => old !== value);
+  append(epoch: Epoch, totals: RegionTotals): void {
+    const { store, wall, isAlone } = this.#core;
+    const rows: Assignment[] = [];
+    const unlogged: Assignment[] = [];
+    for (const row of this.#rows.values()) {
+      // M14: only followers and rewinds need the keys' rows, which are two thirds of an entry.
+      if (row.old !== row.value) (isAlone && row.key.startsWith(rowNames.key) ? unlogged : rows).push(row);
+    }
+    store.state.assignUnlogged(unlogged);
     // `haveAround` expects the totals last.
     rows.push({ key: rowNames.totals, value: JSON.stringify(totals) });
-    const body = bodyWithChanges(state.assign(rows), this.#changes);
-    log.append({ epoch, wall, writes: [...this.#writes.values()], body });
+    const body = bodyWithChanges(store.state.assign(rows), this.#changes);
+    store.log.append({ epoch, wall, writes: [...this.#writes.values()], body });
   }
 
   #open(name: string): OpenRow {
     let row = this.#rows.get(name);
     if (row === undefined) {
-      const old = readRow(this.#store.state, name);
+      const old = readRow(this.#core.store.state, name);
       row = { key: name, old, value: old };
       this.#rows.set(name, row);
     }

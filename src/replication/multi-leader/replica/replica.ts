@@ -124,9 +124,8 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
 
   /** The only node of a region needs no operator to lead it, not even on a new disk. */
   #leadIfAlone(): readonly Effect[] {
-    const { settings, region, store, now, wall } = this.#core;
-    if (this.#exchange !== null || settings.regions.nodesIn(region).length > 1 || store.local.isFull())
-      return [];
+    const { isAlone, store, now, wall } = this.#core;
+    if (this.#exchange !== null || !isAlone || store.local.isFull()) return [];
     const { disk, voted } = store.local.get();
     const command = { kind: 'promote', epoch: { number: voted.number + 1, disk } } as const;
     return this.#stepInRegion({ type: 'operator', id: 0, command, now, wall }).filter(

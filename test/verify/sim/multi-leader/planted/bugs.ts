@@ -155,6 +155,18 @@ export const multiLeaderBugs: readonly Planted[] = [
     ],
   },
   {
+    bug: 'an entry names only the first change of its turn',
+    edits: [edit('data/change', 'changes: rows, sources }', 'changes: rows, source: sources[0] }')],
+    options: busy({}, 'cut'),
+    caughtBy: ['an entry names all changes that it applies'],
+  },
+  {
+    bug: 'a leader with followers does not log its keys',
+    edits: [edit('replica/open-entry', 'isAlone && ', '')],
+    options: failovers,
+    caughtBy: [exact],
+  },
+  {
     bug: 'a write has no context',
     edits: [edit('replica/writes', 'context: all }', 'context: [] }')],
     options: busy({}, 'cut'),
