@@ -27,6 +27,8 @@ export interface MessageMeaning {
   readonly id?: string;
   /** The sender asks about this key for a client that waits. `isForward`: the receiver takes the operation over. */
   readonly serves?: { readonly key: string; readonly isForward: boolean };
+  /** The messages that it bundles. It belongs to the operations of all of them. */
+  readonly bundled?: readonly MessageMeaning[];
 }
 
 /** The job of a message that is no ordinary copy of a write. A page makes a label of it. `what` is such as `x = 1`. */

@@ -15,6 +15,8 @@ export interface Replica<S extends ReplicaStatus = ReplicaStatus> {
   step(input: Input): readonly Effect[];
   /** Called after the last step before a commit. It writes what the steps have gathered, and has no effects. */
   finishTurn?(): void;
+  /** Gets all effects of a turn, and may replace several messages to a node by one. */
+  bundle?(effects: readonly Effect[]): readonly Effect[];
   status(): S;
 }
 

@@ -98,7 +98,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     }
     for (const id of requests) this.#open.add(id);
     this.#trackOpen(effects);
-    return effects;
+    return replica.bundle?.(effects) ?? effects;
   }
 
   #trackOpen(effects: readonly Effect[]): void {

@@ -29,7 +29,11 @@ export class OperationLinker {
     this.#index = new OperationIndex(histories);
   }
 
-  link(message: MatchedMessage, { id, writes, confirms, serves }: MessageMeaning): readonly OperationRef[] {
+  link(
+    message: MatchedMessage,
+    { id, writes, confirms, serves, bundled }: MessageMeaning,
+  ): readonly OperationRef[] {
+    if (bundled !== undefined) return [...new Set(bundled.flatMap((one) => this.link(message, one)))];
     const { from, to, shard, sentUs, arrivedUs } = message;
     while ((this.#livesAhead[0]?.startedMs ?? Infinity) * 1000 <= sentUs)
       this.#beginLife(this.#livesAhead.shift()!);

@@ -12,7 +12,7 @@ interface Peer {
   patienceMs: number;
   suspected: boolean;
   /** The newest heartbeat, null before the first one. */
-  last: (ReplicaLife & { readonly sentAt: number }) | null;
+  last: { readonly life: ReplicaLife; readonly sentAt: number } | null;
 }
 
 /** All nodes send each other heartbeats. A node suspects a peer that was silent for too long. */
@@ -56,16 +56,15 @@ export class FailureDetector {
 
   /** The present replica of a peer, as far as this node knows; null before the peer's first heartbeat. */
   lifeOf(node: NodeId): ReplicaLife | null {
-    const last = this.#peers.get(node)?.last ?? null;
-    return last === null ? null : { disk: last.disk, boot: last.boot, startedAt: last.startedAt };
+    return this.#peers.get(node)?.last?.life ?? null;
   }
 
   onHeartbeat({ from, disk, boot }: MessageInput, { sentAt, startedAt }: MessageOf<'heartbeat'>): void {
     const peer = this.#peers.get(from)!;
     const { last } = peer;
-    const order = last === null ? 1 : disk - last.disk || boot - last.boot || sentAt - last.sentAt;
+    const order = last === null ? 1 : disk - last.life.disk || boot - last.life.boot || sentAt - last.sentAt;
     if (order <= 0) return;
-    peer.last = { disk, boot, startedAt, sentAt };
+    peer.last = { life: { disk, boot, startedAt }, sentAt };
     peer.heardAtMs = this.#core.now;
     if (!peer.suspected) return;
     peer.suspected = false;

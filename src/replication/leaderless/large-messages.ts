@@ -4,7 +4,7 @@ import type { LeaderlessMessage } from './message.ts';
 /** The speed of a very slow link. */
 const charactersPerMs = 20;
 /** Even such a link delivers a smaller message before it is repeated. */
-const largeCharacters = 4096;
+export const largeCharacters = 4096;
 
 /**
  * Remembers the large messages that may still be on their way. Copies of them would fill a slow link, and delay all later
@@ -37,7 +37,7 @@ export class LargeMessages {
 }
 
 /** In a batch, keys, clocks and hashes can be most of the size. */
-function estimateSize(message: LeaderlessMessage): number {
+export function estimateSize(message: LeaderlessMessage): number {
   if (message.class === 'repaired' || message.class === 'handoff') return JSON.stringify(message).length;
   return 'versions' in message
     ? message.versions.siblings.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)

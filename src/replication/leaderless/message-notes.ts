@@ -13,12 +13,18 @@ import { nodeOfDisk, type NodeId } from '../node-id.ts';
 import { formatPosition } from '../position.ts';
 import type { Message } from '../protocol.ts';
 import { positionOfDot } from '../version-vector.ts';
+import { isBundle, unbundle, type Bundle } from './bundles.ts';
 import type { LeaderlessMessage } from './message.ts';
 import type { KeyVersions, Sibling } from './siblings.ts';
 
 type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
 /** `words` is a key for `fetch` and `forward`, and else a text for people, or the parts of one. */
-type Note = readonly [id?: string, words?: string | readonly string[], versions?: readonly VersionNote[]];
+type Note = readonly [
+  id?: string,
+  words?: string | readonly string[],
+  versions?: readonly VersionNote[],
+  bundled?: readonly Note[],
+];
 
 const noValue = 'no value';
 const tombstone = 'deleted';
@@ -26,6 +32,7 @@ const tombstone = 'deleted';
 export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
 function takeNote(given: Message, from: NodeId): Note {
+  if (isBundle(given)) return noteBundle(given, from);
   const message = given as LeaderlessMessage;
   switch (message.class) {
     case 'store':
@@ -57,10 +64,20 @@ function takeNote(given: Message, from: NodeId): Note {
   }
 }
 
+/** An answer needs only its id, because the text of a bundle shows no values. */
+function noteBundle(bundle: Bundle, from: NodeId): Note {
+  const { ids, keys } = bundle;
+  const notes =
+    keys.length === 0 ? ids.map((id): Note => [id]) : unbundle(bundle).map((one) => takeNote(one, from));
+  return ['', `${ids.length} keys`, [], notes];
+}
+
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
-  const [id, parts = '', versions = []] = note as Note;
+  const [id, parts = '', versions = [], bundled] = note as Note;
   const words = typeof parts === 'string' ? parts : parts.join(', ');
   if (id === undefined) return { text: '' };
+  if (bundled !== undefined)
+    return { text: words, bundled: bundled.map((one) => explainNote(messageClass, one)) };
   if (messageClass === 'fetch' || messageClass === 'forward')
     return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
   if (messageClass === 'fetched' && (parts === noValue || typeof parts !== 'string')) {

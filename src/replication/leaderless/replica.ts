@@ -12,6 +12,7 @@ import type {
 } from '../protocol.ts';
 import { isWrite, type Outcome, type Request, type Result } from '../request.ts';
 import { AntiEntropy } from './anti-entropy.ts';
+import { bundleMessages, unbundle } from './bundles.ts';
 import { WriteCopies } from './copies.ts';
 import { LeaderlessCore } from './core.ts';
 import { FailureDetector } from './failure-detector.ts';
@@ -67,7 +68,8 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
         this.#parts.detector.start();
         break;
       case 'message':
-        if (this.#core.peers.includes(input.from)) this.#onMessage(input);
+        if (this.#core.peers.includes(input.from))
+          for (const message of unbundle(input.message)) this.#onMessage(input, message);
         break;
       case 'request':
         this.#onRequest({ kind: 'client', id: input.id }, input.request);
@@ -85,6 +87,10 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
         unreachable(input);
     }
     return this.#core.takeEffects();
+  }
+
+  bundle(effects: readonly Effect[]): readonly Effect[] {
+    return bundleMessages(effects);
   }
 
   status(): LeaderlessStatus {
@@ -126,9 +132,8 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     for (const { asker, request, untilMs } of this.#reads.takeOpen()) this.#begin(asker, request, untilMs);
   }
 
-  #onMessage(input: MessageInput): void {
+  #onMessage(input: MessageInput, message: LeaderlessMessage): void {
     const { from } = input;
-    const message = input.message as LeaderlessMessage;
     switch (message.class) {
       case 'heartbeat':
         return this.#parts.detector.onHeartbeat(input, message);

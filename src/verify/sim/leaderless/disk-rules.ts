@@ -1,5 +1,5 @@
 import { termOfActor } from '../../../replication/actor.ts';
-import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
+import { unbundle } from '../../../replication/leaderless/bundles.ts';
 import type { Ring } from '../../../replication/leaderless/ring.ts';
 import {
   knownClock,
@@ -29,8 +29,8 @@ export class DiskRules {
   sent(effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
-      const message = effect.message as LeaderlessMessage;
-      if (message.class === 'store' || message.class === 'hint') this.#meet(message.key, message.versions);
+      for (const message of unbundle(effect.message))
+        if (message.class === 'store' || message.class === 'hint') this.#meet(message.key, message.versions);
     }
   }
 

@@ -1,4 +1,5 @@
 import { formatActor } from '../../../replication/actor.ts';
+import { isBundle, unbundle } from '../../../replication/leaderless/bundles.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import type { KeyVersions } from '../../../replication/leaderless/siblings.ts';
 import type { Message } from '../../../replication/protocol.ts';
@@ -8,6 +9,10 @@ import { excerpt, operationWords, SimWords } from '../words.ts';
 
 class LeaderlessWords extends SimWords {
   override message(message: Message): string {
+    if (isBundle(message))
+      return unbundle(message)
+        .map((one) => this.message(one))
+        .join('; ');
     const known = message as LeaderlessMessage;
     switch (known.class) {
       case 'store':
