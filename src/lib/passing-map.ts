@@ -11,6 +11,10 @@ export class PassingMap<K, V> {
   #map = new Map<K, V>();
   #deletions = 0;
 
+  get size(): number {
+    return this.#map.size;
+  }
+
   get(key: K): V | undefined {
     return this.#map.get(key);
   }

@@ -1,4 +1,4 @@
-import { formatHash, hash48 } from '../lib/hash.ts';
+import { hash48 } from '../lib/hash.ts';
 import { formatActor, parseActor } from './actor.ts';
 import { includesClock, joinClocks, type VersionVector } from './version-vector.ts';
 
@@ -54,7 +54,7 @@ function parseClock(text: string): VersionVector | null {
 }
 
 function tagOfKey(key: string): string {
-  return formatHash(hash48(key)).slice(-keyTagLength);
+  return (hash48(key) & 0xffff).toString(16).padStart(keyTagLength, '0');
 }
 
 /** The versions that a context covers, for people: `n1:5, n2:7` are the first 5 writes of n1 and the first 7 of n2. */

@@ -39,11 +39,17 @@ export function quorumOf(
 
 /** The groups in which too few homes count. */
 export function unmetIn(quorum: Quorum, counts: (home: NodeId) => boolean): Quorum {
-  return quorum.filter(({ among, need }) => among.filter(counts).length < need);
+  return quorum.filter((group) => !isGroupMet(group, counts));
 }
 
 export function isMet(quorum: Quorum, counts: (home: NodeId) => boolean): boolean {
-  return unmetIn(quorum, counts).length === 0;
+  return quorum.every((group) => isGroupMet(group, counts));
+}
+
+function isGroupMet({ among, need }: Quorum[number], counts: (home: NodeId) => boolean): boolean {
+  let counted = 0;
+  for (const home of among) if (counts(home)) counted += 1;
+  return counted >= need;
 }
 
 /** The homes that must have a version so that each read with `quorum` finds it: n - r + 1 in each group. */

@@ -14,7 +14,7 @@ export interface MadeWrite {
   readonly task: Task;
   /** The key after the write. */
   readonly written: KeyVersions;
-  readonly answer: Pick<Extract<Outcome, { type: 'ok' }>, 'at' | 'result' | 'context'>;
+  readonly answer: Required<Pick<Extract<Outcome, { type: 'ok' }>, 'at' | 'result' | 'context'>>;
 }
 
 interface Write extends MadeWrite {
@@ -80,7 +80,7 @@ export class WriteCopies {
     for (const write of this.#waiting.takeDue()) {
       this.#end(write);
       if (write.answered) continue;
-      const known = describeWrite(write);
+      const { type: _, ...known } = describeWrite(write);
       core.answer(write.task.asker, { type: 'unknown', code: 'not-replicated', ...known });
       core.trace('write-unknown', {
         at: formatPosition(known.at),
@@ -124,7 +124,7 @@ export class WriteCopies {
     if (!write.answered) {
       if (!isMet(task.need, (home) => holders.has(home) || standIns.covers(home))) return;
       write.answered = true;
-      core.answer(task.asker, { type: 'ok', ...describeWrite(write) });
+      core.answer(task.asker, describeWrite(write));
     }
     const mayConfirm = (home: NodeId): boolean => !detector.isSuspected(home) || standIns.mayCover(home);
     if (!task.isSloppy || !listMissing(write).some(mayConfirm)) this.#end(write);
@@ -144,6 +144,7 @@ function listMissing({ task, holders, standIns }: Write): readonly NodeId[] {
   return task.replicas.filter((home) => !holders.has(home) && !standIns.covers(home));
 }
 
-function describeWrite({ answer, holders, standIns }: Write): Omit<Extract<Outcome, { type: 'ok' }>, 'type'> {
-  return { ...answer, copies: holders.size, holders: [...holders], ...standIns.named };
+function describeWrite({ answer, holders, standIns }: Write): Extract<Outcome, { type: 'ok' }> {
+  const { at, result, context } = answer;
+  return { type: 'ok', at, result, context, copies: holders.size, holders: [...holders], ...standIns.named };
 }

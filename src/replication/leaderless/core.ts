@@ -1,6 +1,6 @@
 import { formatContext } from '../context.ts';
 import { firstLayout, nodesOfLayout, type Layout } from '../layout.ts';
-import type { NodeId } from '../node-id.ts';
+import type { DiskId, NodeId } from '../node-id.ts';
 import { Outbox } from '../outbox.ts';
 import type { Boot, ModeOptions } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
@@ -34,6 +34,8 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   wall = 0;
   /** When this replica started, by its own clock. A process may create its replica several times. */
   startedAt = 0;
+  readonly #disk: DiskId;
+  readonly #boot: number;
   readonly #process: string;
   #lastNumber = 0;
   #wakeAtMs: number | null = null;
@@ -48,13 +50,14 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
     this.clocks = new PartitionClocks(store);
     this.configure(options, boot.layout ?? firstLayout(members));
     const { disk, boot: count } = store.local.get();
+    this.#disk = disk;
+    this.#boot = count;
     this.#process = `${disk}.${count}`;
   }
 
   /** True if this process, with this disk, is the one of that life. Its replica may have been created again. */
   isSameProcess({ disk, boot }: ReplicaLife): boolean {
-    const own = this.store.local.get();
-    return disk === own.disk && boot === own.boot;
+    return disk === this.#disk && boot === this.#boot;
   }
 
   configure(options: ModeOptions, layout: Layout): void {

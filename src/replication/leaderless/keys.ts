@@ -19,6 +19,9 @@ import {
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
 
+/** Enough for the keys of the open operations, and so little that they seldom outlive a garbage collection. */
+const recentCharacters = 64 * 1024;
+
 /** The keys of this node, in its store. */
 export class Keys {
   readonly #core: LeaderlessCore;
@@ -29,6 +32,9 @@ export class Keys {
   #shared = new Map<NodeId, Hash48>();
   /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
   #shown: Readonly<Record<NodeId, Hash48>> | null = null;
+  /** Parsed rows, because a write usually follows a read of its key. */
+  #recent = new Map<string, KeyVersions>();
+  #recentCharacters = 0;
   #rows = 0;
   #size = 0;
   #repairs = 0;
@@ -66,11 +72,13 @@ export class Keys {
   }
 
   get(key: string): KeyVersions {
-    const { store, clocks } = this.#core;
-    return withFloor(parseVersions(store.versions.get(key)), clocks.get(partitionOf(key)).floor);
+    const stored = this.#recent.get(key) ?? this.#read(key);
+    const { floor } = this.#core.clocks.get(partitionOf(key));
+    return floor.length === 0 ? stored : withFloor(stored, floor);
   }
 
   set(key: string, { clock, siblings }: KeyVersions): void {
+    this.#recent.delete(key);
     const row = {
       key,
       text: JSON.stringify({ clock, siblings }),
@@ -80,6 +88,7 @@ export class Keys {
   }
 
   remove(key: string): void {
+    this.#recent.delete(key);
     this.#change(partitionOf(key), () => this.#core.store.versions.remove(key));
   }
 
@@ -105,6 +114,7 @@ export class Keys {
 
   /** The clock of a partition must go together with its keys. */
   drop(partition: number): void {
+    this.#recent.clear();
     this.#change(partition, () => this.#core.store.versions.drop(partition));
     this.#core.clocks.noteDropped(partition);
   }
@@ -145,6 +155,18 @@ export class Keys {
       if (rows.length < rowsAtOnce) return;
       last = rows.at(-1)!.key;
     }
+  }
+
+  #read(key: string): KeyVersions {
+    const text = this.#core.store.versions.get(key);
+    const stored = parseVersions(text);
+    if (this.#recentCharacters > recentCharacters) {
+      this.#recent = new Map();
+      this.#recentCharacters = 0;
+    }
+    this.#recent.set(key, stored);
+    this.#recentCharacters += key.length + (text?.length ?? 0);
+    return stored;
   }
 
   #change(partition: number, write: () => void): void {

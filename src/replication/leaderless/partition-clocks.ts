@@ -30,10 +30,12 @@ export function parseStoredClock(text: string | null): StoredClock {
 /** The clocks of the partitions of this node, in its store. */
 export class PartitionClocks {
   readonly #store: Store;
+  readonly #disk: DiskId;
   readonly #parsed = new Map<number, StoredClock>();
 
   constructor(store: Store) {
     this.#store = store;
+    this.#disk = store.local.get().disk;
   }
 
   get(partition: number): PartitionClock {
@@ -44,7 +46,7 @@ export class PartitionClocks {
   /** Names a new version. `above` returns a counter that the new one must exceed. */
   nextDot(partition: number, asHome: boolean, above: (actor: Dot['actor']) => number): Dot {
     const stored = this.#read(partition);
-    const { disk } = this.#store.local.get();
+    const disk = this.#disk;
     // A copy of a disk has another id, under which it has written nothing yet.
     const last = stored.disk === disk ? stored : firstTerm;
     const { term, counter: made } = last.asHome === asHome ? last : { term: last.term + 1, counter: 0 };

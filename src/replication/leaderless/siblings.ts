@@ -69,6 +69,7 @@ export function withFloor({ clock, siblings }: KeyVersions, floor: VersionVector
  * seen it yet. With `dotted`, the clock of that node says so. The other rules compare the versions with each other.
  */
 export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule): KeyVersions {
+  if (a === noVersions || isOutdatedBy(a, b, rule)) return b;
   const hasSeen = ({ clock, floor = [] }: KeyVersions, version: Dot): boolean =>
     covers(floor, version) || (rule === 'dotted' && covers(clock, version));
   const siblings = survivorsOf(rule, [
@@ -77,6 +78,12 @@ export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule):
   ]);
   const clock = joinClocks(a.clock, b.clock);
   return withFloor({ clock, siblings }, joinClocks(a.floor ?? [], b.floor ?? []));
+}
+
+/** The usual case of a join: `b` is the same as `a`, or follows from it. */
+function isOutdatedBy(a: KeyVersions, b: KeyVersions, rule: VersionRule): boolean {
+  if (rule !== 'dotted' || a.floor !== undefined || !includesClock(b.clock, a.clock)) return false;
+  return b.siblings.every((version) => has(a, version) || !covers(a.clock, version));
 }
 
 /**
@@ -111,6 +118,7 @@ const replaces: Readonly<Record<Exclude<VersionRule, 'dotted'>, (a: Sibling, b: 
 };
 
 function survivorsOf(rule: VersionRule, all: readonly Sibling[]): readonly Sibling[] {
+  if (all.length <= 1) return all;
   const left = rule === 'dotted' ? all : all.filter((b) => !all.some((a) => replaces[rule](a, b)));
   return left.toSorted(compareAge);
 }
@@ -140,7 +148,7 @@ export function sameVersions(a: KeyVersions, b: KeyVersions): boolean {
 
 /** The values that the key has, the oldest first. */
 export function valuesOf({ siblings }: KeyVersions): readonly string[] {
-  return siblings.flatMap(({ value }) => (value === null ? [] : [value]));
+  return siblings.map(({ value }) => value).filter((value) => value !== null);
 }
 
 /** The newest value, for clients that know one value for each key, such as those of Redis. */

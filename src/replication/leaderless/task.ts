@@ -106,11 +106,12 @@ export function placeTask({ ring, self }: LeaderlessCore, task: UnplacedTask): T
   const { readLevel, writeLevel, n } = settings;
   if (isWrite(op)) {
     // A level in the request counts for both steps of a write. So `one` works with a single home, and `all` finds all values.
-    const answers = [...quorum(readLevel, readers), ...quorum(writeLevel, readers)];
+    const atReaders = quorum(writeLevel, readers);
+    const answers = quorum(readLevel, readers).concat(atReaders);
     return place(
       writers,
       answers,
-      writeSets.flatMap((homes) => quorum(writeLevel, homes)),
+      ring.layout.change === null ? atReaders : writeSets.flatMap((homes) => quorum(writeLevel, homes)),
       settings.sloppy,
     );
   }

@@ -1,3 +1,4 @@
+import { PassingMap } from '../../lib/passing-map.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { OperationId } from './message.ts';
 
@@ -5,6 +6,7 @@ import type { OperationId } from './message.ts';
 export const repeatMs = 500;
 
 interface Waiter<T> {
+  readonly id: OperationId;
   readonly operation: T;
   /** The time at which its messages were last sent. */
   sentAtMs: number;
@@ -13,7 +15,7 @@ interface Waiter<T> {
 /** Operations that wait for answers of other nodes, each until a deadline. */
 export class Waiting<T extends { readonly untilMs: number }> {
   readonly #core: LeaderlessCore;
-  readonly #waiters = new Map<OperationId, Waiter<T>>();
+  readonly #waiters = new PassingMap<OperationId, Waiter<T>>();
 
   constructor(core: LeaderlessCore) {
     this.#core = core;
@@ -24,7 +26,7 @@ export class Waiting<T extends { readonly untilMs: number }> {
   }
 
   add(id: OperationId, operation: T): void {
-    this.#waiters.set(id, { operation, sentAtMs: this.#core.now });
+    this.#waiters.set(id, { id, operation, sentAtMs: this.#core.now });
     this.#core.wakeAt(operation.untilMs);
   }
 
@@ -38,14 +40,12 @@ export class Waiting<T extends { readonly untilMs: number }> {
 
   /** Returns a copy, because the caller may delete operations while it goes through them. */
   all(): readonly T[] {
-    return Array.from(this.#waiters.values(), ({ operation }) => operation);
+    return this.#waiters.values().map(({ operation }) => operation);
   }
 
   /** The operations whose messages should be sent again now. */
   takeSilent(): readonly T[] {
-    const silent = [...this.#waiters.values()].filter(
-      ({ sentAtMs }) => this.#core.now - sentAtMs >= repeatMs,
-    );
+    const silent = this.#waiters.values().filter(({ sentAtMs }) => this.#core.now - sentAtMs >= repeatMs);
     for (const waiter of silent) waiter.sentAtMs = this.#core.now;
     return silent.map(({ operation }) => operation);
   }
@@ -53,7 +53,7 @@ export class Waiting<T extends { readonly untilMs: number }> {
   /** Removes and returns the operations whose time is up. */
   takeDue(): readonly T[] {
     const due: T[] = [];
-    for (const [id, { operation }] of this.#waiters) {
+    for (const { id, operation } of this.#waiters.values()) {
       if (operation.untilMs > this.#core.now) this.#core.wakeAt(operation.untilMs);
       else {
         due.push(operation);

@@ -181,7 +181,8 @@ export class Writes {
 
   /** `isChange` is false for a deletion that had nothing to remove, and copies the versions that it found. */
   #describe(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
-    return { task, written, answer: { at: positionOfDot(dot), ...this.#contents(task, written, isChange) } };
+    const { result, context } = this.#contents(task, written, isChange);
+    return { task, written, answer: { at: positionOfDot(dot), result, context } };
   }
 
   /**
@@ -241,6 +242,8 @@ function timeAfter({ siblings }: KeyVersions, wall: number): number {
 /** True if the write would leave too many versions, or versions that are too large for one message. */
 function hasTooMany(old: KeyVersions, context: VersionVector, value: string | null): boolean {
   const kept = old.siblings.filter((version) => !covers(context, version));
+  // The size of the new value is checked already.
+  if (kept.length === 0) return false;
   if (kept.length >= maxSiblings) return true;
   return exceedsJsonBytes(kept.map((version) => version.value ?? '').join('') + (value ?? ''), maxEntryBytes);
 }
