@@ -19,15 +19,11 @@ export async function buildChunks(
   entryPoints: Readonly<Record<string, string>>,
   options: Options,
 ): Promise<{ files: BuiltFile[]; inputs: string[] }> {
-  const split = await build({ ...options, entryPoints, splitting: true, chunkNames: '[hash]' });
-  const outputs = new Map(Object.entries(split.metafile.outputs).map(([path, one]) => [basename(path), one]));
-  const modules = withoutImpliedImports(split);
-  const waits = await findWaiting(modules, outputs);
-  const names = modules.map(([name]) => name);
-  const factsOf = (name: string): ChunkFacts => ({ index: names.indexOf(name), waits: waits(name) });
-  const chunks = await Promise.all(modules.map(([name, text]) => toFunction(name, text, factsOf)));
-  const { text, places } = joinChunks(chunks, (index) => Object.keys(outputs.get(names[index]!)!.inputs));
-  const file = `chunks-${createHash('sha256').update(text).digest('hex').slice(0, 12)}.js`;
+  const { file, text, define, outputs, factsOf, inputs } = await splitIntoChunks(
+    'chunks',
+    entryPoints,
+    options,
+  );
   const { outputFiles } = await build({
     ...options,
     plugins: [],
@@ -36,8 +32,7 @@ export async function buildChunks(
       cli: join(import.meta.dirname, 'start-cli.ts'),
     },
     define: {
-      CHUNKS: JSON.stringify(file),
-      PLACES: JSON.stringify(JSON.stringify(places)),
+      ...define,
       CLI: String(factsOf('cli.js').index),
       COMMANDS: JSON.stringify([...Object.keys(commands), '__complete', 'help']),
     },
@@ -50,8 +45,31 @@ export async function buildChunks(
       ...outputFiles.map((one): BuiltFile => [basename(one.path), one.text]),
       ...others.map((name): BuiltFile => [name, writeEntry(outputs.get(name)!, factsOf(name))]),
     ],
-    inputs: Object.keys(split.metafile.inputs),
+    inputs,
   };
+}
+
+/** The name of the file has `prefix`, and a hash of its text and of `variant`. `define` is for `loader.ts`. */
+export async function splitIntoChunks(
+  prefix: string,
+  entryPoints: Readonly<Record<string, string>>,
+  options: Options,
+  variant = '',
+) {
+  const split = await build({ ...options, entryPoints, splitting: true, chunkNames: '[hash]' });
+  const outputs = new Map(Object.entries(split.metafile.outputs).map(([path, one]) => [basename(path), one]));
+  const modules = withoutImpliedImports(split);
+  const waits = await findWaiting(modules, outputs);
+  const names = modules.map(([name]) => name);
+  const factsOf = (name: string): ChunkFacts => ({ index: names.indexOf(name), waits: waits(name) });
+  const chunks = await Promise.all(modules.map(([name, text]) => toFunction(name, text, factsOf)));
+  const { text, places } = joinChunks(chunks, (index) => Object.keys(outputs.get(names[index]!)!.inputs));
+  const file = `${prefix}-${createHash('sha256')
+    .update(text + variant)
+    .digest('hex')
+    .slice(0, 12)}.js`;
+  const define = { CHUNKS: JSON.stringify(file), PLACES: JSON.stringify(JSON.stringify(places)) };
+  return { file, text, chunks, define, outputs, factsOf, inputs: Object.keys(split.metafile.inputs) };
 }
 
 /** Tells whether a chunk has a top-level `await`, or imports one that has. */

@@ -1,11 +1,12 @@
-/** Prints the bytecode of the script on standard input. V8 accepts it only in a process with the flags of this one. */
-import { readFileSync } from 'node:fs';
+/** Prints the bytecode of a JSON list of chunks on standard input. V8 accepts it only under the flags of this process. */
+import { json } from 'node:stream/consumers';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
+import { joinBytecodes } from './bytecode.ts';
 
-const source = readFileSync(0, 'utf8');
+const chunks = (await json(process.stdin)) as readonly string[];
 // Otherwise V8 compiles a function only when it is first called, and so does Node's own compile cache.
 setFlagsFromString('--no-lazy');
-const script = new Script(source);
+const scripts = chunks.map((chunk) => new Script(chunk));
 setFlagsFromString('--lazy');
-process.stdout.write(script.createCachedData());
+process.stdout.write(joinBytecodes(scripts.map((script) => script.createCachedData())));

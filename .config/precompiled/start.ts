@@ -1,18 +1,21 @@
-/** The entry of a precompiled process: it runs the script beside it, with its bytecode if there is some. */
-import { readBytecode } from './bytecode.ts';
+/** The entry of a precompiled process: it loads its chunks, each with its bytecode if there is some. */
+import { tryOr } from '../../src/lib/try-or.ts';
+import { createLoader } from '../chunks/loader.ts';
+import { bytecodePath, readBytecode } from './bytecode.ts';
 
-/** The name of the script. The build fills it in. */
-declare const SCRIPT: string;
+// The build fills these in: the name of the file with the chunks, and the first chunk.
+declare const CHUNKS: string;
+declare const MAIN: number;
 
-const { readFileSync } = process.getBuiltinModule('node:fs');
-const { createRequire } = process.getBuiltinModule('node:module');
+const { openSync } = process.getBuiltinModule('node:fs');
 const { Script } = process.getBuiltinModule('node:vm');
 
-const filename = `${import.meta.dirname}/${SCRIPT}`;
-const cachedData = readBytecode(filename);
-const script = new Script(readFileSync(filename, 'utf8'), {
-  filename,
-  ...(cachedData !== null && { cachedData }),
-});
-const run = script.runInThisContext() as (require: NodeJS.Require, entryUrl: string) => void;
-run(createRequire(filename), import.meta.url);
+const file = tryOr(() => openSync(bytecodePath(`${import.meta.dirname}/${CHUNKS}`), 'r'), null);
+
+createLoader((source, options, index) => {
+  const cachedData = file === null ? null : readBytecode(file, index);
+  const script = new Script(source, { ...options, ...(cachedData && { cachedData }) });
+  // This frees the memory at once, so that the next chunk can use it.
+  cachedData?.buffer.transfer(0);
+  return script;
+})(MAIN);

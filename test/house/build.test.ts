@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { collectNotices } from '../../.config/notices.ts';
-import { bytecodePath, readBytecode, withChecksum } from '../../.config/precompiled/bytecode.ts';
+import { joinBytecodes, readBytecode } from '../../.config/precompiled/bytecode.ts';
 import { nodeFlags } from '../../src/engines/replab/node-flags.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import lock from '../../package-lock.json' with { type: 'json' };
@@ -74,23 +74,27 @@ test.for([
   ['load', []],
   ['node', nodeFlags],
 ] as const)('V8 accepts the bytecode of %s, under the flags of that process', ([name, flags]) => {
-  const built = readdirSync(join(root, 'dist')).find((file) => new RegExp(`^${name}-\\w+\\.js$`).test(file))!;
-  const script = join(root, 'dist', built);
-  const check = `new vm.Script(fs.readFileSync(process.argv[1], 'utf8'), { cachedData: fs.readFileSync(0) }).cachedDataRejected`;
-  const args = [...flags, '--print', check, script];
-  expect(execFileSync(process.execPath, args, { encoding: 'utf8', input: readBytecode(script)! })).toBe(
-    'false\n',
-  );
+  const spy = `
+    vm.Script = class extends vm.Script {
+      runInThisContext() { console.log(this.cachedDataRejected); process.exit(); }
+    };
+    import(process.argv[1]);`;
+  const args = [...flags, '--eval', spy, join(root, 'dist', `${name}.js`)];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('false\n');
 });
 
 test('damaged bytecode is not used', () => {
-  const script = join(tempDir(), 'node.js');
-  const file = withChecksum(Buffer.from('code'));
+  const path = join(tempDir(), 'bytecode');
+  const whole = joinBytecodes([Buffer.from('first'), Buffer.from('second')]);
   const readAs = (contents: Uint8Array): string | undefined => {
-    writeFileSync(bytecodePath(script), contents);
-    return readBytecode(script)?.toString();
+    writeFileSync(path, contents);
+    const file = openSync(path, 'r');
+    onTestFinished(() => closeSync(file));
+    return readBytecode(file, 1)?.toString();
   };
-  expect([file, file.with(8, 0), Buffer.alloc(0)].map(readAs)).toEqual(['code', undefined, undefined]);
+  expect(readAs(whole)).toBe('second');
+  for (const damaged of [whole.with(-1, 0), whole.subarray(0, -1), Buffer.alloc(0)])
+    expect(readAs(damaged)).toBeUndefined();
 });
 
 test('the runtime that replab fetches is that of the build, so the bytecode fits it', () => {

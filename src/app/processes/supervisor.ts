@@ -12,8 +12,7 @@ import {
   type FromSupervisor,
   type ToSupervisor,
 } from '../../cluster/supervisor/launch-message.ts';
-import { startSupervisor, type Supervisor } from '../../cluster/supervisor/supervisor.ts';
-import { loadSupervisorKind } from '../../modes/modes.ts';
+import type { Supervisor } from '../../cluster/supervisor/supervisor.ts';
 
 const [, , dir] = process.argv;
 
@@ -44,6 +43,9 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
   process.on('SIGTERM', () => terminated.abort());
   let supervisor: Supervisor;
   try {
+    // Most of the code loads only here, while the proxy's thread starts on another core.
+    const { startSupervisor } = await import('../../cluster/supervisor/supervisor.ts');
+    const { loadSupervisorKind } = await import('../../modes/modes.ts');
     const { spec, attached, installation, address, isRecorded } = message;
     supervisor = await startSupervisor({
       dir: dir!,

@@ -11,11 +11,11 @@ export interface MachineLimits {
 }
 
 /**
- * Measured: a supervisor of n nodes has n² listeners and fewer than 9n + 33 other descriptors, and needs 6n more when
+ * Measured: a supervisor of n nodes has n² listeners and fewer than 9n + 37 other descriptors, and needs 6n more when
  * the leader changes. The rest of the reserve is for clients. A process of Node.js has 7 threads, and the supervisor
  * has 8.
  */
-const filesFor = (nodes: number): number => nodes * nodes + Math.max(14 * nodes + 100, 15 * nodes + 65);
+const filesFor = (nodes: number): number => nodes * nodes + Math.max(14 * nodes + 100, 15 * nodes + 69);
 const processesFor = (nodes: number): number => 7 * nodes + 2 * 8;
 
 /** Throws `limit-too-low` if a cluster of that many nodes would exceed the limits. */
