@@ -7,7 +7,7 @@ import { findUnwrittenRead } from './provenance.ts';
 import { sumContradiction } from './sums.ts';
 import { byKey, elementsOf, type Subject } from './subject.ts';
 import { entry } from './walk.ts';
-import { shownBy, versionsOf } from './versions.ts';
+import { shownBy, valueVersionsOf } from './versions.ts';
 import { keyIs, describeOperation, listed, ofKey } from './words.ts';
 
 export const lostUpdates: Checker = {
@@ -28,7 +28,7 @@ export const lostUpdates: Checker = {
 
 /** Each source of a value allows one update of it. A list only grows, so equal lists are the same version. */
 function checkUpdates(subject: Subject): Finding {
-  const versions = versionsOf(subject);
+  const versions = valueVersionsOf(subject);
   const isList = subject.kind === 'list';
   const updaters = new Map<string, Map<string, Operation[]>>();
   let seen = 0;

@@ -9,7 +9,7 @@ import { SessionReads } from './session-reads.ts';
 import { alike, searchSources, ReadsByEnd, type RegisterRead, type SourceRule } from './source-search.ts';
 import type { Subject } from './subject.ts';
 import { entry, sessionsOf, walkInTime } from './walk.ts';
-import { isOlder, versionsOf, type ValueVersions, type ValueVersion } from './versions.ts';
+import { isOlder, valueVersionsOf, type ValueVersions, type ValueVersion } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const monotonicReads: Checker = {
@@ -21,7 +21,7 @@ export const monotonicReads: Checker = {
   transactions: true,
   minimum: { count: 1, of: 'read of a key that its user had read before' },
   check(subject, outOfTime) {
-    const versions = versionsOf(subject);
+    const versions = valueVersionsOf(subject);
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
     let seen = 0;

@@ -3,7 +3,7 @@ import type { Checker } from './checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
 import { isCollection } from './provenance.ts';
 import { searchSources } from './source-search.ts';
-import { versionsOf } from './versions.ts';
+import { valueVersionsOf } from './versions.ts';
 import { describeOperation } from './words.ts';
 
 export const monotonicWrites: Checker = {
@@ -21,7 +21,7 @@ export const monotonicWrites: Checker = {
       ({ session }) => session,
       (earlier) => `the same session had made ${describeOperation(earlier)} before`,
     );
-    return searchSources(subject, versionsOf(subject), rule, outOfTime);
+    return searchSources(subject, valueVersionsOf(subject), rule, outOfTime);
   },
 };
 

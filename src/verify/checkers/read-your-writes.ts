@@ -7,7 +7,7 @@ import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import type { Subject } from './subject.ts';
 import { entry, sessionsOf, walkInTime } from './walk.ts';
-import { versionsOf, type ValueVersions } from './versions.ts';
+import { valueVersionsOf, type ValueVersions } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const readYourWrites: Checker = {
@@ -19,7 +19,7 @@ export const readYourWrites: Checker = {
   transactions: true,
   minimum: { count: 1, of: 'read of a key that its user had written' },
   check(subject) {
-    const versions = versionsOf(subject);
+    const versions = valueVersionsOf(subject);
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
     let seen = 0;

@@ -5,7 +5,7 @@ import { Deletions } from './deletions.ts';
 import type { LogPositions } from './log-positions.ts';
 import { Replacements } from './replacements.ts';
 import type { Subject, TakenStep } from './subject.ts';
-import { versionsOf, type ValueVersions, type ValueVersion } from './versions.ts';
+import { valueVersionsOf, type ValueVersions, type ValueVersion } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 /** The figures of registers, whose values are overwritten. */
@@ -36,7 +36,7 @@ export function createRegisterTally(
 ): (key: string, taken: readonly TakenStep[]) => WriteTally {
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
   const deletions = new Deletions(subject);
-  const known = { versions: versionsOf(subject), logPositions, replacements, deletions };
+  const known = { versions: valueVersionsOf(subject), logPositions, replacements, deletions };
   return (key, taken) => registerTally(key, taken, subject, known);
 }
 

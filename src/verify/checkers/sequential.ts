@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.ts';
-import { chainsOf, type Chains } from './chains.ts';
+import { chainsOf, type ChainNode, type Chains } from './chains.ts';
 import {
   timeIsUp,
   unknown,
@@ -43,19 +43,15 @@ export const sequential: Checker = {
     const chains = chainsOf(subject);
     const tooLittle = subject.kind === 'counter' ? sessionSumContradiction(chains, subject.initial) : null;
     const tooShort = subject.kind === 'string' ? sessionStringContradiction(chains) : null;
-    return (
-      tooLittle ??
-      tooShort ??
-      checkForcedOrder(chains, subject, outOfTime) ??
-      searchForOrder(chains, subject, outOfTime)
-    );
+    const order = subject.kind.endsWith('register') ? HappensBefore.of(chains, subject) : null;
+    if (order === null || 'verdict' in order)
+      return tooLittle ?? tooShort ?? searchForOrder(chains, subject, outOfTime);
+    return checkForcedOrder(order, outOfTime) ?? searchForOrder(chains, subject, outOfTime, order);
   },
 };
 
 /** Derives the order of pairs for registers with unique values. Null: there is no contradiction. */
-function checkForcedOrder(chains: Chains, subject: Subject, outOfTime: OutOfTime): Finding | null {
-  const order = subject.kind.endsWith('register') ? HappensBefore.of(chains, subject) : null;
-  if (order === null || 'verdict' in order) return null;
+function checkForcedOrder(order: HappensBefore, outOfTime: OutOfTime): Finding | null {
   for (let grown = true; grown;) {
     const cycle = order.settle('cycle');
     if (cycle !== null) return cycle;
@@ -103,17 +99,24 @@ function addForced(order: HappensBefore, { reader, writer }: ReadFrom): boolean 
   const after = writer === null ? order.firstWrites(key) : order.writesAfter(key, writer);
   for (const other of after) {
     if (other === reader || order.isBefore(reader, other)) continue;
-    const why = (): string =>
-      `${describeOperation(reader.operation)} came before ${describeOperation(other.operation)}, which overwrote what it read`;
-    if (order.add(reader, other, why)) grown = true;
+    if (order.add(reader, other, explainOverwrite)) grown = true;
   }
   return grown;
 }
 
-function searchForOrder(chains: Chains, subject: Subject, outOfTime: OutOfTime): Finding {
-  const search = (of: Chains, isOver: OutOfTime): SearchResult =>
-    searchSessions(of, models[subject.kind], subject.initial, isOver);
-  const answer = search(chains, outOfTime);
+function explainOverwrite(reader: ChainNode, other: ChainNode): string {
+  return `${describeOperation(reader.operation)} came before ${describeOperation(other.operation)}, which overwrote what it read`;
+}
+
+function searchForOrder(
+  chains: Chains,
+  subject: Subject,
+  outOfTime: OutOfTime,
+  forced?: HappensBefore,
+): Finding {
+  const search = (of: Chains, isOver: OutOfTime, order?: HappensBefore): SearchResult =>
+    searchSessions(of, models[subject.kind], subject.initial, isOver, order);
+  const answer = search(chains, outOfTime, forced);
   if (answer === 'out of time') return unknown(timeIsUp);
   if (answer === 'out of memory') return unknown('there are too many orders to try');
   const isRead = ({ id }: Operation): boolean => subject.steps[id]!.some(({ kind }) => kind === 'read');

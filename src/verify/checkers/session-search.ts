@@ -1,6 +1,7 @@
 import type { Value } from '../history/value.ts';
 import type { ChainNode, Chains } from './chains.ts';
 import type { OutOfTime } from './checker.ts';
+import type { HappensBefore, ReadFrom } from './happens-before.ts';
 import type { KeyModel, ModelState } from './models.ts';
 import type { SearchResult } from './search.ts';
 
@@ -9,15 +10,16 @@ const memoryMax = 1_000_000;
 /**
  * Is there one order of all operations on all keys that keeps the order of each session and that the model allows?
  * The search is that of `searchOrder`, with the order of sessions instead of real time. Reads are taken as soon as
- * they fit.
+ * they fit. `order`, for registers with unique values, has pairs that every such order keeps.
  */
 export function searchSessions(
   chains: Chains,
   model: KeyModel,
   initial: Value,
   outOfTime: OutOfTime,
+  order?: HappensBefore,
 ): SearchResult {
-  return new Search(chains, model, model.initial(initial)).run(outOfTime);
+  return new Search(chains, model, model.initial(initial), order).run(outOfTime);
 }
 
 interface Frame {
@@ -34,6 +36,9 @@ class Search {
   readonly #chains: Chains['chains'];
   readonly #nodes: Chains['nodes'];
   readonly #model: KeyModel;
+  readonly #order: HappensBefore | undefined;
+  /** The reads of the order, by key and by the state that they saw. */
+  readonly #reads = new Map<string, ReadonlyMap<ModelState, readonly ReadFrom[]>>();
   /** By chain: the number of operations that are taken. */
   readonly #taken: Int32Array;
   /** The state of every key. The order of the keys is fixed, because the states are part of a configuration. */
@@ -42,7 +47,13 @@ class Search {
   readonly #seen = new Set<string>();
   #open: number;
 
-  constructor({ chains, nodes }: Chains, model: KeyModel, initial: ModelState) {
+  constructor({ chains, nodes }: Chains, model: KeyModel, initial: ModelState, order?: HappensBefore) {
+    this.#order = order;
+    for (const [key, reads] of Map.groupBy(order?.reads ?? [], ({ reader }) => reader.step.key))
+      this.#reads.set(
+        key,
+        Map.groupBy(reads, ({ writer }) => (writer === null ? initial : model.initial(writer.step.value))),
+      );
     this.#chains = chains;
     this.#nodes = nodes;
     this.#model = model;
@@ -78,7 +89,7 @@ class Search {
     for (let i = choice; i < heads.length; i += 1) {
       const node = heads[i]!;
       const state = node.step.kind === 'read' ? null : this.#after(node);
-      if (state === null) continue;
+      if (state === null || this.#isTooEarly(node)) continue;
       this.#take(node, state, false, i + 1);
       this.#takeReads();
       return true;
@@ -98,6 +109,16 @@ class Search {
         }
       }
     }
+  }
+
+  /** A write waits for all that the order puts before it, and for the reads of the value that it would replace. */
+  #isTooEarly(node: ChainNode): boolean {
+    if (this.#order === undefined) return false;
+    const reads = this.#reads.get(node.step.key)?.get(this.#states.get(node.step.key)!) ?? [];
+    return (
+      reads.some(({ reader }) => reader !== node && this.#taken[reader.chain]! <= reader.index) ||
+      this.#order.countsBefore(node).some((count, chain) => count > this.#taken[chain]!)
+    );
   }
 
   #head(chain: number): ChainNode | undefined {

@@ -7,6 +7,7 @@ import { Effort } from './effort.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
 import { dropChunks } from './shrink.ts';
 import { elementsOf, withoutRead, type Subject } from './subject.ts';
+import { valueVersionsOf, type ValueVersions } from './versions.ts';
 import { entry } from './walk.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { count } from '../../lib/text.ts';
@@ -101,7 +102,8 @@ class HistoryParts {
   /** By a part that contradicts the claim: the witness. */
   readonly #found = new Map<readonly Operation[], Witness>();
   /** By version: all operations that may have written it. */
-  readonly #writers = new Map<string, Operation[]>();
+  readonly #writers = new Map<string, readonly Operation[]>();
+  readonly #versions: ValueVersions;
   readonly #effort: Effort;
 
   constructor(checker: Checker, subject: Subject, effort: Effort) {
@@ -111,10 +113,7 @@ class HistoryParts {
     this.#subject = { ...subject, blindWrites: 'all' };
     this.readsShowWrites = subject.kind.endsWith('register') || isCollection(subject.kind);
     this.isOver = () => effort.isOverAfterStep(this.readsShowWrites ? 0 : stepWork);
-    for (const operation of subject.operations) {
-      if (operation.outcome === 'fail') continue;
-      for (const { text } of this.#written(operation)) entry(this.#writers, text, () => []).push(operation);
-    }
+    this.#versions = valueVersionsOf(subject);
   }
 
   /** Whether a part contradicts the claim, also together with every other write of the values that it saw. */
@@ -135,8 +134,10 @@ class HistoryParts {
       kind === 'multi-value-register'
         ? some.flatMap(({ id }) => steps[id]!.map(({ key }) => versionOf(key, null)))
         : [];
-    const texts = new Set([...deleted, ...some.flatMap((one) => this.#shown(one))].map(({ text }) => text));
-    const writers = new Set([...texts].flatMap((text) => this.#writers.get(text) ?? []));
+    const versions = new Map(
+      [...deleted, ...some.flatMap((one) => this.#shown(one))].map((one) => [one.text, one]),
+    );
+    const writers = new Set([...versions.values()].flatMap((one) => this.#writersOf(one)));
     return [...writers.difference(new Set(some))];
   }
 
@@ -169,7 +170,7 @@ class HistoryParts {
     const withOnly = (some: readonly Operation[]): Witness | null => this.#witnessOf(few, naming(some));
     const end = few.reduce((last, one) => Math.max(last, one.end === Infinity ? one.start : one.end), 0);
     const rivals = rest.filter((one) =>
-      this.#written(one).some(({ text }) => this.#writers.get(text)!.length > 1),
+      this.#written(one).some((version) => this.#writersOf(version).length > 1),
     );
     // With many loose writes of equal values, a search takes too long.
     if (rivals.length <= triedMax) {
@@ -204,10 +205,8 @@ class HistoryParts {
     });
     const sources = [...copies, ...needed]
       .slice(this.isOver() ? -alikeMax : 0)
-      .flatMap(({ text, reader }) => {
-        const writers = (this.#writers.get(text) ?? []).filter(
-          (one) => !few.includes(one) && !named.includes(one),
-        );
+      .flatMap(({ reader, ...version }) => {
+        const writers = this.#writersOf(version).filter((one) => !few.includes(one) && !named.includes(one));
         return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
       });
     return [...new Set(sources)];
@@ -308,7 +307,7 @@ class HistoryParts {
       const isCas = steps[reader.id]!.some((step) => step.kind === 'cas');
       for (const version of this.#shown(reader)) {
         if (!isCollection(kind) && formatValue(version.value) === formatValue(initial)) continue;
-        const [own, all] = [writers.get(version.text) ?? [], this.#writers.get(version.text) ?? []];
+        const [own, all] = [writers.get(version.text) ?? [], this.#writersOf(version)];
         const isInTime = (one: Operation): boolean => one.start < reader.end && (!isCas || one !== reader);
         const lacksCopy = own.length < version.copy && (version.copy === 1 || version.copy <= all.length);
         if (lacksCopy || (version.copy === 1 && !own.some(isInTime) && all.some(isInTime)))
@@ -326,6 +325,10 @@ class HistoryParts {
         ? []
         : steps[operation.id]!.filter(({ kind }) => kind !== 'read'),
     );
+  }
+
+  #writersOf({ key, value, text }: Version): readonly Operation[] {
+    return entry(this.#writers, text, () => this.#versions.writersOf(key, value));
   }
 
   #written({ id }: Operation): readonly Version[] {

@@ -17,7 +17,7 @@ import { isCollection } from './provenance.ts';
 import { Replacements } from './replacements.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import type { Subject, TakenStep } from './subject.ts';
-import { versionsOf, shownBy, type ValueVersion } from './versions.ts';
+import { valueVersionsOf, shownBy, type ValueVersion } from './versions.ts';
 import { describeOperation } from './words.ts';
 
 export const staleness: Checker = {
@@ -46,7 +46,7 @@ export const staleness: Checker = {
 /** The other writes that make a read stale: those of the value that it shows, or of the earlier copies in a list. */
 function findPremises(subject: Subject, { read, step, first }: JudgedRead): readonly Operation[] {
   if (subject.kind === 'set') return [];
-  const versions = versionsOf(subject);
+  const versions = valueVersionsOf(subject);
   if (subject.kind !== 'list') return nameAlike(versions.of(step.key, shownBy(step)!, read, step).writers);
   return subject.steps[first!.id]!.flatMap(({ kind, key, value }) =>
     kind === 'read' || key !== step.key
@@ -91,7 +91,7 @@ function judgedRead(read: Operation, step: KeyStep, missed: number, first: Opera
  * multi-value register has to show these too, or values that may have replaced them.
  */
 function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
-  const versions = versionsOf(subject);
+  const versions = valueVersionsOf(subject);
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
   const ancestry = new Ancestry(subject, versions);
   const deletions = new Deletions(subject);
@@ -155,7 +155,7 @@ function judgeAfterDeletions(
 
 function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
   const looks: JudgedRead[] = [];
-  const versions = versionsOf(subject);
+  const versions = valueVersionsOf(subject);
   for (const [key, reads] of readsByKey(subject)) {
     const writes = [...new Set(versions.acknowledged(key))].toSorted((a, b) => a.end - b.end);
     const nextCopy = countCopies(subject.kind);

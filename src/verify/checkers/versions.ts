@@ -132,6 +132,13 @@ export class ValueVersions {
     ).map((step) => this.of(step.key, shownBy(step)!, operation, step)));
   }
 
+  /** All operations that may have written a value, in order of invocation. */
+  writersOf(key: string, value: Value): readonly Operation[] {
+    const known = this.#byKey.get(key)?.get(formatValue(value));
+    if (known === undefined) return [];
+    return 'each' in known ? known.each.flatMap(({ writers }) => writers) : known.writers;
+  }
+
   /** Acknowledged writes of a key, in order of invocation. */
   acknowledged(key: string): readonly Operation[] {
     return this.#writes.get(key) ?? [];
@@ -167,7 +174,7 @@ export class ValueVersions {
   }
 }
 
-export const versionsOf = oncePerSubject((subject) => new ValueVersions(subject));
+export const valueVersionsOf = oncePerSubject((subject) => new ValueVersions(subject));
 
 /** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
 function together(key: string, value: Value, each: readonly ValueVersion[]): ValueVersion {

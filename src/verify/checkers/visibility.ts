@@ -4,7 +4,7 @@ import { countBefore } from '../../lib/sorted.ts';
 import { judgeReads } from './staleness.ts';
 import type { OutOfTime } from './checker.ts';
 import type { Subject } from './subject.ts';
-import { shownBy, versionsOf } from './versions.ts';
+import { shownBy, valueVersionsOf } from './versions.ts';
 
 /**
  * For each acknowledged write of a register that was followed by a read: the time in ms from its acknowledgement to
@@ -15,7 +15,7 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
   if (!subject.kind.endsWith('register')) return null;
   const looks = judgeReads(subject, outOfTime);
   if (looks === null) return null;
-  const versions = versionsOf(subject);
+  const versions = valueVersionsOf(subject);
   const ancestry = new Ancestry(subject, versions);
   const byKey = Map.groupBy(looks, ({ step }) => step.key);
   const times: number[] = [];

@@ -5,7 +5,7 @@ import { isCollection } from './provenance.ts';
 import { SessionReads } from './session-reads.ts';
 import { alike, searchSources, type Objection, type RegisterRead, type SourceRule } from './source-search.ts';
 import { entry } from './walk.ts';
-import { versionsOf } from './versions.ts';
+import { valueVersionsOf } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const writesFollowReads: Checker = {
@@ -19,7 +19,7 @@ export const writesFollowReads: Checker = {
   check(subject, outOfTime) {
     return isCollection(subject.kind)
       ? checkInCollections(subject, demandsOf, outOfTime)
-      : searchSources(subject, versionsOf(subject), registerRule(), outOfTime);
+      : searchSources(subject, valueVersionsOf(subject), registerRule(), outOfTime);
   },
 };
 

@@ -21,7 +21,7 @@ export function isFields(value: Value): value is Fields {
 const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
 /** Converts an operation map. Throws HistoryMistake. */
-export function eventOf({ value: form, line }: Form): HistoryEvent {
+export function historyEventOf({ value: form, line }: Form): HistoryEvent {
   if (!isFields(form)) {
     throw new HistoryMistake(
       line,

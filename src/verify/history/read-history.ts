@@ -2,7 +2,7 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { hasRepeatedField } from '../../lib/repeated-fields.ts';
 import { type Form, readEdn } from './edn.ts';
-import { eventOf, isFields, shortText, splitKeys } from './events.ts';
+import { historyEventOf, isFields, shortText, splitKeys } from './events.ts';
 import { isJepsenLog, readJepsenLog } from './jepsen-log.ts';
 import { logsIn } from './logs.ts';
 import { HistoryMistake, nestedTooDeep } from './mistake.ts';
@@ -76,7 +76,7 @@ function sortForms(forms: Iterable<Form>): SortedForms {
       header = headerOf(form);
       if (header !== null && isFields(form.value) && !('process' in form.value)) continue;
     }
-    const event = eventOf(form);
+    const event = historyEventOf(form);
     if (event.process === null) named.set(all.length, form);
     else numbers.add(event.process);
     all.push(event);
@@ -86,7 +86,7 @@ function sortForms(forms: Iterable<Form>): SortedForms {
   for (const [index, form] of named) {
     const client = asClient(form);
     if (client === null) others.push(form);
-    else all[index] = eventOf(client);
+    else all[index] = historyEventOf(client);
   }
   return { header: header ?? null, all, others };
 }
