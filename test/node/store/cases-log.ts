@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { chainOf, entryBytes, type Entry } from '../../../src/replication/entry.ts';
 import { zeroPosition } from '../../../src/replication/position.ts';
+import { changesOf, keyChange } from '../../../src/replication/rows.ts';
 import {
   append,
   at,
@@ -61,6 +62,25 @@ export function logCases(make: MakeSubject): void {
       expect(store.log.bytes()).toBe(read.reduce((sum, entry) => sum + entryBytes(entry), 0));
       expect(read[2]).toMatchObject({ writes: [{ client: 'c#1', seq: 7, result: { kind: 'written' } }] });
       expect(Object.keys(read[3]!)).toEqual(['at', 'chain', 'wall', 'body']);
+    });
+
+    test('a long turn keeps each entry and each old value, whatever their sizes and epochs', () => {
+      const subject = make();
+      const values = Array.from({ length: 70 }, (_, i) => `${i}\0é`.repeat(i % 30 === 20 ? 5000 : i % 7));
+      const entries = turn(subject.store, () => {
+        for (const [i, value] of values.entries())
+          write(
+            subject.store,
+            put('k', value),
+            i % 3 === 0 ? { client: 'c', seq: i } : null,
+            i < 45 ? epoch1 : epoch2,
+          );
+      });
+      subject.restart();
+      expect(wholeLog(subject.store)).toEqual(entries);
+      expect(entries.flatMap(({ body }) => changesOf(body))).toEqual(
+        values.map((value, i) => keyChange('k', values[i - 1] ?? null, value)),
+      );
     });
 
     test('append counts as applied; an epoch below the last one is never appended', () => {
