@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
-import type { TraceName } from '../../../../src/replication/protocol.ts';
+import { isBundle } from '../../../../src/replication/leaderless/bundles.ts';
+import { LeaderlessReplica } from '../../../../src/replication/leaderless/replica.ts';
+import type { Boot, Input, TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
-import { runSim } from '../../../../src/verify/sim/run.ts';
+import { runnableModes } from '../../../../src/replication/replicas.ts';
+import { runSeed, runSim } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';
 import { leaderlessActions } from '../../../../src/verify/sim/leaderless/operator.ts';
+import { crowd, straying } from './planted/conditions.ts';
 
 const marks: readonly (TraceName | RefusedCode | 'siblings')[] = [
   'suspected',
@@ -36,4 +40,27 @@ test('no request is refused as bad-quorum while the nodes stay the same', () => 
   expect(report.failure).toBeNull();
   expect(report.marks['unavailable']).toBeGreaterThan(0);
   expect(report.marks).not.toHaveProperty('bad-quorum');
+});
+
+// The seeds above have so few clients that bundles are rare.
+test('the rules hold while messages travel in bundles', () => {
+  const bundled = new Set<string>();
+  class Watched extends LeaderlessReplica {
+    override step(input: Input) {
+      if (input.type === 'message' && isBundle(input.message)) bundled.add(input.message.class);
+      return super.step(input);
+    }
+  }
+  const mode = { ...runnableModes.leaderless, create: (boot: Boot) => new Watched(boot) };
+  const options = {
+    ...straying,
+    modeOptions: {},
+    workload: { ...crowd.workload!, clients: 40, keys: 30 },
+    node: { dispatchMs: [0, 5], commitMs: [10, 30], batch: [64, 256] },
+  } as const;
+  for (let seed = 1; seed <= 3; seed += 1)
+    expect(
+      runSeed({ mode: 'leaderless', seed, nodes: 4, steps: 300, options }, seed, { mode }).failure,
+    ).toBeNull();
+  expect([...bundled].toSorted()).toEqual(['fetch', 'fetched', 'store', 'stored']);
 });
