@@ -42,5 +42,9 @@ export async function writeDirImage(node: ImageTarget, to: string, image: DirIma
 
 async function syncPath(path: string): Promise<void> {
   const file = await open(path);
-  await file.sync().finally(() => file.close());
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }

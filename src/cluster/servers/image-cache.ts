@@ -36,9 +36,12 @@ export async function cacheImage(name: string, image: DirImage): Promise<void> {
     const [sum, body] = [Buffer.alloc(sumBytes), serialize(shareEqualFiles(image))];
     sum.writeUInt32BE(crc32(body));
     const draft = join(cache, `draft-${randomUUID()}`);
-    await writeFile(draft, [sum, body], { mode: 0o600, flag: 'wx' })
-      .then(() => rename(draft, join(cache, name)))
-      .finally(() => rm(draft, { force: true }));
+    try {
+      await writeFile(draft, [sum, body], { mode: 0o600, flag: 'wx' });
+      await rename(draft, join(cache, name));
+    } finally {
+      await rm(draft, { force: true });
+    }
   } catch (error) {
     console.error('The new data directory is not cached.', error);
   }
