@@ -7,6 +7,7 @@
 // oxlint-disable-next-line typescript/no-extraneous-class
 class FieldsOn {
   constructor(target: object) {
+    // oxlint-disable-next-line no-constructor-return
     return target;
   }
 }
