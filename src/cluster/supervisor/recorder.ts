@@ -65,7 +65,9 @@ export class ClusterRecorder {
   /** Looks for changes after each round and each event. It causes no probes. */
   follow(world: StatusDependencies): void {
     const schedule = (): void => {
-      if (this.#isClosed) return;
+      // A snapshot after the start of each node would slow down the start of a large cluster.
+      const isLargeStart = world.phase() === 'starting' && (this.#last?.links.length ?? 0) > fewLinks;
+      if (this.#isClosed || isLargeStart) return;
       this.#timer ??= setTimeout(() => {
         this.#timer = null;
         if (
