@@ -19,6 +19,8 @@ export interface EngineHosting {
     installation: Installation | undefined,
     cluster: () => RunningCluster,
   ): Promise<NodeRunner>;
+  /** Starts the nodes' processes while the proxy starts, if they can wait for their ports. They touch no disk yet. */
+  startAhead?(record: RecordFile): void;
   /** For engines whose killed nodes leave something behind, such as shared memory. `dir` is the disk of a node. */
   cleanUp?(spec: ClusterSpec, dir: string): Promise<void>;
   /** For engines whose disks have a schema of replab. */

@@ -2,6 +2,7 @@ import { rmSync, statfsSync } from 'node:fs';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError, describeError, summarizeError } from '../control/errors/errors.ts';
+import { endProcesses } from '../control/leftovers.ts';
 import type { Methods } from '../control/message.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
@@ -38,6 +39,7 @@ export async function startSupervisor({
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, claiming);
   try {
+    claim.kind.hosting.startAhead?.(claim.record);
     const cluster = await createCluster(dir, claim, await proxy, { isRecorded, installation, address });
     const supervisor = new Supervisor(cluster, claim);
     await supervisor.begin();
@@ -45,6 +47,7 @@ export async function startSupervisor({
   } catch (error) {
     // The cluster has never run. So only data from before the start stay.
     try {
+      if (claim.kind.hosting.startAhead !== undefined) await endProcesses(name, claim.record.now);
       if (claim.kept) claim.record.tryChange({ phase: 'kept' });
       else if (claim.lock.isOurs()) await removeClusterDir(dir, claim.record.now.socket);
     } finally {

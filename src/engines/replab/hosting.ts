@@ -6,6 +6,10 @@ import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts
 import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
 import { entryFile } from '../../cluster/control/entries.ts';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { markOf } from '../../cluster/control/cluster-record.ts';
+import { paths } from '../../cluster/control/state-dir.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import { nodeFlags } from './node-flags.ts';
 import { ReplabProcess } from './process.ts';
 import type { EngineHosting } from '../../cluster/supervisor/supervisor-kind.ts';
@@ -17,33 +21,54 @@ export const replabRunner: NodeRunner = {
   bootMs: 30_000,
   disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },
   start({ node, logFile, mark, onEvent, onShutDown }) {
-    const log = openSync(logFile, 'a', 0o600);
-    try {
-      const logStart = fstatSync(log).size;
-      const wrapper = parentDeathCommand() ?? [];
-      const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
-      // Not execa, which is made for commands with a result. A node has an IPC channel instead.
-      const child = spawn(command, args, {
-        stdio: ['ignore', log, log, 'ipc'],
-        env: { ...process.env, [markVariable]: mark },
-        // JSON is cheaper here than the structured clone of `advanced`, and enough for these messages.
-        serialization: 'json',
-      });
-      // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
-      child.on('error', () => {});
-      const identity = child.pid === undefined ? null : identify(child.pid);
-      if (identity === null) {
-        child.kill('SIGKILL');
-        throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
-      }
-      return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });
-    } finally {
-      closeSync(log);
-    }
+    const early = startedAhead.get(logFile);
+    startedAhead.delete(logFile);
+    // If it has ended, its `exit` event is over. A new process then shows the cause.
+    const { child, identity, logStart } =
+      early !== undefined && (early.child.exitCode ?? early.child.signalCode) === null
+        ? early
+        : spawnNode(node, logFile, mark);
+    return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });
   },
 };
 
+/** The processes that wait for their `start`, by log file. */
+const startedAhead = new Map<string, ReturnType<typeof spawnNode>>();
+
+function spawnNode(node: NodeId, logFile: string, mark: string) {
+  const log = openSync(logFile, 'a', 0o600);
+  try {
+    const logStart = fstatSync(log).size;
+    const wrapper = parentDeathCommand() ?? [];
+    const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
+    // Not execa, which is made for commands with a result. A node has an IPC channel instead.
+    const child = spawn(command, args, {
+      stdio: ['ignore', log, log, 'ipc'],
+      env: { ...process.env, [markVariable]: mark },
+      // JSON is cheaper here than the structured clone of `advanced`, and enough for these messages.
+      serialization: 'json',
+    });
+    // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
+    child.on('error', () => {});
+    const identity = child.pid === undefined ? null : identify(child.pid);
+    if (identity === null) {
+      child.kill('SIGKILL');
+      throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
+    }
+    return { child, identity, logStart };
+  } finally {
+    closeSync(log);
+  }
+}
+
 export const replabHosting: EngineHosting = {
   loadRunner: () => Promise.resolve(replabRunner),
+  startAhead({ dir, now }) {
+    for (const { id } of now.nodes) {
+      const logFile = paths.nodeLog(dir, id);
+      // `start` tries again, and reports the error.
+      tryOr(() => startedAhead.set(logFile, spawnNode(id, logFile, markOf(now))), null);
+    }
+  },
   migration: { findOlderFiles, migrateFile },
 };

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import { attach, summarizeClusters } from '../../../src/cluster/control/attach.ts';
 import {
@@ -15,6 +16,7 @@ import { clusterDir, paths } from '../../../src/cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
+import { listenLocally } from '../../../src/node/process/receiver.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';
 import { soundOwner } from '../../soak/audit.ts';
 import { tempDir } from '../../support/until.ts';
@@ -24,6 +26,21 @@ import { specOf } from './specs.ts';
 afterEach(() => void vi.unstubAllEnvs());
 
 describe('up and down', () => {
+  test('a start that fails before the nodes serve leaves no process, and keeps the data', async () => {
+    const root = tempDir();
+    await launch(root, specOf('c1', 1));
+    await takeDownCluster(root, 'c1', { keep: true });
+    const server = createServer();
+    onTestFinished(() => void server.close());
+    const address = { port: await listenLocally(server) };
+    vi.stubEnv('REPLAB_NO_PDEATHSIG', '1');
+    await expect(launchCluster({ root, name: 'c1', spec: null, address })).rejects.toMatchObject({
+      code: 'port-taken',
+    });
+    expect(processesOf(recordIn(root, 'c1'))).toEqual([]);
+    expect(recordIn(root, 'c1').phase).toBe('kept');
+  });
+
   test('down ends every process and leaves nothing behind', async () => {
     const root = tempDir();
     const { client, snapshot } = await launch(root, specOf('c1', 3));
