@@ -5,7 +5,7 @@ import { markOf } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
-import { storeOwnerOf } from '../../node/store/store-owner.ts';
+import { storeOwnerOf } from '../../node/process/store-owner.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Observer } from '../../replication/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';

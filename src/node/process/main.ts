@@ -8,7 +8,7 @@ import type { TraceEvent } from '../../replication/protocol.ts';
 import { readSqlTimeLimit } from '../../replication/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';
-import { storeOwnerOf } from '../store/store-owner.ts';
+import { storeOwnerOf } from './store-owner.ts';
 import type { FromNode, NodeInit, ToNode, MemberAddresses } from './ipc.ts';
 import { Machine } from './machine.ts';
 import { loadMode } from './load-mode.ts';
