@@ -93,7 +93,7 @@ test('damaged bytecode is not used', () => {
     return readBytecode(file, 1)?.toString();
   };
   expect(readAs(whole)).toBe('second');
-  for (const damaged of [whole.with(-1, 0), whole.subarray(0, -1), Buffer.alloc(0)])
+  for (const damaged of [whole.with(whole.indexOf('second'), 0), whole.subarray(0, -1), Buffer.alloc(0)])
     expect(readAs(damaged)).toBeUndefined();
 });
 
