@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
+import type { Hash48 } from '../../lib/hash.ts';
 import type { RowHashes } from '../../replication/store-medium.ts';
 import { hashesOfRow } from '../../replication/versions-core.ts';
 import type { VersionPartition, VersionRow } from '../../replication/versions.ts';
@@ -7,7 +8,10 @@ import { corruptStore } from './store-error.ts';
 export const versionJournalSchema =
   'create table replab_version_journal (id integer primary key, changes text not null)';
 
-export type PendingRow = VersionRow & RowHashes;
+export interface PendingRow extends VersionRow, RowHashes {
+  /** The digest of the key's older row in the table, or 0 without one. Null: it was not read yet. */
+  storedDigest: Hash48 | null;
+}
 
 /** The changes of one partition that are in the journal, and not yet in the tables. */
 export interface PendingPartition {
@@ -76,6 +80,10 @@ export function notePending(
   return part;
 }
 
-export function withHashes({ key, text, live }: VersionRow, { hash, digest }: RowHashes): PendingRow {
-  return { key, text, live, hash, digest };
+export function withHashes(
+  { key, text, live }: VersionRow,
+  { hash, digest }: RowHashes,
+  storedDigest: Hash48 | null = null,
+): PendingRow {
+  return { key, text, live, hash, digest, storedDigest };
 }

@@ -1,6 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
-import { findBoundary } from '../../lib/sorted.ts';
 import { compareText } from '../../lib/text.ts';
 import type { RowHashes, VersionTable } from '../../replication/store-medium.ts';
 import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/versions-core.ts';
@@ -12,6 +11,7 @@ import type {
   VersionRow,
 } from '../../replication/versions.ts';
 import { hintRows, hintSchema } from './hint-rows.ts';
+import { SortedKeys } from './sorted-keys.ts';
 import { VersionJournal } from './version-journal.ts';
 import { versionJournalSchema, withHashes, type PendingRow } from './version-records.ts';
 import { loadPartitions, versionTables, versionTablesSchema, type VersionTables } from './version-tables.ts';
@@ -21,6 +21,7 @@ export const versionSchema = [versionTablesSchema, versionJournalSchema, hintSch
 interface Loaded {
   readonly tables: VersionTables;
   readonly journal: VersionJournal;
+  readonly pendingKeys: SortedKeys;
   readonly partitions: Map<number, VersionPartition>;
 }
 
@@ -30,8 +31,6 @@ export class VersionRows implements VersionTable {
   readonly #load: () => Loaded;
   /** Null until the first use, which never comes in a mode with a log. */
   #loaded: Loaded | null = null;
-  /** The keys in the journal, in order, and maybe some that have left it. Null after a write. */
-  #sortedKeys: readonly string[] | null = null;
 
   /** `reading`: `Transaction.read`. */
   constructor(sql: DatabaseSync, file: string, reading: () => void) {
@@ -41,7 +40,10 @@ export class VersionRows implements VersionTable {
       const journal = new VersionJournal(sql, file, tables);
       const partitions = loadPartitions(sql);
       for (const [id, { partition }] of journal.pending) partitions.set(id, partition);
-      return { tables, journal, partitions };
+      const pendingKeys = new SortedKeys(() =>
+        [...journal.pending.values()].flatMap(({ rows }) => [...rows.keys()]),
+      );
+      return { tables, journal, pendingKeys, partitions };
     };
   }
 
@@ -52,7 +54,7 @@ export class VersionRows implements VersionTable {
 
   /** Forgets all that is in memory. */
   reload(): void {
-    this.#loaded = this.#sortedKeys = null;
+    this.#loaded = null;
   }
 
   partition(id: number): VersionPartition {
@@ -73,8 +75,10 @@ export class VersionRows implements VersionTable {
   }
 
   set(row: VersionRow, hashes: RowHashes): void {
-    this.#sortedKeys = null;
-    this.#parts.journal.set(withHashes(row, hashes));
+    const { journal, pendingKeys } = this.#parts;
+    const old = journal.pending.get(partitionOfHash(hashes.hash))?.rows.get(row.key);
+    if (old === undefined) pendingKeys.add(row.key);
+    journal.set(withHashes(row, hashes, old?.storedDigest ?? this.#readStoredDigest(row.key)));
   }
 
   remove(key: string): void {
@@ -88,15 +92,11 @@ export class VersionRows implements VersionTable {
   }
 
   page(after: string | null, limit: number): readonly VersionRow[] {
-    const { tables, journal } = this.#parts;
-    this.#sortedKeys ??= [...journal.pending.values()]
-      .flatMap(({ rows }) => [...rows.keys()])
-      .toSorted(compareText);
-    const keys = this.#sortedKeys;
+    const { tables, pendingKeys } = this.#parts;
     const newer: PendingRow[] = [];
-    const first = after === null ? 0 : findBoundary(keys, (key) => compareText(key, after) <= 0);
-    for (let i = first; i < keys.length && newer.length < limit; i += 1) {
-      const row = this.#findPending(keys[i]!);
+    for (const key of pendingKeys.after(after)) {
+      if (newer.length >= limit) break;
+      const row = this.#findPending(key);
       if (row !== undefined) newer.push(row);
     }
     return overlay(tables.page(after, limit), newer)
@@ -117,17 +117,21 @@ export class VersionRows implements VersionTable {
   digests(range: HashRange, step: number): readonly PartDigest[] {
     const { tables } = this.#parts;
     const sums = new Map(tables.digests(range, step));
-    for (const { key, hash, digest } of this.#listPending(range)) {
-      const part = Math.floor((hash - range.from) / step);
-      const old = tables.get(key);
-      const change = old === null ? digest : subtractHash(digest, hashesOfRow(old).digest);
-      sums.set(part, addHash(sums.get(part) ?? 0, change));
+    for (const row of this.#listPending(range)) {
+      const part = Math.floor((row.hash - range.from) / step);
+      row.storedDigest ??= this.#readStoredDigest(row.key);
+      sums.set(part, addHash(sums.get(part) ?? 0, subtractHash(row.digest, row.storedDigest)));
     }
     return [...sums].toSorted(([a], [b]) => a - b);
   }
 
   get #parts(): Loaded {
     return (this.#loaded ??= this.#load());
+  }
+
+  #readStoredDigest(key: string): Hash48 {
+    const stored = this.#parts.tables.get(key);
+    return stored === null ? 0 : hashesOfRow(stored).digest;
   }
 
   #findPending(key: string): PendingRow | undefined {

@@ -70,7 +70,7 @@ const cachedCharacters = 4 * 1024 * 1024;
 /** Stands for the objects around the texts of a row. */
 const rowOverhead = 100;
 
-/** The rows that were read or written lately. A write reads its key three times at each home. */
+/** The rows that were read or written lately. A write reads its key several times at each home. */
 class RowCache {
   readonly #read: VersionTables['get'];
   readonly #rows = new Map<string, VersionRow | null>();
