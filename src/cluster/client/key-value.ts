@@ -134,11 +134,11 @@ export class KeyValueClient {
     const seen = ofShard(snapshot ?? (await this.#cluster.recentSnapshot()), shard);
     const targets =
       at === 'leader' ? this.#leadersToRead(seen, shard, attempt) : [await this.#targetOf(at, seen)];
-    let failure = this.#notTaken(shard, { reads: true });
+    let failure: ReplabError | null = null;
     for await (const target of targets) {
       // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
-      const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error'].includes(failure.code);
-      if (isFinal && failure.facts['node'] === target.node) break;
+      const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error'].includes(failure?.code ?? '');
+      if (isFinal && failure?.facts['node'] === target.node) break;
       const exchange = await this.#ask(target, op, { ...parts, shard }, attempt.end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
       failure = errorOfRead(
@@ -151,7 +151,7 @@ export class KeyValueClient {
       // The query may have cost this node its leadership, and would block the next leader too.
       if (failure.code === 'sql-time-limit') break;
     }
-    throw failure;
+    throw failure ?? this.#notTaken(shard, { reads: true });
   }
 
   /**

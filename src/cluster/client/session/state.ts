@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomHex } from '../../control/random-hex.ts';
 import { nothingSeen, type Contexts, type SeenPositions } from './token.ts';
 
 /** The data that a session keeps from one operation to the next. */
@@ -62,7 +62,7 @@ const noCounts: SessionCounts = {
  */
 export function firstState(as: string | null): SessionState {
   return {
-    client: `${as ?? 'nobody'}.${randomUUID().slice(0, 8)}`,
+    client: `${as ?? 'nobody'}.${randomHex(4)}`,
     nextSeq: 1,
     seen: nothingSeen,
     contexts: new Map(),
