@@ -13,6 +13,7 @@ import manifest from '../package.json' with { type: 'json' };
 import { nodeFlags } from '../src/engines/replab/node-flags.ts';
 import { buildPage } from './build-page.ts';
 import { buildChunks } from './chunks/build.ts';
+import { withDeferred } from './chunks/deferred.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled, type Precompiled } from './precompiled/build.ts';
 import { withCommonCore } from './common-core.ts';
@@ -39,6 +40,24 @@ const core = [
   'src/app/cli/parse.ts',
   'src/app/commands/shared/key-value.ts',
   'src/app/commands/shared/session-options.ts',
+];
+/** The core imports these, but most commands never call them. The top level of the core must not use them. */
+const deferred = [
+  'src/app/cli/called-as.ts',
+  'src/app/cli/meant.ts',
+  'src/app/cli/show.ts',
+  'src/app/cli/topics.ts',
+  'src/cluster/control/errors/error-table.ts',
+  'src/cluster/control/leftovers.ts',
+  'src/cluster/control/saved-results.ts',
+  'src/lib/cells.ts',
+  'src/modes/explain.ts',
+  'src/replication/leaderless/observer.ts',
+  'src/replication/multi-leader/observer/observer.ts',
+  'src/replication/multi-leader/servers/observer.ts',
+  'src/replication/single-leader/observer/observer.ts',
+  'src/replication/single-leader/servers/observer.ts',
+  'node_modules/commander/lib/help.js',
 ];
 const commandLines = ['cli', 'execute', 'library'].map((name) => entryPoints[name]!);
 
@@ -79,7 +98,10 @@ try {
 async function bundle(): Promise<Map<string, string | Uint8Array>> {
   const [page, ...scripts] = await Promise.all([
     buildPage(root),
-    buildChunks(entryPoints, { ...options, plugins: [withCommonCore(core, commandLines)] }),
+    buildChunks(entryPoints, {
+      ...options,
+      plugins: [withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
+    }),
     ...processes.map((one) => buildPrecompiled(one, options)),
   ]);
   const inputs = scripts.flatMap((one) => one.inputs);

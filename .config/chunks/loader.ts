@@ -14,16 +14,16 @@ declare const CHUNKS: string;
 declare const PLACES: string;
 
 const { openSync, readSync } = process.getBuiltinModule('node:fs');
-const { createRequire } = process.getBuiltinModule('node:module');
 const vm = process.getBuiltinModule('node:vm');
 
-/** Built-in modules by identifiers such as `fs$promises`. Only the first use of each reaches the proxy. */
-const builtIn: unknown = Object.create(new Proxy({}, { get: (_, name: string) => addBuiltIn(name) }));
-
-function addBuiltIn(name: string): unknown {
-  const value = process.getBuiltinModule(`node:${name.replace('$', '/')}`);
-  Object.defineProperty(builtIn, name, { value });
-  return value;
+/** An object that computes each property at its first use. Later uses do not reach the proxy, which is slow. */
+function createLazyObject(compute: (name: string) => unknown): unknown {
+  function get(_: object, name: string, object: object): unknown {
+    const value = compute(name);
+    Object.defineProperty(object, name, { value });
+    return value;
+  }
+  return Object.create(new Proxy({}, { get }));
 }
 
 /** The loader returns the exports of a chunk, or a promise of them if the chunk has a top-level `await`. */
@@ -33,7 +33,8 @@ export function createLoader(
   const places = JSON.parse(PLACES) as readonly ChunkPlace[];
   const filename = `${import.meta.dirname}/${CHUNKS}`;
   const file = openSync(filename, 'r');
-  const requirePackage = createRequire(filename);
+  const requirePackage = (name: string): unknown =>
+    process.getBuiltinModule('node:module').createRequire(filename)(name);
   const loaded = new Map<number, unknown>();
   /** Chunks know it as `$loader`: see to-function.ts. */
   const loader = {
@@ -41,7 +42,12 @@ export function createLoader(
     import: async (what: number | string): Promise<unknown> =>
       await (typeof what === 'number' ? load(what) : import(what)),
     meta: import.meta,
-    builtIn,
+    // The names are identifiers: `_7` for a chunk, and `fs$promises` for a built-in module.
+    lazy: createLazyObject((name) =>
+      name.startsWith('_')
+        ? load(Number(name.slice(1)))
+        : process.getBuiltinModule(`node:${name.replace('$', '/')}`),
+    ),
   };
 
   function load(index: number): unknown {

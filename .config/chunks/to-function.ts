@@ -6,6 +6,7 @@
  * becomes a constant, which is right because chunks have no cycles and the source has no `export let`.
  */
 import { transform } from 'esbuild';
+import { deferredPrefix } from './deferred.ts';
 
 const importStatement = /^import (?:(?:\* as )?([\w$]+)|\{([^}]*)\})?(?: from )?"([^"]+)";$/gm;
 const exportStatement = /^export (\{[^}]*\});$/m;
@@ -30,11 +31,10 @@ export async function toFunction(
   const imports: string[] = [];
   for (const [, whole, list = '', from = ''] of text.matchAll(importStatement)) {
     const names = readNames(list);
-    if (from.startsWith('node:')) {
-      // So a built-in module loads at its first use: node:crypto alone takes a fifth as long as the start of Node.js.
-      const builtIn = `$loader.builtIn.${from.slice('node:'.length).replace('/', '$')}`;
-      if (whole !== undefined) define[whole] = builtIn;
-      for (const [theirs, ours] of names) define[ours] = `${builtIn}.${theirs}`;
+    const lazy = nameLazyModule(from, factsOf);
+    if (lazy !== null) {
+      if (whole !== undefined) define[whole] = `$loader.lazy.${lazy}`;
+      for (const [theirs, ours] of names) define[ours] = `$loader.lazy.${lazy}.${theirs}`;
       continue;
     }
     const loaded = from.startsWith('./')
@@ -58,6 +58,15 @@ export async function toFunction(
     { define, sourcefile: name, legalComments: 'none', minifyWhitespace: true, lineLimit: 160 },
   );
   return code;
+}
+
+/**
+ * The name in `$loader.lazy` of a module that loads at its first use; null for others. All built-in modules do:
+ * node:crypto alone takes a sixth as long as the start of Node.js.
+ */
+function nameLazyModule(from: string, factsOf: (chunk: string) => ChunkFacts): string | null {
+  if (from.startsWith(deferredPrefix)) return `_${factsOf(from.slice(deferredPrefix.length)).index}`;
+  return from.startsWith('node:') ? from.slice('node:'.length).replace('/', '$') : null;
 }
 
 type Renamed = readonly [from: string, to: string];

@@ -13,18 +13,19 @@ test('a chunk becomes a function that imports and exports the same', async () =>
     'import {\n  one as uno\n} from "./waits.js";',
     'import pg from "pg";',
     'import { rm as rm2 } from "node:fs/promises";',
-    'var all = [uno, pg, rm2, ((rm2) => rm2)("own"), await import("./lazy.js"), import.meta.url];',
+    'import { late } from "defer:d.js";',
+    'var all = [late, uno, pg, rm2, ((rm2) => rm2)("own"), await import("./lazy.js"), import.meta.url];',
     'export {\n  all as found\n};',
   ].join('\n');
   const code = await toFunction('main.js', chunk, (name) => ({ index: name.length, waits: true }));
   const loader = {
     load: (index: number) => Promise.resolve({ one: index }),
     import: (index: number) => Promise.resolve(index),
-    builtIn: { fs$promises: { rm: 'rm' } },
+    lazy: { fs$promises: { rm: 'rm' }, _4: { late: 'late' } },
     meta: { url: 'url' },
   };
   const run = runInThisContext(code) as (...given: unknown[]) => Promise<unknown>;
-  expect(await run(loader, String)).toEqual({ found: [8, 'pg', 'rm', 'own', 7, 'url'] });
+  expect(await run(loader, String)).toEqual({ found: ['late', 8, 'pg', 'rm', 'own', 7, 'url'] });
 });
 
 test('the source exports no variable, because another chunk would not see it change', async () => {
