@@ -7,13 +7,13 @@ const { env } = process;
 // A Node.js that is new enough runs the command itself, but it does not hide a mistake in REPLAB_NODE.
 const named = env['REPLAB_NODE'] ?? '';
 const isMisnamed =
-  named !== '' && named !== process.execPath && (await import('./runtime.js')).whyUnusable(named) !== null;
+  named !== '' && named !== process.execPath && (await import('./runtime.mjs')).whyUnusable(named) !== null;
 
 if (isBuilt && isNewEnough(process.versions.node) && !isMisnamed) {
   if (env['REPLAB_HANDED_OVER'] !== undefined) endWithParent();
   await import(new URL('../dist/cli.js', import.meta.url).href);
 } else {
-  const { handOver } = await import('./hand-over.js');
+  const { handOver } = await import('./hand-over.mjs');
   await handOver();
 }
 

@@ -230,7 +230,7 @@ describe('with an old Node.js', () => {
 describe('import "replab"', () => {
   const load = (options: { version: string; built: boolean }): string => {
     const { home, dir } = setUp(options);
-    return spawnSync(join(home, 'path/node'), [join(dir, 'bin/library.js')], { encoding: 'utf8' }).stderr;
+    return spawnSync(join(home, 'path/node'), [join(dir, 'bin/library.mjs')], { encoding: 'utf8' }).stderr;
   };
 
   test('tells an old Node.js which one it needs', () => {
@@ -242,7 +242,7 @@ describe('import "replab"', () => {
   test('has all that the library exports', async () => {
     const exported = async (path: string): Promise<string[]> =>
       Object.keys((await import(join(root, path))) as object).toSorted();
-    expect(await exported('bin/library.js')).toEqual(await exported('dist/library.js'));
+    expect(await exported('bin/library.mjs')).toEqual(await exported('dist/library.js'));
   });
 
   test('says what to do when replab is not built', () => {

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
-import { CannotStart } from './cannot-start.js';
+import { CannotStart } from './cannot-start.mjs';
 import { howToBuild, isBuilt, root } from './needs.js';
-import { findRuntime } from './runtime.js';
+import { findRuntime } from './runtime.mjs';
 
 /**
  * Starts the command under a Node.js that can run it, or reports why there is none.

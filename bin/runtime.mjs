@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir, machine, type, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
-import { CannotStart } from './cannot-start.js';
-import { fetchRuntime } from './fetch-runtime.js';
+import { CannotStart } from './cannot-start.mjs';
+import { fetchRuntime } from './fetch-runtime.mjs';
 import { isNewEnough, oldest, root } from './needs.js';
 
 const installOne = `Node.js ${oldest} or newer from https://nodejs.org, and put it on the PATH or set REPLAB_NODE to its path.`;
@@ -41,7 +41,7 @@ export async function findRuntime({ mayFetch }) {
   return requireUsable(node, `Remove ${folder}, and replab fetches it again.`);
 }
 
-/** @returns {import('./fetch-runtime.js').Pin} */
+/** @returns {import('./fetch-runtime.mjs').Pin} */
 function readPin() {
   const here = `${type()} ${machine()}`;
   const rows = readFileSync(new URL('runtimes.txt', import.meta.url), 'utf8').split('\n');
