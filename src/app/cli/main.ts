@@ -14,8 +14,8 @@ import { escapeInLines } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /**
- * The `replab` command: one command line in a process of its own. A command's own code and the parser are
- * loaded only when they are needed.
+ * The `replab` command: one command line in a process of its own. A command's own code is loaded only when
+ * it is needed.
  */
 const argv = process.argv.slice(2);
 const out = createSink(process.stdout, onOutputLost);
@@ -60,7 +60,7 @@ async function drained(): Promise<void> {
   if (process.stdout.writableNeedDrain) await new Promise((resolve) => process.stdout.write('', resolve));
 }
 
-/** Loads only the code of completion, because shells call it at every tab. Prints no errors. */
+/** Runs no command, because shells call it at every tab. Prints no errors. */
 async function completeOnly(): Promise<number> {
   const { completeForShell } = await import('./complete/main.ts');
   out(await completeForShell(argv.slice(1)));
