@@ -11,6 +11,7 @@ import type { BuildOptions } from 'esbuild';
 import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
 import { nodeFlags } from '../src/engines/replab/node-flags.ts';
+import { withAsciiFlags } from './ascii-flags.ts';
 import { buildPage } from './build-page.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
@@ -77,6 +78,8 @@ const options = {
   platform: 'node',
   format: 'esm',
   target: `node${oldest}`,
+  // esbuild would turn such patterns into calls of `RegExp`, which stay and run even if nothing uses them.
+  supported: { 'regexp-unicode-property-escapes': true },
   // React picks its code by it: the other half is left out.
   define: { 'process.env.NODE_ENV': '"production"' },
   // Only Ink's developer tools ask for the last one.
@@ -100,7 +103,9 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
     buildPage(root),
     buildChunks(entryPoints, {
       ...options,
-      plugins: [withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
+      // The first use of `performance` loads nine modules of Node.js.
+      define: { ...options.define, 'performance.now': '$loader.now' },
+      plugins: [withAsciiFlags, withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
     }),
     ...processes.map((one) => buildPrecompiled(one, options)),
   ]);

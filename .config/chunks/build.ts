@@ -14,6 +14,9 @@ type Options = BuildOptions & { readonly metafile: true; readonly write: false }
 type BuiltFile = [name: string, text: string];
 type Output = Metafile['outputs'][string];
 
+const metaOfCommonJs = `'use strict';
+const meta = { dirname: __dirname, filename: __filename, get url() { return require('node:url').pathToFileURL(__filename).href; } };`;
+
 /** Returns the files for dist/ by name, and the paths of the bundled modules. */
 export async function buildChunks(
   entryPoints: Readonly<Record<string, string>>,
@@ -24,15 +27,13 @@ export async function buildChunks(
     entryPoints,
     options,
   );
-  const { outputFiles } = await build({
-    ...options,
-    plugins: [],
-    entryPoints: {
-      loader: join(import.meta.dirname, 'shared-loader.ts'),
-      cli: join(import.meta.dirname, 'start-cli.ts'),
-    },
+  const loader = await bundleStart('shared-loader.ts', { define });
+  const cli = await bundleStart('start-cli.ts', {
+    format: 'cjs',
+    banner: { js: metaOfCommonJs },
     define: {
       ...define,
+      'import.meta': 'meta',
       CLI: String(factsOf('cli.js').index),
       COMMANDS: JSON.stringify([...Object.keys(commands), '__complete', 'help']),
     },
@@ -42,11 +43,25 @@ export async function buildChunks(
     // The chunks come first, because a command may start at any moment.
     files: [
       [file, text],
-      ...outputFiles.map((one): BuiltFile => [basename(one.path), one.text]),
+      ['loader.js', loader],
+      ['cli.cjs', cli],
       ...others.map((name): BuiltFile => [name, writeEntry(outputs.get(name)!, factsOf(name))]),
     ],
     inputs,
   };
+}
+
+async function bundleStart(name: string, options: BuildOptions): Promise<string> {
+  const entryPoints = [join(import.meta.dirname, name)];
+  const { outputFiles } = await build({
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    ...options,
+    entryPoints,
+    write: false,
+  });
+  return outputFiles[0]!.text;
 }
 
 /** The name of the file has `prefix`, and a hash of its text and of `variant`. `define` is for `loader.ts`. */

@@ -42,6 +42,8 @@ export function createLoader(
     import: async (what: number | string): Promise<unknown> =>
       await (typeof what === 'number' ? load(what) : import(what)),
     meta: import.meta,
+    // Like `performance.now`, it counts from the start of the process on the monotonic clock.
+    now: () => process.uptime() * 1000,
     // The names are identifiers: `_7` for a chunk, and `fs$promises` for a built-in module.
     lazy: createLazyObject((name) =>
       name.startsWith('_')

@@ -1,4 +1,4 @@
-/** dist/cli.js: loads the command line with the bytecode that earlier runs of the same command have left. */
+/** dist/cli.cjs: loads the command line with the bytecode that earlier runs of the same command have left. */
 import { openBytecodeCache } from './bytecode-cache.ts';
 import { createLoader } from './loader.ts';
 
@@ -16,4 +16,6 @@ const dir = getCompileCacheDir();
 const command = process.argv.find((word) => COMMANDS.includes(word)) ?? 'other';
 const cache = dir === undefined ? null : openBytecodeCache(dir, `${CHUNKS}.${command}`);
 if (cache !== null) process.once('exit', cache.save);
-await createLoader(cache?.compile)(CLI);
+// A command that waits for nothing must not look like a success. Node.js ends an ES module with this code then.
+process.once('beforeExit', () => (process.exitCode ??= 13));
+createLoader(cache?.compile)(CLI);

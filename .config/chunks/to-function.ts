@@ -27,6 +27,8 @@ export async function toFunction(
   text: string,
   factsOf: (chunk: string) => ChunkFacts,
 ): Promise<string> {
+  // esbuild sets the exports of such a module late, after other chunks have copied them.
+  if (text.includes('= __esm(')) throw new Error(`${name} has an ES module that CommonJS code requires.`);
   const define: Record<string, string> = { 'import.meta': '$loader.meta' };
   const imports: string[] = [];
   for (const [, whole, list = '', from = ''] of text.matchAll(importStatement)) {
@@ -48,12 +50,13 @@ export async function toFunction(
     .replace(exportStatement, '')
     .replaceAll(/\bimport\("\.\/([^"]+)"\)/g, (_, chunk: string) => `$loader.import(${factsOf(chunk).index})`)
     .replaceAll('await import(', 'await $loader.import(');
+  // Without a prototype, V8 makes a dictionary of the exports, and no hidden class for each of them.
   const { code } = await transform(
     `(${factsOf(name).waits ? 'async ' : ''}function ($loader, require) {
       'use strict';
       ${imports.join('\n')}
       ${body}
-      return { ${exported.map(([ours, theirs]) => toProperty([theirs, ours])).join(', ')} };
+      return { __proto__: null, ${exported.map(([ours, theirs]) => toProperty([theirs, ours])).join(', ')} };
     })`,
     { define, sourcefile: name, legalComments: 'none', minifyWhitespace: true, lineLimit: 160 },
   );

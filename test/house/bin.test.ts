@@ -22,7 +22,7 @@ import { tempDir, until } from '../support/until.ts';
 
 /** Stands for the command line: says how it was started, and exits or waits as told. */
 const cli = `
-  import { readFileSync, writeFileSync } from 'node:fs';
+  const { readFileSync, writeFileSync } = require('node:fs');
   const args = process.argv.slice(2);
   if (args[0] === 'exit') process.exit(Number(args[1]));
   if (args[0] === 'wait') {
@@ -56,7 +56,7 @@ function setUp({ version = '20.1.0', built = true } = {}) {
   cpSync(join(root, 'bin'), join(dir, 'bin'), { recursive: true });
   writeFileSync(join(dir, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(dir, 'dist'));
-  if (built) writeFileSync(join(dir, 'dist/cli.js'), cli);
+  if (built) writeFileSync(join(dir, 'dist/cli.cjs'), cli);
 
   writeNode(join(home, 'package/bin'), '24.50.0');
   writeFileSync(join(home, 'package/LICENSE'), '');
@@ -171,6 +171,9 @@ describe('with an old Node.js', () => {
     expect((await run([])).signal).toBe('SIGKILL');
     expect((await run([])).exitCode).toBe(0);
     expect(readdirSync(cache)).toEqual(['node@24.50.0']);
+    // This command notes that the runtime works.
+    expect(startsOf(await run([]))).toBe('24.50.0');
+    expect(existsSync(join(cache, 'node@24.50.0/works'))).toBe(true);
     for (const damaged of ['', '#!/bin/sh\nkill -KILL $$\n']) {
       writeFileSync(join(cache, 'node@24.50.0/bin/node'), damaged);
       expect(await run([])).toMatchObject({

@@ -22,7 +22,7 @@ interface Unsafe {
  * Like `whyUnsafe`, for the directory of all clusters, which may be a symbolic link (to a larger disk, for example).
  */
 export function whyRootUnsafe(root: string): Unsafe | null {
-  return existsSync(root) ? whyUnsafe(realpathSync(root)) : null;
+  return existsSync(root) ? whyUnsafe(realpathSync.native(root)) : null;
 }
 
 /**

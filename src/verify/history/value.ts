@@ -37,7 +37,8 @@ export function formatValue(value: Value): string {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)} ${formatValue(field)}`).join(' ')}}`;
 }
 
-const plainWord = /^[\p{L}\p{N}_./-]+$/u;
+/** A function, so that commands which print no value do not pay for the classes of Unicode. */
+const isPlainWord = (text: string): boolean => /^[\p{L}\p{N}_./-]+$/u.test(text);
 
 /**
  * For people: `nil`, `3`, `v17`, `[1 2 3]`, and `v17|v18` for siblings. A text that could be taken for something else
@@ -47,7 +48,7 @@ export function printValue(value: Value): string {
   if (value === null) return 'nil';
   if (typeof value === 'string') {
     const taken = ['nil', 'true', 'false'].includes(value) || !Number.isNaN(Number(value));
-    return plainWord.test(value) && !taken ? value : JSON.stringify(value);
+    return isPlainWord(value) && !taken ? value : JSON.stringify(value);
   }
   if (isSiblings(value)) return value.siblings.map(printValue).join('|');
   return isList(value) ? `[${value.map(printValue).join(' ')}]` : formatValue(value);
