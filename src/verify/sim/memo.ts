@@ -7,7 +7,7 @@ const maxKnown = 2000;
 const hashes = new Map<string, Map<string, Hash48>>();
 
 /** `rowHash` of a key and its value. */
-export function pairHash(key: string, value: string): Hash48 {
+export function cachedPairHash(key: string, value: string): Hash48 {
   if (value.length < longChars) return rowHash('kv', { key, value });
   let byKey = hashes.get(value);
   if (byKey === undefined) {

@@ -8,7 +8,7 @@ import type { Pair } from '../../replication/read-answer.ts';
 import type { Result } from '../../replication/request.ts';
 import { asKeyChange, growth, keyChange } from '../../replication/rows.ts';
 import type { DedupeTable, Head, KvTable, LogTable } from '../../replication/store-medium.ts';
-import { pairHash } from './memo.ts';
+import { cachedPairHash } from './memo.ts';
 import type { Journal } from './memory-journal.ts';
 
 /** A part of a store that can be copied, and can take over the contents of such a copy. */
@@ -49,8 +49,8 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
     journal.write(() => set(key, old));
     set(key, value);
     const row = keyChange(key, old, value);
-    if (old !== null) head.digest = subtractHash(head.digest, pairHash(key, old));
-    if (value !== null) head.digest = addHash(head.digest, pairHash(key, value));
+    if (old !== null) head.digest = subtractHash(head.digest, cachedPairHash(key, old));
+    if (value !== null) head.digest = addHash(head.digest, cachedPairHash(key, value));
     head.keys += growth(row);
   }
 

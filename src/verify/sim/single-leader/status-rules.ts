@@ -9,7 +9,7 @@ import {
 } from '../../../replication/position.ts';
 import type { FollowerStatus, SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Ghost } from './ghost.ts';
-import { pairHash } from '../memo.ts';
+import { cachedPairHash } from '../memo.ts';
 import type { Mirror } from './mirror.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
@@ -64,7 +64,7 @@ export class StatusRules {
     if (mirror.appliedIndex !== mirror.last.index) return;
     must(state.size() === mirror.values.size, 'the contents are what the log makes', facts);
     let digest = 0;
-    for (const [key, value] of mirror.values) digest = addHash(digest, pairHash(key, value));
+    for (const [key, value] of mirror.values) digest = addHash(digest, cachedPairHash(key, value));
     must(state.digest().value === digest, 'the digest is that of the contents the log makes', facts);
   }
 

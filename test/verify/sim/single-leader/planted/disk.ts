@@ -132,7 +132,11 @@ export const disk: readonly Planted[] = [
   {
     bug: 'a digest keeps the rows that are overwritten',
     edits: [
-      [tables, '    if (old !== null) head.digest = subtractHash(head.digest, pairHash(key, old));\n', ''],
+      [
+        tables,
+        '    if (old !== null) head.digest = subtractHash(head.digest, cachedPairHash(key, old));\n',
+        '',
+      ],
     ],
     caughtBy: ['the digest is that of the contents the log makes'],
   },
