@@ -2,6 +2,7 @@ import { formatValue, type Value } from '../history/value.ts';
 import type { OutOfTime } from './checker.ts';
 import { unread, type KeyModel, type ModelState } from './models.ts';
 import type { TakenStep } from './subject.ts';
+import { isUnknown } from './unseen.ts';
 
 export type SearchResult = 'yes' | 'no' | 'out of time' | 'out of memory';
 
@@ -10,11 +11,12 @@ const memoryMax = 3_000_000;
 
 /**
  * Is there an order of these operations on one key that real time and the model allow? This is Wing and Gong's search
- * with Lowe's memory of configurations ("Testing for linearizability", 2017), and four shortcuts that lose no
+ * with Lowe's memory of configurations ("Testing for linearizability", 2017), and five shortcuts that lose no
  * answer:
  * - a read that fits the state is taken at once, because it changes nothing;
  * - of several unknown operations that do the same, only the earliest is tried: if there is an order with another
  *   one, there is one with the earliest;
+ * - no write directly follows an unknown operation, because the same order without that operation is valid too;
  * - all states that no read can show, now or after more appends, count as one, and no unknown operation leads there;
  * - the search ends when all `ok` operations are taken, because unknown operations need not have happened.
  */
@@ -169,6 +171,8 @@ class Search {
     const { operation, step } = this.#taken[index]!;
     const twin = this.#twin[index]!;
     if (step.kind === 'read' || (twin >= 0 && this.#done[twin] === 0)) return false;
+    const last = this.#stack.at(-1);
+    if (step.kind === 'write' && last !== undefined && isUnknown(this.#taken[last.index]!)) return false;
     const state = this.#model.step(this.#state, step);
     if (state === null || (state === unread && operation.outcome !== 'ok')) return false;
     this.#stack.push({ index, state: this.#state, minEnd, forced: false });

@@ -86,8 +86,10 @@ class Search {
     const heads = this.#chains
       .flatMap((_, chain) => this.#head(chain) ?? [])
       .toSorted((a, b) => a.operation.start - b.operation.start);
+    const unused = this.#unusedKey();
     for (let i = choice; i < heads.length; i += 1) {
       const node = heads[i]!;
+      if (unused !== null && (node.step.key !== unused || node.step.kind === 'write')) continue;
       const state = node.step.kind === 'read' ? null : this.#after(node);
       if (state === null || this.#isTooEarly(node)) continue;
       this.#take(node, state, false, i + 1);
@@ -95,6 +97,15 @@ class Search {
       return true;
     }
     return false;
+  }
+
+  /**
+   * The key of the last operation, if that is unknown. No session waits for such an operation, so it is enough to try it
+   * directly before one that uses its result.
+   */
+  #unusedKey(): string | null {
+    const last = this.#stack.at(-1)?.node;
+    return last?.operation.outcome === 'info' ? last.step.key : null;
   }
 
   #takeReads(): void {
@@ -156,7 +167,7 @@ class Search {
 
   #isNew(): boolean {
     const known = this.#seen.size;
-    this.#seen.add(`${this.#taken.join(',')}|${[...this.#states.values()].join('|')}`);
+    this.#seen.add(JSON.stringify([this.#taken.join(','), this.#unusedKey(), ...this.#states.values()]));
     return this.#seen.size > known;
   }
 }
