@@ -1,8 +1,6 @@
-import { addConflicts, checkCausality, findPatternIn } from './causality.ts';
-import { chainsOf } from './chains.ts';
+import { addConflicts, checkCausality, checkCausalOrder } from './causality.ts';
 import { unknown, timeIsUp, violated, type Checker, type Finding, type OutOfTime } from './checker.ts';
-import { HappensBefore, type ReadFrom } from './happens-before.ts';
-import type { Subject } from './subject.ts';
+import type { HappensBefore, ReadFrom } from './happens-before.ts';
 import { describeOperation } from './words.ts';
 
 export const causalMemory: Checker = {
@@ -14,20 +12,20 @@ export const causalMemory: Checker = {
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
   check: (subject, outOfTime) =>
-    checkCausality(subject, (unique) => checkUnique(unique, outOfTime), outOfTime),
+    checkCausality(
+      subject,
+      (unique) => checkCausalOrder(unique, outOfTime, (order) => checkSessions(order, outOfTime)),
+      outOfTime,
+    ),
 };
 
-function checkUnique(subject: Subject, outOfTime: OutOfTime): Finding {
-  const order = HappensBefore.of(chainsOf(subject), subject);
-  if ('verdict' in order) return order;
-  const found = findPatternIn(order, false, outOfTime);
-  if (found.verdict !== 'valid') return found;
+function checkSessions(order: HappensBefore, outOfTime: OutOfTime): Finding | null {
   for (const reads of Map.groupBy(order.reads, ({ reader }) => reader.operation.session).values()) {
     order.removeAdded();
     const broken = checkSession(order, reads, outOfTime);
     if (broken !== null) return broken;
   }
-  return found;
+  return null;
 }
 
 /** Adds the order that the reads of one session imply until nothing is new. Looks for CyclicHB and WriteHBInitRead. */

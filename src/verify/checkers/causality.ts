@@ -28,12 +28,40 @@ export function checkCausality(
  */
 export function findBadPattern(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
   if (isCollection(subject.kind)) return checkCollectionCausality(subject, converge, outOfTime);
-  const order = HappensBefore.of(chainsOf(subject), subject);
-  return 'verdict' in order ? order : findPatternIn(order, converge, outOfTime);
+  return checkCausalOrder(subject, outOfTime, converge ? findConflictCycle : undefined);
 }
 
-/** The same for an order that is given. */
-export function findPatternIn(order: HappensBefore, converge: boolean, outOfTime: OutOfTime): Finding {
+/** Four claims begin with the same patterns. They share the finding, and not the order, which is large. */
+const causalFindings = new WeakMap<Subject, Finding>();
+
+/** Whether registers are causal. `order` is theirs, without added pairs. */
+export function causalFindingOf(subject: Subject, order: HappensBefore, outOfTime: OutOfTime): Finding {
+  const found = causalFindings.get(subject) ?? findPatternIn(order, outOfTime);
+  if (found.verdict !== 'unknown') causalFindings.set(subject, found);
+  return found;
+}
+
+/** Checks that registers are causal, and then what a stronger claim adds. */
+export function checkCausalOrder(
+  subject: Subject,
+  outOfTime: OutOfTime,
+  checkMore?: (order: HappensBefore) => Finding | null,
+): Finding {
+  const known = causalFindings.get(subject);
+  if (known !== undefined && (known.verdict === 'violated' || checkMore === undefined)) return known;
+  const order = HappensBefore.of(chainsOf(subject), subject);
+  if ('verdict' in order) return order;
+  const found = causalFindingOf(subject, order, outOfTime);
+  return found.verdict === 'valid' ? (checkMore?.(order) ?? found) : found;
+}
+
+function findConflictCycle(order: HappensBefore): Finding | null {
+  order.settle('CyclicCO');
+  for (const read of order.reads) addConflicts(order, read);
+  return order.settle('CyclicCF');
+}
+
+function findPatternIn(order: HappensBefore, outOfTime: OutOfTime): Finding {
   const cyclic = order.settle('CyclicCO');
   if (cyclic !== null) return cyclic;
   let seen = 0;
@@ -42,11 +70,6 @@ export function findPatternIn(order: HappensBefore, converge: boolean, outOfTime
     const found = findOverwrittenRead(order, read);
     if (found !== null) return found;
     if (!order.firstWrites(read.reader.step.key).next().done) seen += 1;
-  }
-  if (converge) {
-    for (const read of order.reads) addConflicts(order, read);
-    const conflict = order.settle('CyclicCF');
-    if (conflict !== null) return conflict;
   }
   return { verdict: 'valid', seen };
 }

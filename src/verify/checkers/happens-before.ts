@@ -33,6 +33,9 @@ export function readFromAll(reader: ChainNode, shown: readonly ChainNode[]): rea
 /** The most numbers in the order: about 200 MB. */
 const cellsMax = 50_000_000;
 
+/** In a larger graph than this, so many searches of so many nodes look for a shorter cycle than the first one. */
+const triesMax = 200;
+
 const any = 1;
 
 /**
@@ -181,9 +184,15 @@ export class HappensBefore {
 
   #cycle(anomaly: string): Finding {
     const component = this.#graph.components(any);
-    const some = component.findIndex((one) => one >= 0);
-    const path = this.#graph.path(some, some, any, component, () => false)!;
-    const { why, operations } = this.#describePath(path, this.#chains.nodes[some]!);
+    const starts = this.#chains.nodes.filter(({ node }) => component[node]! >= 0).slice(0, triesMax);
+    let path: readonly number[] | null = null;
+    for (const { node } of starts) {
+      let visits: number = path === null ? Infinity : triesMax;
+      const other = this.#graph.path(node, node, any, component, () => (visits -= 1) < 0);
+      if (path === null || (other !== null && other.length < path.length)) path = other!;
+      if (this.#graph.size <= triesMax) break;
+    }
+    const { why, operations } = this.#describePath(path!, this.#chains.nodes[this.#graph.from(path![0]!)]!);
     return violated(anomaly, [...why, 'so each of them would have to come before itself'], operations);
   }
 

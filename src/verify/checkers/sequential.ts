@@ -1,4 +1,5 @@
 import type { Operation } from '../history/operation.ts';
+import { causalFindingOf } from './causality.ts';
 import { chainsOf, type ChainNode, type Chains } from './chains.ts';
 import {
   timeIsUp,
@@ -46,17 +47,32 @@ export const sequential: Checker = {
     const order = subject.kind.endsWith('register') ? HappensBefore.of(chains, subject) : null;
     if (order === null || 'verdict' in order)
       return tooLittle ?? tooShort ?? searchForOrder(chains, subject, outOfTime);
-    return checkForcedOrder(order, outOfTime) ?? searchForOrder(chains, subject, outOfTime, order);
+    // A read that is not even causal makes a cycle without the many pairs of all other reads.
+    const causal = causalFindingOf(subject, order, outOfTime);
+    const reads = causal.verdict === 'violated' ? readsNear(causal.witness, order) : order.reads;
+    return checkForcedOrder(order, reads, outOfTime) ?? searchForOrder(chains, subject, outOfTime, order);
   },
 };
 
+/** The reads among so many operations before and after a witness often make a shorter cycle. */
+const nearMax = 2000;
+
+function readsNear({ operations }: Witness, { reads }: HappensBefore): readonly ReadFrom[] {
+  const [from, until] = [operations[0]!.id - nearMax, operations.at(-1)!.id + nearMax];
+  return reads.filter(({ reader }) => reader.operation.id >= from && reader.operation.id <= until);
+}
+
 /** Derives the order of pairs for registers with unique values. Null: there is no contradiction. */
-function checkForcedOrder(order: HappensBefore, outOfTime: OutOfTime): Finding | null {
+function checkForcedOrder(
+  order: HappensBefore,
+  reads: readonly ReadFrom[],
+  outOfTime: OutOfTime,
+): Finding | null {
   for (let grown = true; grown;) {
     const cycle = order.settle('cycle');
     if (cycle !== null) return cycle;
     grown = false;
-    for (const read of order.reads) {
+    for (const read of reads) {
       if (outOfTime()) return unknown(timeIsUp);
       const found = findEarlierWrite(order, read);
       if (found !== null) return found;

@@ -26,9 +26,9 @@ export async function checkInThread(
     workerData: { ...request, bytes },
     transferList: [bytes.buffer],
     execArgv: [],
-    resourceLimits: { maxYoungGenerationSizeMb: 48 },
+    resourceLimits: { maxYoungGenerationSizeMb: 24 },
   });
-  if (isLarge) limitHeapGrowth(50);
+  if (isLarge) countLargeChecks(1);
   const { promise, resolve, reject } = Promise.withResolvers<Extract<FromChecker, { type: 'done' }>>();
   worker.on('message', (message: FromChecker) => {
     if (message.type === 'progress') context.progress(message.line);
@@ -50,19 +50,23 @@ export async function checkInThread(
     return await promise;
   } finally {
     context.signal.removeEventListener('abort', abort);
-    if (isLarge) limitHeapGrowth(0);
+    if (isLarge) countLargeChecks(-1);
     await worker.terminate();
   }
 }
 
 const largeBytes = 8 * 2 ** 20;
+let largeChecks = 0;
 
 /**
  * V8 lets a heap grow to four times its live data before it collects the garbage. No option of a thread changes that,
- * so this holds for the whole process. 0 is V8's own rule.
+ * so a lower limit holds for the whole process while large checks run. 0 is V8's own rule. A program that uses the
+ * library keeps the limit that it was started with.
  */
-function limitHeapGrowth(percent: number): void {
-  setFlagsFromString(`--heap-growing-percent=${percent}`);
+function countLargeChecks(change: 1 | -1): void {
+  largeChecks += change;
+  if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
+  setFlagsFromString(`--heap-growing-percent=${largeChecks > 0 ? 50 : 0}`);
 }
 
 /** The text, and the values that are read from it. */
