@@ -1,4 +1,4 @@
-import { type Checker, type Figures, type Finding, deadline, timeIsUp } from './checker.ts';
+import { type Checker, type CutShort, type Figures, type Finding, deadline, timeIsUp } from './checker.ts';
 import { checkers } from './checkers.ts';
 import { judgeHistory, reasonNotApplicable } from './judge.ts';
 import { drawLanes } from './lanes.ts';
@@ -24,6 +24,8 @@ export interface CheckRequest {
   readonly claims: readonly string[] | null;
   /** The time limit for each claim. */
   readonly budgetMs: number;
+  /** A witness may use the rest of the budget, and not only as much time as its verdict took. */
+  readonly shrink?: boolean;
   readonly exported: boolean;
 }
 
@@ -50,6 +52,7 @@ export interface CheckedClaim {
     readonly lanes: readonly string[];
     /** The number of operations in `lanes`. They are the last ones. */
     readonly drawn: number;
+    readonly cutShort: CutShort | null;
     readonly operations: readonly {
       readonly line: number;
       readonly process: number;
@@ -133,7 +136,7 @@ export function checkHistory(
       if (!lacksStart)
         progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
     };
-    const claim = { ...claimOf(checker, promise, judged, request.budgetMs, now, onViolated), keys };
+    const claim = { ...claimOf(checker, promise, judged, request, now, onViolated), keys };
     if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
     return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
@@ -241,7 +244,7 @@ function claimOf(
   checker: Checker,
   promise: Promised | null,
   subject: Subject,
-  budgetMs: number,
+  { budgetMs, shrink = false }: CheckRequest,
   now: () => number,
   onViolated: () => void,
 ): Omit<CheckedClaim, 'keys'> {
@@ -255,7 +258,7 @@ function claimOf(
       onViolated();
       // The witness gets as much time as the verdict took.
       const end = begun + 2 * (now() - begun);
-      return () => now() > end;
+      return () => !shrink && now() > end;
     },
   );
   const reason = finding.verdict === 'unknown' ? finding.reason : null;
@@ -290,12 +293,14 @@ function witnessOf({
   anomaly,
   why,
   operations,
+  cutShort,
 }: Extract<Finding, { verdict: 'violated' }>['witness']): CheckedClaim['witness'] {
   return {
     anomaly,
     why,
     lanes: drawLanes(operations.slice(-drawnMax)),
     drawn: Math.min(drawnMax, operations.length),
+    cutShort: cutShort ?? null,
     operations: operations.map((operation: Operation) => ({
       line: operation.line,
       process: operation.process,

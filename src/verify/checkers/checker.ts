@@ -13,7 +13,14 @@ export interface Witness {
   readonly operations: readonly Operation[];
   /** A search names all that it tried. This leaves out operations, which takes more searches than the verdict did. */
   readonly shrink?: (outOfTime: OutOfTime) => Witness;
+  readonly cutShort?: CutShort;
 }
+
+/**
+ * Why a witness may have needless operations. Its shrinking took as long as the verdict (`late`), used up the budget, or
+ * reached the fixed limit of work.
+ */
+export type CutShort = 'late' | 'budget' | 'work';
 
 /** Counts, or milliseconds if the name says so; null: there was nothing to measure. */
 export type Figures = Readonly<Record<string, number | null>>;

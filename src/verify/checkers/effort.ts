@@ -1,9 +1,9 @@
-import type { OutOfTime } from './checker.ts';
+import type { CutShort, OutOfTime } from './checker.ts';
 
 /** The most operations to check in total, which takes some seconds. */
 const workMax = 2_000_000;
-/** The steps that each stage may take even if it is late: some hundredths of a second. */
-const sureSteps = 50_000;
+/** The steps that each stage may take even if it is late: about a tenth of a second. */
+const sureSteps = 150_000;
 /** To check an operation takes about as long as so many steps of a search. */
 const operationSteps = 5;
 
@@ -16,10 +16,16 @@ export class Effort {
   readonly #isLate: OutOfTime;
   #work = 0;
   #steps = 0;
+  #cutShort: CutShort | null = null;
 
   constructor(outOfTime: OutOfTime, isLate: OutOfTime) {
     this.#outOfTime = outOfTime;
     this.#isLate = isLate;
+  }
+
+  /** The limit that last ended a stage; null: none did. */
+  get cutShort(): CutShort | null {
+    return this.#cutShort;
   }
 
   /** Each stage gets some work, whatever the one before has used. */
@@ -37,6 +43,10 @@ export class Effort {
   isOverAfterStep(work: number): boolean {
     this.#work += work;
     this.#steps += 1;
-    return this.#work > workMax || this.#outOfTime() || (this.#steps > sureSteps && this.#isLate());
+    if (this.#work > workMax) this.#cutShort = 'work';
+    else if (this.#outOfTime()) this.#cutShort = 'budget';
+    else if (this.#steps > sureSteps && this.#isLate()) this.#cutShort = 'late';
+    else return false;
+    return true;
   }
 }

@@ -23,7 +23,7 @@ const stepWork = 20;
  * history no other two or three are enough. Most other operations cannot resolve the contradiction, because reads
  * need not have been made, and writes may have taken effect at any time, or never. Only other writes of the same
  * values could, so each result is also checked together with them. In the end the witness gets the writes
- * whose values its argument is about. If the effort ends before, the witness may have needless operations.
+ * whose values its argument is about. If the effort ends before, the witness says so.
  */
 export function smallestWitness(
   checker: Checker,
@@ -35,7 +35,17 @@ export function smallestWitness(
   if (checker.isSmall === true || isPlain(first)) return first;
   const all = subject.operations.filter(({ outcome }) => outcome !== 'fail');
   const effort = new Effort(outOfTime, () => all.length > triedMax && isLate());
-  const parts = new HistoryParts(checker, subject, effort);
+  const witness = shrinkInStages(first, all, new HistoryParts(checker, subject, effort), effort);
+  const { cutShort } = effort;
+  return cutShort === null || witness.operations.length <= 2 ? witness : { ...witness, cutShort };
+}
+
+function shrinkInStages(
+  first: Witness,
+  all: readonly Operation[],
+  parts: HistoryParts,
+  effort: Effort,
+): Witness {
   const tail = first.shrink === undefined ? undefined : findTail(first.operations, parts);
   effort.beginStage();
   const witness = (tail === undefined ? first.shrink?.(() => effort.isOverAfterStep(0)) : undefined) ?? first;
@@ -44,12 +54,7 @@ export function smallestWitness(
   effort.beginStage();
   const begin = tail ?? widen(operations, all, parts);
   if (begin === undefined) return witness;
-  let few = dropChunks(
-    begin,
-    () => true,
-    (some) => (parts.contradict(some) ? some : null),
-    parts.isOver,
-  );
+  let few = dropOperations(begin, parts, effort);
   const among = all.length <= triedMax ? all : few;
   for (let size = 2; size <= 3 && size < few.length && among.length <= triedMax; size += 1) {
     few = subsets(among, size).find((some) => parts.contradict(some)) ?? few;
@@ -60,16 +65,40 @@ export function smallestWitness(
   return { anomaly: best.anomaly, why: best.why, operations: best.operations };
 }
 
+/** Each halving earns the steps of a new stage, so the work goes on while it pays. */
+function dropOperations(
+  begin: readonly Operation[],
+  parts: HistoryParts,
+  effort: Effort,
+): readonly Operation[] {
+  let half = begin.length / 2;
+  const test = (some: readonly Operation[]): readonly Operation[] | null => {
+    if (!parts.contradict(some)) return null;
+    if (some.length <= half) {
+      half = some.length / 2;
+      effort.beginStage();
+    }
+    return some;
+  };
+  return dropChunks(begin, () => true, test, parts.isOver);
+}
+
 function isPlain({ operations }: Witness): boolean {
   return operations.length < 2 || operations.some(({ outcome }) => outcome === 'fail');
 }
 
-/** A long search names all operations up to its dead end. The last few of them are often enough. */
+/**
+ * A long search names all operations up to its dead end. The last few of them are often enough, with the earlier ones
+ * that may still take effect.
+ */
 function findTail(operations: readonly Operation[], parts: HistoryParts): readonly Operation[] | undefined {
   if (operations.length <= triedMax) return undefined;
   for (let size = 8; size < operations.length / 2; size *= 2) {
     const tail = operations.slice(-size);
     if (parts.contradict(tail)) return tail;
+    const open = operations.slice(0, -size).filter(({ end }) => end > tail[0]!.start);
+    const wider = [...open, ...tail];
+    if (open.length > 0 && parts.contradict(wider)) return wider;
   }
   return undefined;
 }

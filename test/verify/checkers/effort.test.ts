@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { checkText } from '../../../src/app/commands/checks/check-text.ts';
+import { plain } from '../../../src/app/commands/style.ts';
+import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import type { Finding, OutOfTime } from '../../../src/verify/checkers/checker.ts';
 import { judgeHistory } from '../../../src/verify/checkers/judge.ts';
 import { linearizable } from '../../../src/verify/checkers/linearizable.ts';
@@ -7,6 +10,7 @@ import { searchKeys } from '../../../src/verify/checkers/search.ts';
 import { sequential } from '../../../src/verify/checkers/sequential.ts';
 import { byKey, subjectOf, type Subject } from '../../../src/verify/checkers/subject.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
+import { isList, type Value } from '../../../src/verify/history/value.ts';
 import { legalHistory, stringHistory } from '../../bench/histories.ts';
 import { never } from './session-suite.ts';
 
@@ -57,21 +61,51 @@ test.for([linearizable, sequential])('$name decides strings of 50 clients whose 
   expect(keysShown(judge(['1', '6', '7', '9']))).toHaveLength(2);
 });
 
-test('a late witness stops shrinking, unless the history is small', () => {
-  const countSteps = (subject: Subject, isLate: boolean): number => {
-    let steps = 0;
-    const finding = judgeHistory(
-      linearizable,
-      subject,
-      () => (steps += 1) < 0,
-      () => () => isLate,
-    );
-    expect(finding.verdict).toBe('violated');
-    return steps;
+test('a late witness stops shrinking and says so, unless the history is small or the user asks', () => {
+  const check = ({ operations }: Subject, shrink: boolean): CheckReport => {
+    let clock = 0;
+    const how = { file: 'h', kind: null, initial: undefined, budgetMs: Infinity, exported: false, shrink };
+    const history = { header: {}, keyed: false, operations };
+    return checkHistory(
+      history,
+      { ...how, claims: ['linearizable'] },
+      () => (clock += 1),
+      () => {},
+    ).report;
   };
-  const [small, large] = [deadEnds({ x: 10 }), deadEnds({ x: 10, y: 40 })];
-  expect(countSteps(small, true)).toBe(countSteps(small, false));
-  expect(countSteps(large, true)).toBeLessThan(countSteps(large, false));
+  const large = deadEnds({ x: 11, y: 40 });
+  const reports = [check(large, false), check(large, true), check(deadEnds({ x: 11 }), false)];
+  expect(reports.map(({ claims }) => claims[0]!.witness!.cutShort)).toEqual(['late', null, null]);
+  expect(reports.map((one) => checkText(one, plain).includes('--shrink'))).toEqual([true, false, false]);
+});
+
+test.for([
+  [2, 3],
+  [3, 5],
+] as const)('old unknown operations do not keep a late witness large (seed %i)', ([seed, size]) => {
+  const values: Value[] = [null];
+  let applied = 0;
+  const history = legalHistory({
+    seed,
+    operations: 600,
+    clients: 5,
+    unknownPercent: 2,
+    next(rng) {
+      if (rng.chance(0.45)) return { f: 'read', key: null, input: null };
+      if (rng.chance(0.5)) return { f: 'write', key: null, input: rng.below(5) };
+      return { f: 'cas', key: null, input: [rng.below(5), rng.below(5)] };
+    },
+    apply({ f, input }) {
+      applied += 1;
+      if (f === 'read') return values.at(applied > 420 && applied % 5 === 0 ? -6 : -1);
+      if (isList(input) && input[0] !== values.at(-1)) return undefined;
+      values.push(isList(input) ? input[1]! : input);
+      return input;
+    },
+  });
+  expect(keysShown(judgeHistory(linearizable, subjectOf(history), never, () => () => true))).toHaveLength(
+    size,
+  );
 });
 
 test('sequential finds the order of many sessions when one of them reads an old copy', () => {

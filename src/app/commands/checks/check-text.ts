@@ -188,9 +188,18 @@ function claimLines(claim: CheckedClaim, width: number, style: Style, columns?: 
     '',
     ...witness.lanes.map((lane) => `            ${lane}`),
     ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),
+    ...(witness.cutShort === null
+      ? []
+      : ['', indented(`Fewer operations may be enough: ${cutShortTexts[witness.cutShort]}.`)]),
     '',
   ];
 }
+
+const cutShortTexts = {
+  late: 'the search for them stopped early, and --shrink gives it more time',
+  budget: 'the search for them used up the time, and --shrink with a larger --budget gives it more',
+  work: 'there are too many choices to try them all',
+} as const;
 
 /** More lines than these would push the verdicts far off the screen. */
 const mostListed = 100;

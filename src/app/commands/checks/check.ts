@@ -19,7 +19,7 @@ import { defineCommand, type Context } from '../command.ts';
 import { listOf } from '../shared/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
-import { withCompletion, duration, oneOf, optional, text, UsageError } from '../params.ts';
+import { withCompletion, duration, flag, oneOf, optional, text, UsageError } from '../params.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { logLine } from '../../../verify/history/logs.ts';
@@ -47,6 +47,7 @@ export const checkCommand = defineCommand({
     'Keys of different kinds, such as registers and counters, are checked separately: `claims[].keys` names the keys that were checked together.',
     'The report counts the lines that are no operations: those of a nemesis, comments, and other messages in a log (`skipped` in `--json`). A process can be a number or a name.',
     'If the time budget ends before the answer is certain, the answer is "unknown".',
+    'The search for the fewest operations that show a violation gets about as much time as the verdict took. The report says if it stopped early: `claims[].witness.cutShort` is `late` (use --shrink), `budget`, `work` (a fixed limit), or else null.',
   ],
   args: {
     history: withCompletion(
@@ -65,6 +66,7 @@ export const checkCommand = defineCommand({
     model: oneOf('MODEL', `the type of the keys: ${kinds.join(', ')}`, ['guess', ...kinds], 'guess'),
     initial: text('JSON', 'the value of every register before the history began (default null)', jsonText),
     budget: duration('the longest time for each claim', 30_000),
+    shrink: flag('use the rest of the budget to show a violation with fewer operations'),
     format: oneOf(
       'FORMAT',
       `the format of the file: ${historyFormats.join(', ')}`,
@@ -107,6 +109,7 @@ export const checkCommand = defineCommand({
         initial,
         claims: options.as === null ? null : namesIn(options.as),
         budgetMs: options.budget,
+        shrink: options.shrink,
         exported: options.export !== null,
       },
       nameInput(given),
