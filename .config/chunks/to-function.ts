@@ -2,14 +2,18 @@
  * Turns a chunk, an ES module, into a function that returns its exports. Node.js takes several times as long to load a
  * module as to run a script, and only a script gives the bytecode of the functions that have run.
  *
- * The patterns rely on how esbuild prints a chunk; what they miss is a syntax error, and fails the build. An import
- * becomes a constant, which is right because chunks have no cycles and the source has no `export let`.
+ * The patterns rely on how esbuild prints a chunk. A statement that they miss is a syntax error, and fails the build, as
+ * does a match inside a string. An import becomes a constant, which is right because chunks have no cycles and the source
+ * has no `export let`.
  */
 import { transform } from 'esbuild';
 import { deferredPrefix } from './deferred.ts';
 
 const importStatement = /^import (?:(?:\* as )?([\w$]+)|\{([^}]*)\})?(?: from )?"([^"]+)";$/gm;
 const exportStatement = /^export (\{[^}]*\});$/m;
+const importCall = /(?<![\w$.#])import\((?:"\.\/([^"]+)")?/g;
+/** Each match leaves a name that begins so. esbuild replaces these names, but only where they are code. */
+const mark = 'REWRITTEN_';
 
 export interface ChunkFacts {
   readonly index: number;
@@ -29,7 +33,11 @@ export async function toFunction(
 ): Promise<string> {
   // esbuild sets the exports of such a module late, after other chunks have copied them.
   if (text.includes('= __esm(')) throw new Error(`${name} has an ES module that CommonJS code requires.`);
-  const define: Record<string, string> = { 'import.meta': '$loader.meta' };
+  const define: Record<string, string> = {
+    'import.meta': '$loader.meta',
+    [`${mark}STATEMENT`]: '0',
+    [`${mark}IMPORT`]: '$loader.import',
+  };
   const imports: string[] = [];
   for (const [, whole, list = '', from = ''] of text.matchAll(importStatement)) {
     const names = readNames(list);
@@ -46,10 +54,12 @@ export async function toFunction(
   }
   const exported = readNames(exportStatement.exec(text)?.[1] ?? '');
   const body = text
-    .replaceAll(importStatement, '')
-    .replace(exportStatement, '')
-    .replaceAll(/\bimport\("\.\/([^"]+)"\)/g, (_, chunk: string) => `$loader.import(${factsOf(chunk).index})`)
-    .replaceAll('await import(', 'await $loader.import(');
+    .replaceAll(importStatement, `${mark}STATEMENT;`)
+    .replace(exportStatement, `${mark}STATEMENT;`)
+    .replaceAll(
+      importCall,
+      (_, chunk?: string) => `${mark}IMPORT(${chunk === undefined ? '' : factsOf(chunk).index}`,
+    );
   // Without a prototype, V8 makes a dictionary of the exports, and no hidden class for each of them.
   const { code } = await transform(
     `(${factsOf(name).waits ? 'async ' : ''}function ($loader, require) {
@@ -60,7 +70,17 @@ export async function toFunction(
     })`,
     { define, sourcefile: name, legalComments: 'none', minifyWhitespace: true, lineLimit: 160 },
   );
+  refuseChangedText(code);
   return code;
+}
+
+function refuseChangedText(code: string): void {
+  // esbuild continues a long string on the next line.
+  const joined = code.replaceAll('\\\n', '');
+  const at = joined.indexOf(mark);
+  if (at < 0) return;
+  const near = joined.slice(Math.max(0, at - 80), at + 80);
+  throw new Error(`A text looks like an import or export. See .config/chunks/README.md. It is near: ${near}`);
 }
 
 /**
@@ -68,8 +88,11 @@ export async function toFunction(
  * node:crypto alone takes a sixth as long as the start of Node.js.
  */
 function nameLazyModule(from: string, factsOf: (chunk: string) => ChunkFacts): string | null {
-  if (from.startsWith(deferredPrefix)) return `_${factsOf(from.slice(deferredPrefix.length)).index}`;
-  return from.startsWith('node:') ? from.slice('node:'.length).replace('/', '$') : null;
+  if (from.startsWith('node:')) return from.slice('node:'.length).replace('/', '$');
+  if (!from.startsWith(deferredPrefix)) return null;
+  const { index, waits } = factsOf(from.slice(deferredPrefix.length));
+  if (waits) throw new Error(`${from} is deferred, but it or one of its imports has a top-level await.`);
+  return `_${index}`;
 }
 
 type Renamed = readonly [from: string, to: string];

@@ -15,9 +15,10 @@ test('a chunk becomes a function that imports and exports the same', async () =>
     'import { rm as rm2 } from "node:fs/promises";',
     'import { late } from "defer:d.js";',
     'var all = [late, uno, pg, rm2, ((rm2) => rm2)("own"), await import("./lazy.js"), import.meta.url];',
+    'all.push(...await Promise.all([import("pg"), import(late)]));',
     'export {\n  all as found\n};',
   ].join('\n');
-  const code = await toFunction('main.js', chunk, (name) => ({ index: name.length, waits: true }));
+  const code = await toFunction('main.js', chunk, (name) => ({ index: name.length, waits: name !== 'd.js' }));
   const loader = {
     load: (index: number) => Promise.resolve({ one: index }),
     import: (index: number) => Promise.resolve(index),
@@ -25,7 +26,18 @@ test('a chunk becomes a function that imports and exports the same', async () =>
     meta: { url: 'url' },
   };
   const run = runInThisContext(code) as (...given: unknown[]) => Promise<unknown>;
-  expect(await run(loader, String)).toEqual({ found: ['late', 8, 'pg', 'rm', 'own', 7, 'url'] });
+  expect(await run(loader, String)).toEqual({
+    found: ['late', 8, 'pg', 'rm', 'own', 7, 'url', 'pg', 'late'],
+  });
+});
+
+test.for([
+  ['var text = `\nimport { Cluster } from "replab";\n`;', 'looks like an import'],
+  ['var text = `\nexport { a };\n`;', 'looks like an import'],
+  ['var text = "use await import(x)";', 'looks like an import'],
+  ['import { late } from "defer:d.js";', 'top-level await'],
+] as const)('the build refuses %j, whose meaning would change', async ([chunk, says]) => {
+  await expect(toFunction('main.js', chunk, () => ({ index: 0, waits: true }))).rejects.toThrow(says);
 });
 
 test('the source exports no variable, because another chunk would not see it change', async () => {
@@ -104,4 +116,11 @@ describe('the cache of bytecode', () => {
     expect(stderr).toContain('NativeModule zlib');
     expect(stderr).not.toMatch(/NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\//m);
   });
+});
+
+test('the library starts without the drivers of PostgreSQL and MariaDB', async () => {
+  const script = `require('./dist/library.js'); Object.keys(require.cache).join('\\n')`;
+  const { stdout } = await execa(process.execPath, ['--print', script], { cwd: root });
+  expect(stdout).toContain('dist/library.js');
+  expect(stdout).not.toMatch(/\/(?:pg|mysql2)\//);
 });
