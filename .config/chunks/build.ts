@@ -6,7 +6,6 @@ import { createHash } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { build, type BuildOptions, type Metafile } from 'esbuild';
 import { commands } from '../../src/app/commands/commands.ts';
-import { withoutImpliedImports } from '../implied-imports.ts';
 import type { ChunkPlace } from './loader.ts';
 import { hasTopLevelAwait, toFunction, writeLoad, type ChunkFacts } from './to-function.ts';
 
@@ -73,7 +72,7 @@ export async function splitIntoChunks(
 ) {
   const split = await build({ ...options, entryPoints, splitting: true, chunkNames: '[hash]' });
   const outputs = new Map(Object.entries(split.metafile.outputs).map(([path, one]) => [basename(path), one]));
-  const modules = withoutImpliedImports(split);
+  const modules = split.outputFiles.map(({ path, text }): BuiltFile => [basename(path), text]);
   const waits = await findWaiting(modules, outputs);
   const names = modules.map(([name]) => name);
   const factsOf = (name: string): ChunkFacts => ({ index: names.indexOf(name), waits: waits(name) });
