@@ -29,21 +29,16 @@ export function hash48(text: string, seed: Hash48 = 0): Hash48 {
 
 /** The sum modulo 2^48. A digest made with it does not depend on the order in which its rows were added. */
 export function addHash(sum: Hash48, hash: Hash48): Hash48 {
-  return wrap(sum + hash);
+  return (sum + hash) % modulus;
 }
 
 export function subtractHash(sum: Hash48, hash: Hash48): Hash48 {
-  return wrap(sum - hash + modulus);
+  return (sum - hash + modulus) % modulus;
 }
 
 /** Twelve hex digits. */
 export function formatHash(hash: Hash48): string {
   return hash.toString(16).padStart(12, '0');
-}
-
-/** `value % modulus`, for which V8 would call a function in C. */
-function wrap(value: number): Hash48 {
-  return value - Math.trunc(value / modulus) * modulus;
 }
 
 function mixBits(value: number): number {
