@@ -132,6 +132,7 @@ export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): bo
 export function serializeVersions(stored: StoredKey, row: string | null = null): string {
   const { versions, winner, resets, early, computed } = stored;
   if (versions.length === 0 && (winner ?? resets) === undefined) return '';
+  // This must name every other field of `StoredKey`, or that field would become a part of the digest.
   return row !== null && (winner ?? resets ?? early ?? computed) === undefined
     ? `[${row.slice('{"versions":'.length, -1)},null,null]`
     : JSON.stringify([versions, winner, resets]);
