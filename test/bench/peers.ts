@@ -35,6 +35,27 @@ export async function startRedis(...args: readonly string[]): Promise<Peer> {
   ]);
 }
 
+/** Runs `work` with the port of a leader that has two followers: see `fixtures/minimal-node.ts`. */
+export async function withMinimalNodes<T>(
+  durability: string,
+  work: (port: number) => Promise<T>,
+): Promise<T> {
+  const script = join(import.meta.dirname, 'fixtures/minimal-node.ts');
+  const peers: Peer[] = [];
+  const startNode = async (...followers: readonly number[]): Promise<number> => {
+    const peer = await start((port, dir) =>
+      [process.execPath, script, port, join(dir, 'data.db'), durability, ...followers].map(String),
+    );
+    peers.push(peer);
+    return peer.port;
+  };
+  try {
+    return await work(await startNode(await startNode(), await startNode()));
+  } finally {
+    await Promise.all(peers.map((peer) => peer.stop()));
+  }
+}
+
 /** As TCP proxies, one process and one thread each, before `upstream`. */
 export async function startNginx(upstream: number): Promise<Peer> {
   return await start((port, dir) => {

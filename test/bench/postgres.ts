@@ -3,10 +3,10 @@ import { databases } from '../../src/engines/engines.ts';
 import { until } from '../support/until.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, runProcess, type Figure } from './measure.ts';
-import { present } from './peers.ts';
+import { present, withMinimalNodes } from './peers.ts';
 import { withPlainCluster } from './plain-cluster.ts';
 import { pairOf } from './resp.ts';
-import { costsOfRounds, prepareWriteRounds, roundClients, roundSeconds } from './write-round.ts';
+import { costsOfRounds, measureSets, prepareWriteRounds, roundClients, roundSeconds } from './write-round.ts';
 
 /** Each durability of replab, with the `synchronous_commit` that makes the same promise about a power failure. */
 const settings = [
@@ -34,11 +34,12 @@ export async function besidePostgres(bench: Bench, runs: number): Promise<readon
 
     const figures: Figure[] = [];
     for (const { durability, commit } of settings) {
-      const compare = async (name: string): Promise<void> => {
+      const compare = async (name: string, minimalPort: number): Promise<void> => {
         const round = await prepareWriteRounds(bench, name);
         const pairs = await repeat(runs, async () => ({
           ours: await round(),
           theirs: await measureUpserts(tool, commit),
+          minimal: (await measureSets(minimalPort)).perSecond,
         }));
         figures.push(
           ...pairOf(
@@ -47,9 +48,23 @@ export async function besidePostgres(bench: Bench, runs: number): Promise<readon
             pairs.map(({ ours, theirs }) => ({ ours: ours.perSecond, theirs })),
           ),
           ...costsOfRounds(pairs.map(({ ours }) => ours)),
+          {
+            name: '… minimal nodes / PostgreSQL',
+            unit: 'x',
+            values: pairs.map(({ minimal, theirs }) => minimal / theirs),
+          },
         );
       };
-      await bench.withCluster(3, compare, '--sync', 'none', '--durability', durability);
+      await withMinimalNodes(durability, (minimalPort) =>
+        bench.withCluster(
+          3,
+          (name) => compare(name, minimalPort),
+          '--sync',
+          'none',
+          '--durability',
+          durability,
+        ),
+      );
     }
     return figures;
   });

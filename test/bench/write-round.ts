@@ -1,7 +1,7 @@
 import type { Bench } from './cluster.ts';
 import { timed, type Figure } from './measure.ts';
 import { cpuSecondsOf } from './peers.ts';
-import { redisBenchmark } from './redis-benchmark.ts';
+import { redisBenchmark, type BenchmarkResult } from './redis-benchmark.ts';
 
 /** A round is long enough for several checkpoints. */
 export const roundSeconds = 3;
@@ -15,6 +15,10 @@ export interface WriteRound {
   readonly waitMs: number;
 }
 
+export function measureSets(port: number): Promise<BenchmarkResult> {
+  return redisBenchmark(port, { test: 'set', clients: roundClients, forMs: roundSeconds * 1000 });
+}
+
 /** Warms the cluster, and returns a function that measures SET at the own port of its first node. */
 export async function prepareWriteRounds(bench: Bench, name: string): Promise<() => Promise<WriteRound>> {
   const { nodes } = await bench.snapshot(name);
@@ -22,11 +26,7 @@ export async function prepareWriteRounds(bench: Bench, name: string): Promise<()
   const cpuSeconds = (): number[] => nodes.map(({ pid }) => cpuSecondsOf(pid!));
   const round = async (): Promise<WriteRound> => {
     const before = cpuSeconds();
-    const { perSecond, requests } = await redisBenchmark(port, {
-      test: 'set',
-      clients: roundClients,
-      forMs: roundSeconds * 1000,
-    });
+    const { perSecond, requests } = await measureSets(port);
     const { ms } = await timed(() => bench.replab('wait', 'converged', '-c', name, '--timeout', '2m'));
     const microseconds = cpuSeconds().map((after, index) => ((after - before[index]!) * 1e6) / requests);
     return { perSecond, microseconds, waitMs: ms };
