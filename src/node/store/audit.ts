@@ -4,12 +4,7 @@ import { sealTexts, type IdentifiedWrite } from '../../replication/entry.ts';
 import type { LogFormat } from '../../replication/log-kinds.ts';
 import { itemHash } from '../../replication/sql/tables.ts';
 import { pairHash } from '../../replication/rows.ts';
-import {
-  emptyPartition,
-  hashesOfRow,
-  partitionOfHash,
-  versionPartitions,
-} from '../../replication/versions-core.ts';
+import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/versions-core.ts';
 import { loadHead } from './head.ts';
 import { readItems } from './table-store.ts';
 import {
@@ -98,9 +93,11 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
 const dedupeMismatch = 'its record of identified writes does not match';
 
 function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string | null> {
-  const found = Array.from({ length: versionPartitions }, () => ({ digest: 0, rows: 0, live: 0 }));
+  const found = new Map<number, { digest: Hash48; rows: number; live: number }>();
   const add = ({ hash, digest, live }: PendingRow): void => {
-    const partition = found[partitionOfHash(hash)]!;
+    const id = partitionOfHash(hash);
+    const partition = found.get(id) ?? { digest: 0, rows: 0, live: 0 };
+    found.set(id, partition);
     partition.digest = addHash(partition.digest, digest);
     partition.rows += 1;
     partition.live += live ? 1 : 0;
@@ -123,12 +120,12 @@ function* auditVersions(sql: DatabaseSync, file: string): Generator<void, string
     written.set(id, part.partition);
     for (const row of part.rows.values()) add(row);
   }
-  const differs = found.findIndex((partition, id) =>
+  const differs = [...found.keys(), ...written.keys()].find((id) =>
     (['digest', 'rows', 'live'] as const).some(
-      (fact) => partition[fact] !== (written.get(id) ?? emptyPartition)[fact],
+      (fact) => (found.get(id) ?? emptyPartition)[fact] !== (written.get(id) ?? emptyPartition)[fact],
     ),
   );
-  return differs < 0 ? null : versionsMismatch(differs);
+  return differs === undefined ? null : versionsMismatch(differs);
 }
 
 function versionsMismatch(partition: number): string {
