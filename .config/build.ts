@@ -10,13 +10,13 @@ import { fileURLToPath } from 'node:url';
 import type { BuildOptions } from 'esbuild';
 import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
-import { nodeFlags } from '../src/engines/replab/node-flags.ts';
 import { withAsciiFlags } from './ascii-flags.ts';
 import { buildPage } from './build-page.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
 import { collectNotices } from './notices.ts';
-import { buildPrecompiled, type Precompiled } from './precompiled/build.ts';
+import { buildPrecompiled } from './precompiled/build.ts';
+import { observers, processes } from './precompiled/processes.ts';
 import { withCommonCore } from './common-core.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -53,23 +53,10 @@ const deferred = [
   'src/cluster/control/saved-results.ts',
   'src/lib/cells.ts',
   'src/modes/explain.ts',
-  'src/replication/leaderless/observer.ts',
-  'src/replication/multi-leader/observer/observer.ts',
-  'src/replication/multi-leader/servers/observer.ts',
-  'src/replication/single-leader/observer/observer.ts',
-  'src/replication/single-leader/servers/observer.ts',
+  ...observers,
   'node_modules/commander/lib/help.js',
 ];
 const commandLines = ['cli', 'execute', 'library'].map((name) => entryPoints[name]!);
-
-/** These start with each cluster or load, or while a node waits, and use most of their code. */
-const processes: readonly Precompiled[] = [
-  { name: 'supervisor', source: 'src/app/processes/supervisor.ts' },
-  { name: 'proxy', source: 'src/cluster/proxy/worker.ts' },
-  { name: 'load', source: 'src/app/processes/load.ts' },
-  { name: 'node', source: 'src/node/process/main.ts', flags: nodeFlags },
-  { name: 'sql-trial', source: 'src/node/store/time-limit/main.ts' },
-];
 
 const options = {
   absWorkingDir: root,
@@ -80,8 +67,12 @@ const options = {
   target: `node${oldest}`,
   // esbuild would turn such patterns into calls of `RegExp`, which stay and run even if nothing uses them.
   supported: { 'regexp-unicode-property-escapes': true },
-  // React picks its code by it: the other half is left out.
-  define: { 'process.env.NODE_ENV': '"production"' },
+  define: {
+    // React picks its code by it: the other half is left out.
+    'process.env.NODE_ENV': '"production"',
+    // The first use of `performance` loads nine modules of Node.js.
+    'performance.now': '$loader.now',
+  },
   // Only Ink's developer tools ask for the last one.
   external: [...Object.keys(manifest.dependencies), 'react-devtools-core'],
   alias: { 'node:sqlite': './.config/quiet-sqlite.ts' },
@@ -103,8 +94,6 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
     buildPage(root),
     buildChunks(entryPoints, {
       ...options,
-      // The first use of `performance` loads nine modules of Node.js.
-      define: { ...options.define, 'performance.now': '$loader.now' },
       plugins: [withAsciiFlags, withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
     }),
     ...processes.map((one) => buildPrecompiled(one, options)),

@@ -27,15 +27,10 @@ export async function buildChunks(
     options,
   );
   const loader = await bundleStart('shared-loader.ts', { define });
-  const cli = await bundleStart('start-cli.ts', {
-    format: 'cjs',
-    banner: { js: metaOfCommonJs },
-    define: {
-      ...define,
-      'import.meta': 'meta',
-      CLI: String(factsOf('cli.js').index),
-      COMMANDS: JSON.stringify([...Object.keys(commands), '__complete', 'help']),
-    },
+  const cli = await bundleCommonJs('start-cli.ts', {
+    ...define,
+    CLI: String(factsOf('cli.js').index),
+    COMMANDS: JSON.stringify([...Object.keys(commands), '__complete', 'help']),
   });
   const others = Object.keys(entryPoints).flatMap((name) => (name === 'cli' ? [] : `${name}.js`));
   return {
@@ -50,7 +45,16 @@ export async function buildChunks(
   };
 }
 
-async function bundleStart(name: string, options: BuildOptions): Promise<string> {
+/** Such an entry starts without the loader of ES modules. */
+export function bundleCommonJs(name: string, define: Readonly<Record<string, string>>): Promise<string> {
+  return bundleStart(name, {
+    format: 'cjs',
+    banner: { js: metaOfCommonJs },
+    define: { ...define, 'import.meta': 'meta' },
+  });
+}
+
+export async function bundleStart(name: string, options: BuildOptions): Promise<string> {
   const entryPoints = [join(import.meta.dirname, name)];
   const { outputFiles } = await build({
     bundle: true,

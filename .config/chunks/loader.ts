@@ -16,6 +16,16 @@ declare const PLACES: string;
 const { openSync, readSync } = process.getBuiltinModule('node:fs');
 const vm = process.getBuiltinModule('node:vm');
 
+const { hrtime } = process;
+const uptimeMs = process.uptime() * 1e3;
+const [firstSeconds, firstNanoseconds] = hrtime();
+
+/** Like `performance.now`, it counts from the start of the process on the monotonic clock. `uptime` is slower. */
+function now(): number {
+  const time = hrtime();
+  return uptimeMs + (time[0] - firstSeconds) * 1e3 + (time[1] - firstNanoseconds) / 1e6;
+}
+
 /** An object that computes each property at its first use. Later uses do not reach the proxy, which is slow. */
 function createLazyObject(compute: (name: string) => unknown): unknown {
   function get(_: object, name: string, object: object): unknown {
@@ -42,8 +52,7 @@ export function createLoader(
     import: async (what: number | string): Promise<unknown> =>
       await (typeof what === 'number' ? load(what) : import(what)),
     meta: import.meta,
-    // Like `performance.now`, it counts from the start of the process on the monotonic clock.
-    now: () => process.uptime() * 1000,
+    now,
     // The names are identifiers: `_7` for a chunk, and `fs$promises` for a built-in module.
     lazy: createLazyObject((name) =>
       name.startsWith('_')

@@ -4,9 +4,11 @@
  */
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { execa } from 'execa';
-import { splitIntoChunks } from '../chunks/build.ts';
+import { bundleCommonJs, bundleStart, splitIntoChunks } from '../chunks/build.ts';
+import { withDeferred } from '../chunks/deferred.ts';
+import { withCommonCore } from '../common-core.ts';
 import { bytecodePath, readBytecode } from './bytecode.ts';
 
 export interface Precompiled {
@@ -15,6 +17,12 @@ export interface Precompiled {
   readonly source: string;
   /** The flags of V8 with which the process starts. */
   readonly flags?: readonly string[];
+  /** It starts from `NAME.cjs`, which is faster. `NAME.js` stays for the clusters that run during an upgrade. */
+  readonly isCommonJs?: boolean;
+  /** Every start needs these modules and their imports. */
+  readonly core?: readonly string[];
+  /** The core imports these, but they load at their first use. */
+  readonly deferred?: readonly string[];
 }
 
 type Options = BuildOptions & { readonly outdir: string; readonly metafile: true; readonly write: false };
@@ -28,21 +36,24 @@ const separateExeca: Plugin = {
 
 /** Returns the files for dist/ by name, and the paths of the bundled modules. */
 export async function buildPrecompiled(
-  { name, source, flags = [] }: Precompiled,
+  { name, source, isCommonJs = false, flags = [], core = [], deferred = [] }: Precompiled,
   options: Options,
 ): Promise<{ files: [string, string | Uint8Array][]; inputs: string[] }> {
   const split = await splitIntoChunks(
     name,
     { [name]: source },
-    { ...options, plugins: [separateExeca] },
+    { ...options, plugins: [separateExeca, withDeferred(deferred), withCommonCore(core, deferred)] },
     flags.join(),
   );
   const bytecode = bytecodePath(split.file);
-  const entry = await build({
-    ...options,
-    entryPoints: [join(import.meta.dirname, 'start.ts')],
-    define: { ...split.define, MAIN: String(split.factsOf(`${name}.js`).index) },
-  });
+  const start = '../precompiled/start.ts';
+  const define = { ...split.define, MAIN: String(split.factsOf(`${name}.js`).index) };
+  const entries: [string, string][] = isCommonJs
+    ? [
+        [`${name}.cjs`, await bundleCommonJs(start, define)],
+        [`${name}.js`, `import './${name}.cjs';\n`],
+      ]
+    : [[`${name}.js`, await bundleStart(start, { define })]];
   return {
     // The entry comes last, because a running cluster may start it at any moment.
     files: [
@@ -51,7 +62,7 @@ export async function buildPrecompiled(
         bytecode,
         readIfSound(join(options.outdir, bytecode), split.chunks) ?? (await compile(split.chunks, flags)),
       ],
-      [`${name}.js`, entry.outputFiles[0]!.text],
+      ...entries,
     ],
     inputs: split.inputs,
   };

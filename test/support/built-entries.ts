@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import type { entryFile as fromSource } from '../../src/cluster/control/entries.ts';
 import { root } from './root.ts';
 
-export const entryFile: typeof fromSource = (name) => join(root, 'dist', `${name}.js`);
+export const entryFile: typeof fromSource = (name) =>
+  join(root, 'dist', name === 'node' ? 'node.cjs' : `${name}.js`);
 
 registerHooks({
   resolve: (specifier, context, next) =>

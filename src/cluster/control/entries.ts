@@ -9,6 +9,8 @@ const sources = {
 
 /** The file that a process of replab starts with: in the bundle, or in the source, which Node runs directly. */
 export function entryFile(name: keyof typeof sources): string {
-  const file = import.meta.url.endsWith('.ts') ? sources[name] : `./${name}.js`;
+  // CommonJS starts faster. The others keep their names, by which earlier releases find stray processes.
+  const built = name === 'node' ? './node.cjs' : `./${name}.js`;
+  const file = import.meta.url.endsWith('.ts') ? sources[name] : built;
   return fileURLToPath(new URL(file, import.meta.url));
 }

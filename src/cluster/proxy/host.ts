@@ -168,7 +168,7 @@ function settle(message: FromProxy, pending: Map<number, Pending>, ready: (value
   }
 }
 
-/** The worker's file is `proxy.js` in the bundle, and `worker.ts` in the source. */
+/** The worker's file is `proxy.cjs` in the bundle, and `worker.ts` in the source. */
 function defaultWorkerUrl(): URL {
-  return new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './proxy.js', import.meta.url);
+  return new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './proxy.cjs', import.meta.url);
 }

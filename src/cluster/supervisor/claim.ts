@@ -95,8 +95,9 @@ export async function claimCluster(
     const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);
     for (const node of record.now.nodes) {
+      const hadHome = existsSync(paths.nodeHome(dir, node.id));
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
-      await removeOtherDisks(dir, node.id, node.disk);
+      if (hadHome) await removeOtherDisks(dir, node.id, node.disk);
     }
     for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
     return {

@@ -1,5 +1,3 @@
-// The global of this name is a getter, which would run for every request.
-import { performance } from 'node:perf_hooks';
 import type { MachineTime } from '../../faults/skewed-clock.ts';
 
 /** The node's only source of time, in ms. Clock faults change it here. */

@@ -1,6 +1,3 @@
-// The global of this name is a getter, which would run for every message.
-import { performance } from 'node:perf_hooks';
-
 /**
  * The monotonic clock of the machine, in ms. All processes read the same clock, and neither `skew` nor a change of the
  * date affects it.
