@@ -60,17 +60,6 @@ export class TwoReplicas {
     return () => this.#outcomes.get(id);
   }
 
-  /** n1 takes all these writes in one turn. */
-  writeTogether(count: number, value = 'v'): void {
-    const clock = { now: this.#now, wall: this.#now };
-    const inputs = Array.from({ length: count }, (): Input => {
-      const id = (this.#lastId += 1);
-      return { type: 'request', id, request: { op: { kind: 'put', key: `k${id}`, value } }, ...clock };
-    });
-    this.#carryOut('n1', this.#hosts.get('n1')!.turn(inputs, clock));
-    this.#deliver();
-  }
-
   command(node: NodeId, command: OperatorCommand): Outcome | undefined {
     const id = (this.#lastId += 1);
     this.#step(node, { type: 'operator', id, command });
@@ -95,12 +84,8 @@ export class TwoReplicas {
   }
 
   #step(first: NodeId, firstInput: Untimed<Input>): void {
-    this.#inputs.push([first, firstInput]);
-    this.#deliver();
-  }
-
-  #deliver(): void {
     const clock = { now: this.#now, wall: this.#now };
+    this.#inputs.push([first, firstInput]);
     for (const [node, input] of this.#inputs)
       this.#carryOut(node, this.#hosts.get(node)!.turn([{ ...input, ...clock }], clock));
     this.#inputs.length = 0;

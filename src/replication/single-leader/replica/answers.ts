@@ -50,10 +50,6 @@ export class Answers {
     return this.#pending.size;
   }
 
-  get awaitsCopies(): boolean {
-    return this.#copiesWaits.length > 0;
-  }
-
   /** When the write that has waited longest began to wait; null if none waits. */
   get oldestWriteMs(): number | null {
     return this.#pending.oldestMs();

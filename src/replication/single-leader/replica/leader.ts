@@ -6,7 +6,6 @@ import type { MessageInput } from '../../protocol.ts';
 import type { Request, RequestId } from '../../request.ts';
 import { coveredIndex } from '../ack-rule.ts';
 import { Answers } from './answers.ts';
-import { AppendBatch } from './append-batch.ts';
 import { Backing } from './backing.ts';
 import type { Core } from './core.ts';
 import { findMemberChange } from './member-change.ts';
@@ -27,7 +26,6 @@ export class Leader {
   readonly #core: Core;
   readonly #peers: Peers;
   readonly #answers: Answers;
-  readonly #batch: AppendBatch;
   readonly #reconfiguration: ReconfigurationTimer | null;
   /** The number of the last heartbeat that was sent early, for barrier reads. */
   #barrierSeq = 0;
@@ -41,7 +39,6 @@ export class Leader {
     this.backing = new Backing(core, this.#peers);
     this.subscriptions = new Subscriptions(core, this.#peers, this.backing);
     this.#answers = new Answers(core, this.#peers, this.backing);
-    this.#batch = new AppendBatch(core);
     this.#reconfiguration = reconfiguration;
   }
 
@@ -51,7 +48,6 @@ export class Leader {
 
   leave(): void {
     this.#answers.abandon();
-    this.#batch.cancel();
     this.#core.timer('heartbeat', null);
     this.#core.timer('deadline', null);
     for (const peer of this.#peers.all()) endCopy(peer, 'the leader stepped down');
@@ -118,10 +114,6 @@ export class Leader {
 
   onTimer(name: string): void {
     if (name === 'deadline') this.#onDeadline();
-    if (name === 'batch') {
-      this.#batch.onTimer();
-      this.#sendEntries([]);
-    }
     if (name === 'trim' || name === 'heartbeat') this.subscriptions.trim();
     if (name !== 'heartbeat') return;
     this.subscriptions.watchCopies();
@@ -163,18 +155,10 @@ export class Leader {
       this.#answers.release(answerable.index);
     }
     this.#answers.answerCopies();
-    this.#sendEntries(fresh);
+    for (const stream of this.#peers.streams()) stream.pump(fresh);
     this.sync.updateCovered(covered);
     this.#sendBarrier();
     if (this.#deadlineMs === null) this.#armDeadline();
-  }
-
-  /** Entries wait for a batch only while no answer waits for a follower. */
-  #sendEntries(fresh: readonly Entry[]): void {
-    const streams = this.#peers.streams();
-    const isAwaited = this.#core.settings.sync.kind !== 'none' || this.#answers.awaitsCopies;
-    const due = this.#batch.pass(fresh, streams.length > 0 && !isAwaited);
-    for (const stream of streams) stream.pump(due, this.#batch.releasedIndex);
   }
 
   #coveredNow(): Position {

@@ -110,9 +110,7 @@ export class Peers {
   }
 
   streams(): readonly Stream[] {
-    const streams: Stream[] = [];
-    for (const { stream } of this.#peers.values()) if (stream !== null) streams.push(stream);
-    return streams;
+    return [...this.#peers.values()].flatMap(({ stream }) => (stream === null ? [] : [stream]));
   }
 
   /** Called for every message of this epoch, because it shows that the member is alive. */

@@ -24,8 +24,7 @@ export class PendingWrites {
   add(write: PendingWrite): void {
     let i = this.#writes.length;
     while (i > 0 && this.#writes[i - 1]!.at.index > write.at.index) i -= 1;
-    if (i === this.#writes.length) this.#writes.push(write);
-    else this.#writes.splice(i, 0, write);
+    this.#writes.splice(i, 0, write);
   }
 
   /** Removes and returns those at or before `index`. */

@@ -24,8 +24,7 @@ export class Stream {
   readonly #core: Core;
   #sent: Position;
   #sentChain: Hash48;
-  /** The sizes of the entries in flight. The last one is that of `#sent`. */
-  readonly #unacked: number[] = [];
+  readonly #unacked: { readonly index: number; readonly bytes: number }[] = [];
   #unackedBytes = 0;
   /** When the follower last made progress, or had nothing to acknowledge. */
   #progressAt: number;
@@ -45,16 +44,16 @@ export class Stream {
 
   /** Tells the follower that its stream is accepted, with the first entries or with an empty append. */
   open(): void {
-    if (!this.pump([], this.#core.durable.index)) this.#sendAppend([]);
+    if (!this.pump([])) this.#sendAppend([]);
   }
 
   /**
-   * Sends entries until it has sent `index` or the window is full. `fresh` are those just committed, which need not be
-   * read back from the log.
+   * Sends as many entries as the window allows. `fresh` are those just committed, which need not be read back from the
+   * log.
    */
-  pump(fresh: readonly Entry[], index: number): boolean {
+  pump(fresh: readonly Entry[]): boolean {
     let sent = false;
-    while (this.#sent.index < index) {
+    while (this.#sent.index < this.#core.durable.index) {
       const entries = this.#limitToWindow(this.#readNext(fresh));
       if (entries.length === 0) break;
       this.#sendAppend(entries);
@@ -69,8 +68,9 @@ export class Stream {
     if (ack.received.index > this.received.index) this.received = ack.received;
     if (ack.durable.index > this.durable.index) this.durable = ack.durable;
     if (ack.applied.index > this.applied.index) this.applied = ack.applied;
-    const arrived = this.#unacked.length - (this.#sent.index - this.received.index);
-    for (const bytes of this.#unacked.splice(0, arrived)) this.#unackedBytes -= bytes;
+    while (this.#unacked.length > 0 && this.#unacked[0]!.index <= this.received.index) {
+      this.#unackedBytes -= this.#unacked.shift()!.bytes;
+    }
     if (progress) this.#progressAt = this.#core.now;
     return progress;
   }
@@ -129,7 +129,7 @@ export class Stream {
     const previousChain = this.#sentChain;
     if (this.#unacked.length === 0) this.#progressAt = this.#core.now;
     for (const entry of entries) {
-      this.#unacked.push(entryBytes(entry));
+      this.#unacked.push({ index: entry.at.index, bytes: entryBytes(entry) });
       this.#unackedBytes += entryBytes(entry);
       this.#sent = entry.at;
       this.#sentChain = entry.chain;

@@ -29,8 +29,8 @@ export const host: readonly Planted[] = [
       ],
       [
         'replication/single-leader/replica/stream.ts',
-        'while (this.#sent.index < index) {',
-        'while (this.#sent.index < Math.max(index, fresh.at(-1)?.at.index ?? 0)) {',
+        'while (this.#sent.index < this.#core.durable.index) {',
+        'while (this.#sent.index < Math.max(this.#core.durable.index, fresh.at(-1)?.at.index ?? 0)) {',
       ],
     ],
     caughtBy: ['equal positions have equal chains'],

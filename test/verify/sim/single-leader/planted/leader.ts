@@ -209,7 +209,13 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'the window opens by what was sent, not by what was acknowledged',
-    edits: [[stream, 'this.#unacked.splice(0, arrived)', 'this.#unacked.splice(0, arrived + 8)']],
+    edits: [
+      [
+        stream,
+        'this.#unacked[0]!.index <= this.received.index) {',
+        'this.#unacked[0]!.index <= this.received.index + 8) {',
+      ],
+    ],
     caughtBy: ['what leaves a leader unacknowledged stays within the window'],
     options: bulky,
   },
