@@ -3,8 +3,8 @@ import type { DirImage } from '../../cluster/servers/dir-image.ts';
 import { crc32c } from './crc32c.ts';
 
 const controlFile = 'global/pg_control';
-/** `pg_control` begins with the identifier and its version. In these versions, it ends with a nonce and a checksum. */
-const knownVersions = new Set([1300, 1700, 1800]);
+/** `pg_control` begins with the identifier and its version. In these versions, it ends with a nonce, padding and a checksum. */
+const paddingOfVersion: Readonly<Record<number, number>> = { 1300: 0, 1700: 0, 1800: 3 };
 const [idBytes, nonceBytes] = [8, 32];
 /** The place of the identifier in the header of a WAL segment, which has no checksum. */
 const idInSegment = 24;
@@ -16,18 +16,20 @@ const idInSegment = 24;
 export function renewPgIdentity(image: DirImage): DirImage | null {
   const control = Buffer.from(image.get(controlFile)!);
   const sumAt = findChecksum(control);
-  if (sumAt === null || !knownVersions.has(control.readUInt32LE(idBytes))) return null;
+  const padding = paddingOfVersion[control.readUInt32LE(idBytes)];
+  if (sumAt === null || padding === undefined) return null;
   // As with `initdb`, the upper half is the time of creation.
   const id = randomBytes(idBytes);
   id.writeUInt32LE(Math.floor(Date.now() / 1000), idBytes / 2);
   const renewed = new Map(image).set(controlFile, control);
+  // With this file, `stats_reset` would be as old as the cache, and each rate since then would be wrong.
+  renewed.delete('pg_stat/pgstat.stat');
   for (const [name, bytes] of image) {
     if (!name.startsWith('pg_wal/') || bytes?.indexOf(control.subarray(0, idBytes)) !== idInSegment) continue;
     renewed.set(name, Buffer.from(bytes).fill(id, idInSegment, idInSegment + idBytes));
   }
   id.copy(control);
-  // Version 18 has three bytes of padding there, so as many of its nonce stay.
-  randomFillSync(control, sumAt - nonceBytes, nonceBytes);
+  randomFillSync(control, sumAt - padding - nonceBytes, nonceBytes);
   control.writeInt32LE(crc32c(control.subarray(0, sumAt)), sumAt);
   return renewed;
 }

@@ -37,12 +37,15 @@ async function imitatePackage(project: string): Promise<string> {
 }
 
 describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout: 180_000 }, () => {
-  test('each cluster from the cache has a system identifier of its own, and its standby needs no base backup', async () => {
+  test('each cluster from the cache has a system identifier and statistics of its own, and its standby needs no base backup', async () => {
     const replab = await postgres('--nodes', '2');
     const identify = (node: string) =>
       query(replab, node, 'select system_identifier from pg_control_system()');
     const first = await identify('n1');
+    const [before] = await query(replab, 'n1', 'select now()::text');
     await replab.ok('reset');
+    const older = `select stats_reset from pg_stat_bgwriter where stats_reset < '${String(before)}'`;
+    expect(await query(replab, 'n1', older)).toEqual([]);
     expect(await identify('n1')).not.toEqual(first);
     expect(await identify('n2')).toEqual(await identify('n1'));
     expect(await query(replab, 'n2', "select pg_ls_dir('.')")).not.toContain('backup_label.old');
