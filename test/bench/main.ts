@@ -1,5 +1,5 @@
 /**
- * Measures the built package and prints a Markdown table of medians, or with `--json` every value.
+ * Measures the built package and prints a Markdown table of medians for each part, or with `--json` every value.
  *
  *   npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]
  */
@@ -50,7 +50,7 @@ if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
   else {
     const { node, cores, cpu, loadAfter } = machine;
     console.log(
-      `${toMarkdown(figures)}\n\nNode.js ${node}, ${cores} × ${cpu}, load ${loadBefore.toFixed(1)} before and ${loadAfter.toFixed(1)} after.`,
+      `Node.js ${node}, ${cores} × ${cpu}, load ${loadBefore.toFixed(1)} before and ${loadAfter.toFixed(1)} after.`,
     );
   }
 }
@@ -60,7 +60,10 @@ async function measure(wanted: readonly PartName[]): Promise<readonly Figure[]> 
     const figures: Figure[] = [];
     for (const name of wanted) {
       console.error(`measuring ${name} …`);
-      figures.push(...(await parts[name](bench, runs)));
+      const measured = await parts[name](bench, runs);
+      // A whole run is long, and a part that fails must not lose the earlier ones.
+      if (!options.json) console.log(`## ${name}\n\n${toMarkdown(measured)}\n`);
+      figures.push(...measured);
     }
     return figures;
   });

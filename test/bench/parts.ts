@@ -1,5 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { checkCost } from './check.ts';
 import { checkers } from './checkers.ts';
@@ -91,13 +92,16 @@ async function up(bench: Bench, runs: number): Promise<readonly Figure[]> {
   return figures;
 }
 
-/** Resident memory of a node just started, and of one that took writes. */
+/** Resident memory of a node just started, after a minute of heartbeats, and after writes. */
 async function memory(bench: Bench): Promise<readonly Figure[]> {
   return await bench.withCluster(5, async (name) => {
     const idle = await memoryOf(bench, name);
+    await wait(60_000);
+    const later = await memoryOf(bench, name);
     await load((await bench.leader(name)).clientPort, { clients: 50, forMs: 3000 });
     return [
       { name: 'memory of a node, idle', unit: 'MB', values: idle },
+      { name: 'memory of a node, idle for a minute', unit: 'MB', values: later },
       { name: 'memory of a node, after writes', unit: 'MB', values: await memoryOf(bench, name) },
     ] satisfies Figure[];
   });
