@@ -20,7 +20,10 @@ const suffix = '.replab-bytecode';
 type Bytecodes = Map<number, Buffer>;
 
 /** `name` has to tell versions of the code apart, because V8 checks only the length of a script against its bytecode. */
-export function openBytecodeCache(dir: string, name: string): { compile: Compile; save: () => void } {
+export function openBytecodeCache(
+  dir: string,
+  name: string,
+): { compile: Compile<Vm.Script>; save: () => void } {
   const path = `${dir}/${name}${suffix}`;
   const bytecodes: Bytecodes = tryOr(() => decode(readOwnFile(path)), new Map());
   const scripts = new Map<number, Vm.Script>();

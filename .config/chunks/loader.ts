@@ -7,7 +7,11 @@ import type { Script, ScriptOptions } from 'node:vm';
 /** The place of a chunk in the file. */
 export type ChunkPlace = readonly [offset: number, length: number, line: number];
 
-export type Compile = (source: string, options: ScriptOptions, index: number) => Script;
+export type Compile<Compiled = Pick<Script, 'runInThisContext'>> = (
+  source: string,
+  options: ScriptOptions,
+  index: number,
+) => Compiled;
 
 // The build fills these in: the name of the file, and the list of `ChunkPlace` as JSON.
 declare const CHUNKS: string;
@@ -39,12 +43,14 @@ function createLazyObject(compute: (name: string) => unknown): unknown {
 /** The loader returns the exports of a chunk, or a promise of them if the chunk has a top-level `await`. */
 export function createLoader(
   compile: Compile = (source, options) => new vm.Script(source, options),
+  builtIns: Readonly<Record<string, unknown>> = {},
 ): (index: number) => unknown {
   const places = JSON.parse(PLACES) as readonly ChunkPlace[];
   const filename = `${import.meta.dirname}/${CHUNKS}`;
   const file = openSync(filename, 'r');
   const requirePackage = (name: string): unknown =>
     process.getBuiltinModule('node:module').createRequire(filename)(name);
+  const loadBuiltIn = (name: string): unknown => builtIns[name] ?? process.getBuiltinModule(name);
   const loaded = new Map<number, unknown>();
   /** Chunks know it as `$loader`: see to-function.ts. */
   const loader = {
@@ -55,9 +61,7 @@ export function createLoader(
     now,
     // The names are identifiers: `_7` for a chunk, and `fs$promises` for a built-in module.
     lazy: createLazyObject((name) =>
-      name.startsWith('_')
-        ? load(Number(name.slice(1)))
-        : process.getBuiltinModule(`node:${name.replace('$', '/')}`),
+      name.startsWith('_') ? load(Number(name.slice(1))) : loadBuiltIn(`node:${name.replace('$', '/')}`),
     ),
   };
 

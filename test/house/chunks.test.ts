@@ -124,3 +124,45 @@ test('the library starts without the drivers of PostgreSQL and MariaDB', async (
   expect(stdout).toContain('dist/library.js');
   expect(stdout).not.toMatch(/\/(?:pg|mysql2)\//);
 });
+
+describe('the library in a test runner', () => {
+  async function run(script: string): Promise<string> {
+    const args = ['--experimental-vm-modules', '--input-type=module', '--eval', script];
+    const env = { XDG_STATE_HOME: tempDir() };
+    return (await execa(process.execPath, args, { cwd: root, env })).stdout;
+  }
+
+  test('does not call the mocks of built-in modules', async () => {
+    const script = `
+      import fs from 'node:fs';
+      import { mock } from 'node:test';
+      import timers from 'node:timers/promises';
+      import { Cluster } from './dist/library.js';
+      const mocks = [mock.method(timers, 'setTimeout'), mock.method(fs, 'mkdirSync')];
+      await (await Cluster.up({ nodes: 1 })).down();
+      console.log(mocks.map((one) => one.mock.callCount()).join());`;
+    expect(await run(script)).toBe('0,0');
+  });
+
+  test('uses the globals of a sandbox', async () => {
+    const script = `
+      import { readFileSync } from 'node:fs';
+      import vm from 'node:vm';
+      const context = vm.createContext({ process, Buffer, URL, TextEncoder, TextDecoder, AbortController });
+      const dirname = process.cwd() + '/dist';
+      const initializeImportMeta = (meta) => Object.assign(meta, { dirname, url: import.meta.url });
+      async function open(name) {
+        if (!name.startsWith('node:'))
+          return new vm.SourceTextModule(readFileSync('dist/' + name, 'utf8'), { context, initializeImportMeta });
+        const real = await import(name);
+        return new vm.SyntheticModule(Object.keys(real), function () {
+          for (const key in real) this.setExport(key, real[key]);
+        }, { context });
+      }
+      const library = await open('library.js');
+      await library.link(open);
+      await library.evaluate();
+      console.log(String(library.namespace.ReplabError.prototype instanceof vm.runInContext('Error', context)));`;
+    expect(await run(script)).toBe('true');
+  });
+});
