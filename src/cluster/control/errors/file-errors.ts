@@ -43,12 +43,15 @@ export const fileErrors = {
     (f) =>
       `Use ${typeof f.version === 'string' && f.version !== packageJson.version ? `replab ${f.version}` : 'that version'}. This is replab ${packageJson.version}, and it has not changed the data.`,
   ),
-  'state-older': row<'path'>(
+  'state-older': row<'path' | 'starting'>(
     refused,
     (f) => `The data of ${f.cluster} were written by an earlier replab.`,
     (f) => detail(f, 'This one cannot read them.'),
     (f) =>
-      `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build: it was not a release, so there is no migration.`,
+      // Only `up` migrates. A node meets older data if replab was upgraded while its cluster ran.
+      f.starting !== true
+        ? `Start the cluster again, which migrates its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
+        : `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build: it was not a release, so there is no migration.`,
   ),
   'runs-older': row(
     refused,

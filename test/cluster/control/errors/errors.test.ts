@@ -144,3 +144,8 @@ describe('errors from elsewhere', () => {
     }
   });
 });
+
+test('the advice keeps the data of a cluster that ran during an upgrade', () => {
+  const { fix } = describeError(errorFromWire('state-older', { cluster: 'c1', starting: false }));
+  expect(fix).toContain('`replab down --keep -c c1`, then `replab up -c c1`');
+});
