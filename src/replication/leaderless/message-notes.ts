@@ -69,7 +69,7 @@ function noteBundle(bundle: Bundle, from: NodeId): Note {
   const { ids, keys } = bundle;
   const notes =
     keys.length === 0 ? ids.map((id): Note => [id]) : unbundle(bundle).map((one) => takeNote(one, from));
-  return ['', `${ids.length} keys`, [], notes];
+  return ['', `a bundle of ${ids.length}`, [], notes];
 }
 
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
