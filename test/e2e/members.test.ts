@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/resp-connection.ts';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
+import { waitGone } from '../../src/cluster/control/process-identity.ts';
 import type { LoadReport } from '../../src/cluster/load/report.ts';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { until } from '../support/until.ts';
@@ -127,6 +128,8 @@ describe('node add and node rm', { timeout: 90_000 }, () => {
     if (read.type !== 'record') throw new Error(`the record is ${read.type}`);
     process.kill(read.record.supervisor.pid, 'SIGKILL');
     await ended;
+    // A killed process closes its sockets before it counts as gone.
+    expect(await waitGone([read.record.supervisor], 30_000)).toEqual([]);
     await own.ok('up', '-c', 'c1');
     expect(await membersOf(own)).toEqual(['n1 full', 'n2 full', 'n3 full', 'n4 full']);
     await own.ok('diff');
