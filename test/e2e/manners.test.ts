@@ -6,7 +6,7 @@ import { loadStyle } from '../../src/app/cli/output.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import type { Context } from '../../src/app/commands/command.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
-import { plain, type Style } from '../../src/app/commands/style.ts';
+import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/control/process-identity.ts';
 import { tempDir } from '../support/until.ts';
 import { createChance } from '../../src/lib/chance.ts';

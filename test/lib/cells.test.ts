@@ -1,6 +1,6 @@
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
-import { plain } from '../../src/app/commands/style.ts';
+import { plain } from '../../src/lib/style.ts';
 import { table } from '../../src/app/commands/shared/table.ts';
 import { countCells, shortenToCells } from '../../src/lib/cells.ts';
 import { fold } from '../../src/lib/fold.ts';

@@ -11,7 +11,7 @@ import type {
 import { existsSync } from 'node:fs';
 import { hideTypedPasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
-import { plain } from '../commands/style.ts';
+import { plain } from '../../lib/style.ts';
 import type { Topic } from './topics.ts';
 import { ReplabError, toReplabError, usageError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';

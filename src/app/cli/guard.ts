@@ -1,5 +1,5 @@
 import { escapeInLines } from '../../lib/controls.ts';
-import { plain, type Style } from '../commands/style.ts';
+import { plain, type Style } from '../../lib/style.ts';
 import type { Host } from './host.ts';
 
 /**

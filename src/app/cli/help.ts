@@ -1,6 +1,6 @@
 import type { Command, Option } from '../commands/command.ts';
 import { commandNames, commands, groups } from '../commands/commands.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import { readTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';

@@ -1,7 +1,7 @@
 import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
-import { ownFile } from '../commands/shared/own-files.ts';
-import { plain } from '../commands/style.ts';
+import { ownFile } from '../../cluster/control/own-files.ts';
+import { plain } from '../../lib/style.ts';
 import { calledAs, calledElsewhere } from './called-as.ts';
 import type { Host } from './host.ts';
 import { printError, wantsColour } from './output.ts';

@@ -1,5 +1,5 @@
 import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
-import { plain, type Style } from '../commands/style.ts';
+import { plain, type Style } from '../../lib/style.ts';
 import { describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { ownFile } from '../commands/shared/own-files.ts';
+import { ownFile } from '../../cluster/control/own-files.ts';
 
 /** A page of `docs/`. `replab help NAME` prints it. */
 export interface Topic {

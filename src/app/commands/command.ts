@@ -4,7 +4,7 @@ import type { Chance } from '../../lib/chance.ts';
 import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';
-import type { Style } from './style.ts';
+import type { Style } from '../../lib/style.ts';
 import type { Advice } from '../../lib/advice.ts';
 
 /**

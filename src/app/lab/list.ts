@@ -1,7 +1,7 @@
 import type { DocumentResult, LabAsked } from '../commands/command.ts';
 import { count } from '../../lib/text.ts';
 import { ownLabs } from '../commands/shared/lab-names.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import { fold } from '../../lib/fold.ts';
 import { spreadOverEngines } from './choose-engines.ts';
 import {

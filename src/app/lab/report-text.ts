@@ -1,5 +1,5 @@
 import { count } from '../../lib/text.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { labelOfLab, type LabHead } from './lab.ts';
 import type { LabStep } from './lab-run.ts';

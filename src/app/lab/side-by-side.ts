@@ -1,5 +1,5 @@
 import { fold } from '../../lib/fold.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import { table } from '../commands/shared/table.ts';
 import { valueText } from './placeholders.ts';
 import { verdictWord } from './report-text.ts';

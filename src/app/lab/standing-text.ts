@@ -2,7 +2,7 @@ import { advise } from '../../lib/advice.ts';
 import { fold } from '../../lib/fold.ts';
 import { capitalize, count } from '../../lib/text.ts';
 import type { DocumentResult, StreamItem } from '../commands/command.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import type { LabAid } from './aid.ts';
 import { openLab } from './catalogue.ts';
 import type { Lab } from './lab.ts';

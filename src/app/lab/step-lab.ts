@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { StreamItem } from '../commands/command.ts';
-import type { Style } from '../commands/style.ts';
+import type { Style } from '../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';

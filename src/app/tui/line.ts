@@ -1,6 +1,6 @@
 import stringWidth from 'string-width';
 import { hasControls } from '../../lib/controls.ts';
-import { plain } from '../commands/style.ts';
+import { plain } from '../../lib/style.ts';
 
 /** The style of a piece of a line. The painter chooses the colours. */
 export type Paint = 'good' | 'caution' | 'bad' | 'dim' | 'bold' | 'alarm' | 'point';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { commandHelp, generalHelp, type HelpLayout } from '../../../src/app/cli/help.ts';
 import { readable } from '../../../src/app/cli/readable.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { readTopics } from '../../../src/app/cli/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';

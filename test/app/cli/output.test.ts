@@ -8,7 +8,7 @@ import {
   type Output,
 } from '../../../src/app/cli/output.ts';
 import type { DocumentResult } from '../../../src/app/commands/command.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 import { advise } from '../../../src/lib/advice.ts';

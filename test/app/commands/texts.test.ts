@@ -4,7 +4,7 @@ import { diffJson, diffText } from '../../../src/app/commands/status/diff-text.t
 import { entryLine } from '../../../src/app/commands/shared/entry-line.ts';
 import { eventLine, eventsLine } from '../../../src/app/commands/shared/event-text.ts';
 import { effectText, hitText } from '../../../src/app/commands/shared/fault-text.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { table } from '../../../src/app/commands/shared/table.ts';
 import type { ClusterDiff } from '../../../src/cluster/client/diff-cluster.ts';
 import type { EntryBody, Entry } from '../../../src/replication/entry.ts';

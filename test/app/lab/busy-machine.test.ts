@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
 import { meterMachine, type MachineReading } from '../../../src/app/lab/busy-machine.ts';
 import { junitOf } from '../../../src/app/lab/junit.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readWelcome } from '../../../src/app/cli/welcome.ts';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
 import { drawLabList } from '../../../src/app/lab/list-table.ts';

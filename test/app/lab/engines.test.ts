@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { findLabOn, listLabEngines, openLab, wordFor } from '../../../src/app/lab/catalogue.ts';
 import { junitOf } from '../../../src/app/lab/junit.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { commands } from '../../../src/app/commands/commands.ts';
 import { files } from '../../../src/app/commands/shared/completes.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import {
   answerVocabulary,
   findBrokenLimit,

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
 import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
 import { runGradeAction } from '../../../src/app/lab/exercises/grade.ts';

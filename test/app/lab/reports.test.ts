@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { annotationsOf, runsDocument } from '../../../src/app/lab/labs.ts';
 import { junitOf } from '../../../src/app/lab/junit.ts';
 import type { LabStep } from '../../../src/app/lab/lab-run.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { digestLab, writeHandout } from '../../../src/app/lab/exercises/handout.ts';
 import { judgePrediction, listQuestions } from '../../../src/app/lab/exercises/questions.ts';
 import type { Lab } from '../../../src/app/lab/lab.ts';

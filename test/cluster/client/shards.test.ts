@@ -5,7 +5,7 @@ import { eachShard, ofShard, shardCount } from '../../../src/model/shard-view.ts
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';
 import { statusText } from '../../../src/app/commands/shared/status-text.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent, inWords } from './sample.ts';
 import { kindOf } from '../../support/kinds.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { happenedLine, type ClusterSetup } from '../../../src/verify/history/setup.ts';
 import { writeHistory } from '../../../src/verify/history/write-history.ts';
 import { lanes } from './lanes.ts';

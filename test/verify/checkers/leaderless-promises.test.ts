@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';
 import { endsPromises, promisesOf } from '../../../src/verify/checkers/promises.ts';
 import type { History } from '../../../src/verify/history/operation.ts';

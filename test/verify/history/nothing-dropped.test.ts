@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
-import { plain } from '../../../src/app/commands/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { HistoryMistake } from '../../../src/verify/history/mistake.ts';

@@ -5,7 +5,7 @@ import { count } from '../../../lib/text.ts';
 import type { Check, MachineFinding, Level } from './doctor/check.ts';
 import { checks } from './doctor/checks.ts';
 import { flag } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const doctorCommand = defineCommand({

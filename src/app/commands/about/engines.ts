@@ -11,7 +11,7 @@ import { fixed } from '../shared/completes.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { listEngineFeatures, type EngineFeature } from './engine-features.ts';
 import { describeChangedSettings, listChangedSettings, type ChangedSetting } from './server-settings.ts';

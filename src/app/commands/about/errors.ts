@@ -4,7 +4,7 @@ import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withCompletion, optional } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 
 const codes = Object.keys(errorTable) as readonly ErrorCode[];

@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 
 export const modesCommand = defineCommand({

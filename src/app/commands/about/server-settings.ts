@@ -1,6 +1,6 @@
 import type { Engine } from '../../../cluster/servers/kind.ts';
 import { readRowValue } from '../../../cluster/servers/setting-table.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 
 /** A setting of the server that replab changes, with its value under the default options. */
 export interface ChangedSetting {

@@ -8,7 +8,7 @@ import {
   type CheckReport,
 } from '../../../verify/checkers/check-report.ts';
 import { count, capitalize } from '../../../lib/text.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { listVisibility } from './visibility-text.ts';
 import { countCells, padCells } from '../../../lib/cells.ts';

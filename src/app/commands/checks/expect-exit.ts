@@ -6,7 +6,7 @@ import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 
 export const expectExitCommand = defineCommand({
   name: 'expect-exit',

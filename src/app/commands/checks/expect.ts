@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { openInputs } from './expect-inputs.ts';
 import { files } from '../shared/completes.ts';
 import { withCompletion, duration, required, text } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 
 export const expectCommand = defineCommand({
   name: 'expect',

@@ -4,7 +4,7 @@ import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import type { LoadReport, Side } from '../../../cluster/load/report.ts';
 import { count } from '../../../lib/text.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { listVisibility } from './visibility-text.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { advise, type Advice } from '../../../lib/advice.ts';

@@ -12,7 +12,7 @@ import {
 import { isRegional, levelOf } from '../../../replication/levels.ts';
 import { defineCommand } from '../command.ts';
 import { flag, integerOr, oneOf, text } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import type { PbsMeasurement } from './pbs-measure.ts';
 

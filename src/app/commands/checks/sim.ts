@@ -21,7 +21,7 @@ import {
   withCompletion,
   parsedOption,
 } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { modeNames } from '../../../replication/modes.ts';
 
 export const simCommand = defineCommand({

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 
 /** Lines for `load` and `check`; none in a mode that does not measure this. */

@@ -2,7 +2,7 @@ import { greetClusters, type ClusterState, type ClusterSummary } from '../../../
 import { labRoots } from '../../../cluster/control/lab-cluster.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 
 export const lsCommand = defineCommand({

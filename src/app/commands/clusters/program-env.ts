@@ -7,7 +7,7 @@ import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';
 import { callCommand } from '../shared/call-command.ts';
-import { plain } from '../style.ts';
+import { plain } from '../../../lib/style.ts';
 import type { NamedUrl } from './env-option.ts';
 import { urlCommand } from './url.ts';
 

@@ -9,7 +9,7 @@ import { modePresetNotes } from '../shared/presets.ts';
 import { presetsNote } from './regions.ts';
 import { statusText } from '../shared/status-text.ts';
 import { pushed } from '../shared/streams.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { describeVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { startOptions } from './up-options.ts';

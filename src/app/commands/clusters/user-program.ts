@@ -19,7 +19,7 @@ import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { parentDeathCommand } from '../../../cluster/servers/parent-death.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { Context } from '../command.ts';
-import { ownFile } from '../shared/own-files.ts';
+import { ownFile } from '../../../cluster/control/own-files.ts';
 import type { NamedUrl } from './env-option.ts';
 import { buildProgramEnv } from './program-env.ts';
 

@@ -11,7 +11,7 @@ import { count } from '../../../lib/text.ts';
 import { defineCommand, type Command, type Context, type Example, type Option } from '../command.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { severalNodes } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import type { Advice } from '../../../lib/advice.ts';
 
 interface ActionCommand {

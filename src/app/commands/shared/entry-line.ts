@@ -13,7 +13,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { KeyWriteOp } from '../../../replication/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
 import { quoted } from './quoted.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { readKeyWrites, type KeyWrite } from '../../../modes/single-leader/client/key-writes.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { formatLiteral } from './sql-text.ts';

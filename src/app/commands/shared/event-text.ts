@@ -1,7 +1,7 @@
 import type { ClusterEvent } from '../../../model/event.ts';
 import { foldWords } from '../../../lib/fold.ts';
 import { eventInWords } from '../../../model/event-words.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { countCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { StreamItem } from '../command.ts';

@@ -3,7 +3,7 @@ import { linkName } from '../../../model/place.ts';
 import type { EndedFault } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { TrapView } from '../../../model/commit.ts';

@@ -28,7 +28,7 @@ import { refuseReplicaOptions } from './replica-options.ts';
 import { regionWords } from './completes.ts';
 import { withCompletion, text, nodeOption } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';

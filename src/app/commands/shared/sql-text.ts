@@ -1,6 +1,6 @@
 import type { ColumnValue } from '../../../replication/entry.ts';
 import type { StatementResult } from '../../../replication/sql/tables.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 

@@ -7,7 +7,7 @@ import { count } from '../../../lib/text.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
 import { judgeState, type ShownState } from './replica-state.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';

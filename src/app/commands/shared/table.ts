@@ -1,4 +1,4 @@
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { countCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 

@@ -1,6 +1,6 @@
 import { type ControlClient, requestEvents } from '../../../cluster/control/client.ts';
 import { count } from '../../../lib/text.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 
 /** The result of the supervisor's check that the servers of a real engine use the links. */
 export interface VerifiedLinks {

@@ -8,7 +8,7 @@ import { formatPosition, samePosition } from '../../../replication/position.ts';
 import type { Checkpoint } from '../../../replication/store.ts';
 import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 

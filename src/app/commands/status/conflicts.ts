@@ -16,7 +16,7 @@ import { defineCommand, type DocumentResult } from '../command.ts';
 import { conflictPaints, describeWriter, describeWritten } from './conflict-words.ts';
 import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';

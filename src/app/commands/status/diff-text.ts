@@ -9,7 +9,7 @@ import { positionView } from '../../../replication/position-view.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { count } from '../../../lib/text.ts';
 import { quoted } from '../shared/quoted.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import type { Row } from '../../../replication/entry.ts';
 import { formatLiteral } from '../shared/sql-text.ts';

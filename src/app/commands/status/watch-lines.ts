@@ -3,7 +3,7 @@ import { eachShard } from '../../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { StreamItem } from '../command.ts';
 import { eventLine } from '../shared/event-text.ts';
-import type { Style } from '../style.ts';
+import type { Style } from '../../../lib/style.ts';
 
 export type Watched = { readonly event: ClusterEvent } | { readonly snapshot: Snapshot };
 

@@ -9,7 +9,7 @@ import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts } from './task.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
-import { replaceUserFile } from '../../commands/status/user-file.ts';
+import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { findWrongField, jsonCount, jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 export const answerSchema = 'replab.answers/1';

@@ -1,5 +1,5 @@
 import type { DocumentResult } from '../../commands/command.ts';
-import type { Style } from '../../commands/style.ts';
+import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../../commands/shared/table.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { statusText } from '../../../../src/app/commands/shared/status-text.ts';
-import { plain, type Style } from '../../../../src/app/commands/style.ts';
+import { plain, type Style } from '../../../../src/lib/style.ts';
 import type { LinkView, Snapshot } from '../../../../src/model/snapshot.ts';
 import type { SingleLeaderStatus } from '../../../../src/replication/single-leader/status.ts';
 import {

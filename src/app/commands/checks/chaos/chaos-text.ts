@@ -1,6 +1,6 @@
 import type { ChaosStep } from '../../../../faults/chaos-plan.ts';
 import { standingOf, type CheckedClaim } from '../../../../verify/checkers/check-report.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import { formatStepTime, type ChaosRun, type CheckedLoad } from './run-chaos.ts';
 
 /** The claims of all loads by their results. A claim can be in several lists, because the loads differ. */

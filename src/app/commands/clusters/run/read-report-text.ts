@@ -4,7 +4,7 @@ import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../../lib/text.ts';
 import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../../model/read-report.ts';
 import { shortenLists } from '../../../../model/trap-words.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;

@@ -12,7 +12,7 @@ import { formatDuration, waitable } from '../../../../lib/duration.ts';
 import type { PageRun } from '../../../page/page-data.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
-import { plain, type Style } from '../../style.ts';
+import { plain, type Style } from '../../../../lib/style.ts';
 import { buildProgramEnv } from '../program-env.ts';
 import {
   checkProgram,

@@ -15,8 +15,8 @@ import { joinWithAnd } from '../../../../lib/text.ts';
 import { builtInEngine } from '../../../../model/spec.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { withCluster } from '../../shared/with-cluster.ts';
-import { replaceUserFile } from '../../status/user-file.ts';
-import { plain } from '../../style.ts';
+import { replaceUserFile } from '../../../../cluster/control/user-file.ts';
+import { plain } from '../../../../lib/style.ts';
 import {
   checkProgram,
   nameNewCluster,

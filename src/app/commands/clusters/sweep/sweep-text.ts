@@ -6,7 +6,7 @@ import { quoteWord } from '../../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../../lib/text.ts';
 import { shortenStatement } from '../../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import type { Target } from './plan.ts';
 import {
   concludeSweep,

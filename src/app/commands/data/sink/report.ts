@@ -5,7 +5,7 @@ import { count } from '../../../../lib/text.ts';
 import { epochView, positionView, type PositionView } from '../../../../replication/position-view.ts';
 import { formatEpoch, formatPosition } from '../../../../replication/position.ts';
 import type { DocumentResult, StreamItem } from '../../command.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import { table } from '../../shared/table.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 

@@ -7,7 +7,7 @@ import { positionView } from '../../../../replication/position-view.ts';
 import { formatPosition, parsePosition } from '../../../../replication/position.ts';
 import type { UnreadableView } from '../../../../replication/single-leader/observer/view.ts';
 import type { StreamItem } from '../../command.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import {
   readDiscarded,
   type DiscardedFilter,

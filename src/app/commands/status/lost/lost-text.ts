@@ -1,9 +1,9 @@
 import { count } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { quoted } from '../../shared/quoted.ts';
-import type { Style } from '../../style.ts';
+import type { Style } from '../../../../lib/style.ts';
 import { table, type TableCell } from '../../shared/table.ts';
-import { describeDrops } from './drops-text.ts';
+import { describeDrops } from '../../../../model/drops-text.ts';
 import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
 
 /** The verdict comes last, because the list can be longer than a screen. */

@@ -1,9 +1,9 @@
-import { shortenToCells } from '../../../../lib/cells.ts';
-import { escapeControls } from '../../../../lib/controls.ts';
-import { count } from '../../../../lib/text.ts';
-import type { DroppedRow, FailoverDrop } from '../../../../model/dropped-rows.ts';
-import type { Style } from '../../style.ts';
-import { fold } from '../../../../lib/fold.ts';
+import { shortenToCells } from '../lib/cells.ts';
+import { escapeControls } from '../lib/controls.ts';
+import { count } from '../lib/text.ts';
+import type { DroppedRow, FailoverDrop } from './dropped-rows.ts';
+import type { Style } from '../lib/style.ts';
+import { fold } from '../lib/fold.ts';
 
 const remarks = {
   yes: '',

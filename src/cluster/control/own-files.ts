@@ -5,6 +5,6 @@ import { fileURLToPath } from 'node:url';
  * source.
  */
 export function ownFile(path: string): string {
-  const root = import.meta.url.endsWith('.ts') ? '../../../../' : '../';
+  const root = import.meta.url.endsWith('.ts') ? '../../../' : '../';
   return fileURLToPath(new URL(root + path, import.meta.url));
 }
