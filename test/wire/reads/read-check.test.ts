@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeReads } from '../../../src/app/commands/clusters/run/read-report-text.ts';
-import { judgeReadReport } from '../../../src/app/commands/clusters/run/read-verdict.ts';
+import { describeReads } from '../../../src/app/programs/run/read-report-text.ts';
+import { judgeReadReport } from '../../../src/app/programs/run/read-verdict.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { CommitLedger } from '../../../src/wire/reads/ledger.ts';
 import { ReadCheck } from '../../../src/wire/reads/read-check.ts';

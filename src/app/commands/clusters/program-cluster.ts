@@ -10,7 +10,7 @@ import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { asksForBaseline, startCluster, type StartedCluster } from './start-cluster.ts';
 import type { StartValues } from './up-options.ts';
-import { refuseProgramInLab, requireUserProgram } from './user-program.ts';
+import { refuseProgramInLab, requireUserProgram } from '../../programs/user-program.ts';
 
 export interface ProgramValues extends StartValues {
   readonly 'leave-up': boolean;

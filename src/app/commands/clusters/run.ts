@@ -3,7 +3,7 @@ import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { startOptions } from './up-options.ts';
-import { readCheckOptions } from './run/check-options.ts';
+import { readCheckOptions } from './check-options.ts';
 
 const runOptions = {
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
@@ -41,5 +41,5 @@ export const runProgramCommand = defineCommand({
   removesCluster: () => true,
   unwindMs: 8000,
   run: async (context, { args, options }) =>
-    (await import('./run/run-on-cluster.ts')).runOnNewCluster(context, args.command, options),
+    (await import('../../programs/run/run-on-cluster.ts')).runOnNewCluster(context, args.command, options),
 });

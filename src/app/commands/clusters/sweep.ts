@@ -2,7 +2,7 @@ import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { sweepNodes, sweepOptions, sweptEngines } from './sweep/options.ts';
+import { sweepNodes, sweepOptions, sweptEngines } from './sweep-options.ts';
 import { startDefaults, offerEngines, startOptions } from './up-options.ts';
 
 export const sweepCommand = defineCommand({
@@ -39,5 +39,9 @@ export const sweepCommand = defineCommand({
   removesCluster: () => true,
   unwindMs: 8000,
   run: async (context, { args, options }) =>
-    (await import('./sweep/sweep-on-cluster.ts')).sweepOnNewCluster(context, args.command, options),
+    (await import('../../programs/sweep/sweep-on-cluster.ts')).sweepOnNewCluster(
+      context,
+      args.command,
+      options,
+    ),
 });

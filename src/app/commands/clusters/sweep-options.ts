@@ -1,7 +1,7 @@
-import { engineNames, findEngine } from '../../../../engines/engines.ts';
-import { closestWord } from '../../../../lib/closest-word.ts';
-import { findSpelled } from '../../../../lib/spelling.ts';
-import type { ValuesOf } from '../../command.ts';
+import { engineNames, findEngine } from '../../../engines/engines.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
+import { findSpelled } from '../../../lib/spelling.ts';
+import type { ValuesOf } from '../command.ts';
 import {
   flag,
   integerOr,
@@ -11,11 +11,11 @@ import {
   text,
   UsageError,
   withCompletion,
-} from '../../params.ts';
-import { files, fixed } from '../../shared/completes.ts';
-import { pickModeOptions } from '../../shared/mode-options.ts';
-import type { StartValues } from '../up-options.ts';
-import { sweptEffects, type Selection } from './plan.ts';
+} from '../params.ts';
+import { files, fixed } from '../shared/completes.ts';
+import { pickModeOptions } from '../shared/mode-options.ts';
+import type { StartValues } from './up-options.ts';
+import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
 /** The engines in whose protocols replab can find commits. */
 export const sweptEngines = engineNames.filter((name) => findEngine(name)!.wire !== undefined);

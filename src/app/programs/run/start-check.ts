@@ -1,14 +1,14 @@
-import { usageError } from '../../../../cluster/control/errors/errors.ts';
-import type { ClusterKind } from '../../../../cluster/servers/kind.ts';
-import { findKind } from '../../../../engines/engines.ts';
-import { builtInEngine } from '../../../../model/spec.ts';
-import { modeNames } from '../../../../replication/modes.ts';
-import type { ModeOptions } from '../../../../replication/protocol.ts';
-import type { Context } from '../../command.ts';
-import { pickModeOptions } from '../../shared/mode-options.ts';
-import type { StartedCluster } from '../start-cluster.ts';
-import type { StartValues } from '../up-options.ts';
-import type { CheckValues } from './check-options.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { findKind } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import { modeNames } from '../../../replication/modes.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { Context } from '../../commands/command.ts';
+import { pickModeOptions } from '../../commands/shared/mode-options.ts';
+import type { StartedCluster } from '../../commands/clusters/start-cluster.ts';
+import type { StartValues } from '../../commands/clusters/up-options.ts';
+import type { CheckValues } from '../../commands/clusters/check-options.ts';
 
 /** Refuses before the start, unless kept data may decide the engine. */
 export function requireCheckable(context: Context, options: StartValues & CheckValues): void {

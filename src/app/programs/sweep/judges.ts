@@ -1,9 +1,9 @@
 /** The two ways to judge the data that a run has left: a comparison with the clean runs, and `--verify`. */
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { readDataset } from '../../../../cluster/client/read-dataset.ts';
-import type { CommitList } from '../../../../model/commit.ts';
-import type { Dataset } from '../../../../model/dataset.ts';
-import { CleanRuns } from '../../../../verify/datasets/clean-runs.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import type { CommitList } from '../../../model/commit.ts';
+import type { Dataset } from '../../../model/dataset.ts';
+import { CleanRuns } from '../../../verify/datasets/clean-runs.ts';
 import {
   deriveLimitMs,
   describeEnd,

@@ -1,7 +1,7 @@
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { count } from '../../../../lib/text.ts';
-import type { Commit, CommitList, TrapView } from '../../../../model/commit.ts';
-import type { Context } from '../../command.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { count } from '../../../lib/text.ts';
+import type { Commit, CommitList, TrapView } from '../../../model/commit.ts';
+import type { Context } from '../../commands/command.ts';
 import {
   deriveLimitMs,
   describeEnd,
@@ -10,7 +10,7 @@ import {
   type ProgramSetting,
 } from './captured-run.ts';
 import type { Judge } from './judges.ts';
-import type { SweepValues } from './options.ts';
+import type { SweepValues } from '../../commands/clusters/sweep-options.ts';
 import { countMatches, planSweep, type Plan, type Target } from './plan.ts';
 import { isFinding, listRunDoubts, type RunJudgement, type SweepResult, type TrappedRun } from './result.ts';
 import { nameRun } from './sweep-text.ts';

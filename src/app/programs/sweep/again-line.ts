@@ -1,5 +1,5 @@
-import { quoteWord } from '../../../../lib/shell-words.ts';
-import type { Context } from '../../command.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import type { Context } from '../../commands/command.ts';
 import type { Target } from './plan.ts';
 
 /** A single run needs none of these, and must not replace the files of the whole sweep. */

@@ -1,6 +1,6 @@
-import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
-import { count } from '../../../../lib/text.ts';
-import type { ReadGroup, ReadReport } from '../../../../model/read-report.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { count } from '../../../lib/text.ts';
+import type { ReadGroup, ReadReport } from '../../../model/read-report.ts';
 
 export interface ReadVerdict {
   readonly exit: ExitCode;

@@ -1,5 +1,5 @@
-import { count } from '../../../../lib/text.ts';
-import type { LeftOut } from '../../../../verify/datasets/clean-runs.ts';
+import { count } from '../../../lib/text.ts';
+import type { LeftOut } from '../../../verify/datasets/clean-runs.ts';
 import type { CapturedRun } from './captured-run.ts';
 import type { Plan, Target } from './plan.ts';
 

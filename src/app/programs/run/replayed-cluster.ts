@@ -1,18 +1,18 @@
-import { connectivityUnder, type Connectivity } from '../../../../faults/connectivity.ts';
-import type { ActiveFault } from '../../../../faults/fault.ts';
-import { decodeFault, faultKinds, judgeFlow } from '../../../../faults/faults.ts';
-import { processEndings, type ClusterEvent } from '../../../../model/event.ts';
-import { clientPlace } from '../../../../model/place.ts';
-import { regionNames } from '../../../../model/regions.ts';
-import type { Snapshot } from '../../../../model/snapshot.ts';
-import type { ClusterSpec } from '../../../../model/spec.ts';
-import type { WriteObstacle } from '../../../../replication/mode-page.ts';
-import type { ModeFace } from '../../../../replication/mode.ts';
-import { compareNodes, type NodeId } from '../../../../replication/node-id.ts';
-import type { NodeState, ShownReplica } from '../../../../replication/observer.ts';
-import type { ModeOptions } from '../../../../replication/protocol.ts';
-import type { ClusterKind } from '../../../../cluster/servers/kind.ts';
-import { findLag } from '../../../../faults/lag.ts';
+import { connectivityUnder, type Connectivity } from '../../../faults/connectivity.ts';
+import type { ActiveFault } from '../../../faults/fault.ts';
+import { decodeFault, faultKinds, judgeFlow } from '../../../faults/faults.ts';
+import { processEndings, type ClusterEvent } from '../../../model/event.ts';
+import { clientPlace } from '../../../model/place.ts';
+import { regionNames } from '../../../model/regions.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import type { WriteObstacle } from '../../../replication/mode-page.ts';
+import type { ModeFace } from '../../../replication/mode.ts';
+import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
+import type { NodeState, ShownReplica } from '../../../replication/observer.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { findLag } from '../../../faults/lag.ts';
 
 /** The state of one shard at a moment of the past. Events give the exact times, and snapshots the roles that have no event. */
 export class ReplayedCluster {

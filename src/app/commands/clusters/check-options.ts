@@ -1,5 +1,5 @@
-import type { ValuesOf } from '../../command.ts';
-import { choice, repeated, text, UsageError } from '../../params.ts';
+import type { ValuesOf } from '../command.ts';
+import { choice, repeated, text, UsageError } from '../params.ts';
 
 export const readCheckOptions = {
   check: choice(

@@ -1,5 +1,5 @@
-import { faultKinds } from '../../../../faults/faults.ts';
-import type { ClusterEvent } from '../../../../model/event.ts';
+import { faultKinds } from '../../../faults/faults.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
 import { isRestartingReset } from './replayed-cluster.ts';
 
 export interface FaultCount {

@@ -1,12 +1,12 @@
-import { shortenToCells } from '../../../../lib/cells.ts';
-import { escapeControls } from '../../../../lib/controls.ts';
-import { formatDuration } from '../../../../lib/duration.ts';
-import { fold, textWidth } from '../../../../lib/fold.ts';
-import { quoteWord } from '../../../../lib/shell-words.ts';
-import { count, joinWithAnd } from '../../../../lib/text.ts';
-import { shortenStatement } from '../../../../model/trap-words.ts';
-import { describeLeftOut } from '../../../../verify/datasets/clean-runs.ts';
-import type { Style } from '../../../../lib/style.ts';
+import { shortenToCells } from '../../../lib/cells.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { fold, textWidth } from '../../../lib/fold.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { count, joinWithAnd } from '../../../lib/text.ts';
+import { shortenStatement } from '../../../model/trap-words.ts';
+import { describeLeftOut } from '../../../verify/datasets/clean-runs.ts';
+import type { Style } from '../../../lib/style.ts';
 import type { Target } from './plan.ts';
 import {
   concludeSweep,

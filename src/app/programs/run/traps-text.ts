@@ -1,7 +1,7 @@
-import { fold } from '../../../../lib/fold.ts';
-import { count } from '../../../../lib/text.ts';
-import { shortenStatement } from '../../../../model/trap-words.ts';
-import type { Style } from '../../../../lib/style.ts';
+import { fold } from '../../../lib/fold.ts';
+import { count } from '../../../lib/text.ts';
+import { shortenStatement } from '../../../model/trap-words.ts';
+import type { Style } from '../../../lib/style.ts';
 import type { ProgramSummary } from './summary.ts';
 
 /** Traps that never fired come first, because a test that passed with them proves nothing. */

@@ -1,4 +1,4 @@
-import { formatJunit, type JunitCase } from '../../../../lib/junit.ts';
+import { formatJunit, type JunitCase } from '../../../lib/junit.ts';
 import { findCleanFailure, verdicts, type TrappedRun } from './result.ts';
 import { describeTables, listDetails, nameRun, type SweepReport } from './sweep-text.ts';
 

@@ -1,10 +1,10 @@
-import { escapeControls } from '../../../../lib/controls.ts';
-import { fold, foldWords } from '../../../../lib/fold.ts';
-import { quoteLiterally } from '../../../../lib/shell-words.ts';
-import { count, joinWithAnd } from '../../../../lib/text.ts';
-import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../../model/read-report.ts';
-import { shortenLists } from '../../../../model/trap-words.ts';
-import type { Style } from '../../../../lib/style.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { fold, foldWords } from '../../../lib/fold.ts';
+import { quoteLiterally } from '../../../lib/shell-words.ts';
+import { count, joinWithAnd } from '../../../lib/text.ts';
+import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../model/read-report.ts';
+import { shortenLists } from '../../../model/trap-words.ts';
+import type { Style } from '../../../lib/style.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;

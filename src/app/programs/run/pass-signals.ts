@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Context } from '../../command.ts';
+import type { Context } from '../../commands/command.ts';
 
 /** A process in replab's group that any signal ends. */
 interface Witness {

@@ -5,15 +5,15 @@ import {
   summarizeError,
   toReplabError,
   type ReplabError,
-} from '../../../../cluster/control/errors/errors.ts';
-import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
-import { advise } from '../../../../lib/advice.ts';
-import { formatDuration, waitable } from '../../../../lib/duration.ts';
-import type { PageRun } from '../../../page/page-data.ts';
-import type { Context, DocumentResult } from '../../command.ts';
-import { withCluster } from '../../shared/with-cluster.ts';
-import { plain, type Style } from '../../../../lib/style.ts';
-import { buildProgramEnv } from '../program-env.ts';
+} from '../../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { advise } from '../../../lib/advice.ts';
+import { formatDuration, waitable } from '../../../lib/duration.ts';
+import type { PageRun } from '../../page/page-data.ts';
+import type { Context, DocumentResult } from '../../commands/command.ts';
+import { withCluster } from '../../commands/shared/with-cluster.ts';
+import { plain, type Style } from '../../../lib/style.ts';
+import { buildProgramEnv } from '../../commands/clusters/program-env.ts';
 import {
   checkProgram,
   nameNewCluster,
@@ -21,15 +21,15 @@ import {
   startInTime,
   writePage,
   type ProgramValues,
-} from '../program-cluster.ts';
-import { endStarted, type StartedCluster } from '../start-cluster.ts';
+} from '../../commands/clusters/program-cluster.ts';
+import { endStarted, type StartedCluster } from '../../commands/clusters/start-cluster.ts';
 import { awaitUserProgram, startUserProgram } from '../user-program.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
-import type { Snapshot } from '../../../../model/snapshot.ts';
-import type { ReadReport } from '../../../../model/read-report.ts';
-import type { CheckValues } from './check-options.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ReadReport } from '../../../model/read-report.ts';
+import type { CheckValues } from '../../commands/clusters/check-options.ts';
 import { describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
 import { requireCheckable, startCheck } from './start-check.ts';

@@ -1,19 +1,19 @@
-import { openAxisClock } from '../../../../cluster/client/axis-clock.ts';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { snapshotJournal } from '../../../../cluster/control/recording-facts.ts';
-import { findJournals } from '../../../../cluster/recording/files.ts';
-import { readRecordedEvents } from '../../../../cluster/recording/read-events.ts';
-import { readRecordedSnapshots } from '../../../../cluster/recording/read-snapshots.ts';
+import { openAxisClock } from '../../../cluster/client/axis-clock.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { snapshotJournal } from '../../../cluster/control/recording-facts.ts';
+import { findJournals } from '../../../cluster/recording/files.ts';
+import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
+import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';
 import {
   defaultAddressBehaviour,
   noAddressConnections,
   type AddressConnections,
-} from '../../../../model/address.ts';
-import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
-import type { Snapshot } from '../../../../model/snapshot.ts';
+} from '../../../model/address.ts';
+import type { FailoverDrop } from '../../../model/dropped-rows.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
-import { listTrapOutcomes, type TrapOutcome } from '../../../../model/trap-outcomes.ts';
+import { listTrapOutcomes, type TrapOutcome } from '../../../model/trap-outcomes.ts';
 
 /** The faults that a program went through, and their effects. */
 export interface ProgramSummary {
@@ -75,7 +75,7 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
     connections: countConnections(before, after),
     address: after.addressBehaviour ?? address,
     dropped: hasNewLeader
-      ? await (await import('../../status/lost/drops.ts')).findDrops(cluster, before.events)
+      ? await (await import('../../commands/status/lost/drops.ts')).findDrops(cluster, before.events)
       : null,
     gaps,
   };

@@ -1,11 +1,11 @@
-import type { Recording } from '../../../../cluster/recording/recording.ts';
-import { AddressRoutes } from '../../../../cluster/supervisor/address-routes.ts';
-import { parseAddressBehaviour } from '../../../../model/address.ts';
-import type { ClusterEvent } from '../../../../model/event.ts';
-import type { ClusterKind } from '../../../../cluster/servers/kind.ts';
-import type { WriteObstacle } from '../../../../replication/mode-page.ts';
-import { shardsOf } from '../../../../replication/shard.ts';
-import type { TimeRange } from '../../../page/page-data.ts';
+import type { Recording } from '../../../cluster/recording/recording.ts';
+import { AddressRoutes } from '../../../cluster/supervisor/address-routes.ts';
+import { parseAddressBehaviour } from '../../../model/address.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import type { WriteObstacle } from '../../../replication/mode-page.ts';
+import { shardsOf } from '../../../replication/shard.ts';
+import type { TimeRange } from '../../page/page-data.ts';
 import { ReplayedCluster } from './replayed-cluster.ts';
 
 export type WriteStop = TimeRange & { readonly why: string };

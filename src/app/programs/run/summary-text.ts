@@ -1,8 +1,8 @@
-import { formatDuration } from '../../../../lib/duration.ts';
-import { foldWords } from '../../../../lib/fold.ts';
-import { count } from '../../../../lib/text.ts';
-import { describeDrops } from '../../../../model/drops-text.ts';
-import type { Style } from '../../../../lib/style.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { foldWords } from '../../../lib/fold.ts';
+import { count } from '../../../lib/text.ts';
+import { describeDrops } from '../../../model/drops-text.ts';
+import type { Style } from '../../../lib/style.ts';
 import type { FaultCount } from './count-faults.ts';
 import type { ProgramSummary } from './summary.ts';
 import { describeTraps } from './traps-text.ts';

@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import { readRecord } from '../../../../cluster/control/cluster-record.ts';
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import {
   exitCodeOf,
   hasErrorCode,
@@ -7,28 +7,28 @@ import {
   summarizeError,
   toReplabError,
   usageError,
-} from '../../../../cluster/control/errors/errors.ts';
-import { exitCodes, type ExitCode } from '../../../../cluster/control/errors/exit-codes.ts';
-import { clusterDir } from '../../../../cluster/control/state-dir.ts';
-import { advise } from '../../../../lib/advice.ts';
-import { joinWithAnd } from '../../../../lib/text.ts';
-import { builtInEngine } from '../../../../model/spec.ts';
-import type { Context, DocumentResult } from '../../command.ts';
-import { withCluster } from '../../shared/with-cluster.ts';
-import { replaceUserFile } from '../../../../cluster/control/user-file.ts';
-import { plain } from '../../../../lib/style.ts';
+} from '../../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { advise } from '../../../lib/advice.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import type { Context, DocumentResult } from '../../commands/command.ts';
+import { withCluster } from '../../commands/shared/with-cluster.ts';
+import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { plain } from '../../../lib/style.ts';
 import {
   checkProgram,
   nameNewCluster,
   countStartedNodes,
   startInTime,
   writePage,
-} from '../program-cluster.ts';
-import { buildProgramEnv } from '../program-env.ts';
-import { endStarted } from '../start-cluster.ts';
+} from '../../commands/clusters/program-cluster.ts';
+import { buildProgramEnv } from '../../commands/clusters/program-env.ts';
+import { endStarted } from '../../commands/clusters/start-cluster.ts';
 import { formatAgain } from './again-line.ts';
 import { createComparer, createVerifier } from './judges.ts';
-import { chooseNodeCount, sweptEngines, type SweepValues } from './options.ts';
+import { chooseNodeCount, sweptEngines, type SweepValues } from '../../commands/clusters/sweep-options.ts';
 import { concludeSweep, findCleanFailure, isFinding, type SweepResult } from './result.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';

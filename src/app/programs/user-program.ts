@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
-import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { isProgram } from '../../../cluster/control/is-program.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { ReplabError, usageError } from '../../cluster/control/errors/errors.ts';
+import { isProgram } from '../../cluster/control/is-program.ts';
 import {
   identify,
   killIdentity,
@@ -14,14 +14,14 @@ import {
   readProcStat,
   waitGone,
   type ProcessIdentity,
-} from '../../../cluster/control/process-identity.ts';
-import type { Variables } from '../../../cluster/servers/client-variables.ts';
-import { parentDeathCommand } from '../../../cluster/servers/parent-death.ts';
-import { messageOf } from '../../../lib/text.ts';
-import type { Context } from '../command.ts';
-import { ownFile } from '../../../cluster/control/own-files.ts';
-import type { NamedUrl } from './env-option.ts';
-import { buildProgramEnv } from './program-env.ts';
+} from '../../cluster/control/process-identity.ts';
+import type { Variables } from '../../cluster/servers/client-variables.ts';
+import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { messageOf } from '../../lib/text.ts';
+import type { Context } from '../commands/command.ts';
+import { ownFile } from '../../cluster/control/own-files.ts';
+import type { NamedUrl } from '../commands/clusters/env-option.ts';
+import { buildProgramEnv } from '../commands/clusters/program-env.ts';
 
 /** Its value finds the processes of a program, also those whose parent has ended. */
 const programMarkVariable = 'REPLAB_PROGRAM';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { runCaptured } from '../../../../src/app/commands/clusters/sweep/captured-run.ts';
-import { chooseNodeCount } from '../../../../src/app/commands/clusters/sweep/options.ts';
-import type { StartValues } from '../../../../src/app/commands/clusters/up-options.ts';
-import { planSweep } from '../../../../src/app/commands/clusters/sweep/plan.ts';
-import { describeTables, excerptOutput } from '../../../../src/app/commands/clusters/sweep/sweep-text.ts';
-import { tempDir } from '../../../support/until.ts';
+import { runCaptured } from '../../../src/app/programs/sweep/captured-run.ts';
+import { chooseNodeCount } from '../../../src/app/commands/clusters/sweep-options.ts';
+import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
+import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
+import { describeTables, excerptOutput } from '../../../src/app/programs/sweep/sweep-text.ts';
+import { tempDir } from '../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
   texts.map((statement) => ({
