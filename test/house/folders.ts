@@ -85,6 +85,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/commands': {
     from: [
+      'app/programs',
       'app/report',
       'app/page',
       'cluster/recording',
@@ -94,11 +95,22 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...kinds,
       'cluster/control',
       'verify/sim',
-      'verify/datasets',
       ...records,
       ...model,
     ],
     packages: ['valibot'],
+  },
+  'app/programs': {
+    from: [
+      'app/page',
+      'cluster/recording',
+      'cluster/supervisor',
+      'cluster/client',
+      ...kinds,
+      'cluster/control',
+      'verify/datasets',
+      ...model,
+    ],
   },
   'app/report': {
     from: [

@@ -160,7 +160,7 @@ class Line {
     const progress = this.host.progress(!this.output.quiet && !this.output.json);
     if (file?.sentence && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
     try {
-      return await this.runInput(command, input, timeoutMs, chance, progress);
+      return await this.runInput(command, input, timeoutMs, chance, progress, file?.path);
     } catch (error) {
       throw file !== null && error instanceof ReplabError ? file.locate(error) : error;
     } finally {
@@ -185,6 +185,7 @@ class Line {
     timeoutMs: number | null,
     chance: Chance,
     progress: ProgressLine,
+    optionsFile: string | undefined,
   ): Promise<number> {
     let code: number = exitCodes.ok;
     const { globals } = this;
@@ -201,6 +202,7 @@ class Line {
         },
         typedCluster: globals.cluster ?? null,
         typed: { calledAs: () => this.called(), options: this.given },
+        optionsFile,
         root: this.root(),
         timeoutMs: waitMs,
         chance,

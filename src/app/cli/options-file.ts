@@ -14,6 +14,7 @@ import { parseWords, type ParsedCommand } from './parse.ts';
 import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.ts';
 
 export interface UsedOptionsFile {
+  readonly path: string;
   /** The command line, with the options of the file before those that the user typed. */
   readonly parsed: ParsedCommand;
   /** Tells the user what came from the file; empty if nothing did. */
@@ -41,6 +42,7 @@ export async function applyOptionsFile(
   );
   const names = [...new Set(used.map(({ name }) => name))];
   return {
+    path,
     parsed: parseWords(command, [...used.flatMap(({ words }) => words), ...typed.words]),
     sentence: names.length === 0 ? '' : `replab takes these options from ${path}: ${names.join(', ')}.`,
     locate: (error) => locateError(error, path, used),

@@ -110,6 +110,8 @@ export interface Context {
   readonly typedCluster: string | null;
   /** For a command that suggests its own line again: how this user starts replab, and the options that no file gave. */
   readonly typed?: { calledAs(): string; readonly options: Readonly<Record<string, readonly string[]>> };
+  /** The path of the replab.yaml that the command has read. */
+  readonly optionsFile?: string | undefined;
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;
   /** The global `--timeout` in ms. It limits every wait. */

@@ -4,8 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
-import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import { ReplabError, usageError } from '../../cluster/control/errors/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { isProgram } from '../../cluster/control/is-program.ts';
 import {
   identify,
@@ -18,10 +17,7 @@ import {
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { messageOf } from '../../lib/text.ts';
-import type { Context } from '../commands/command.ts';
 import { ownFile } from '../../cluster/control/own-files.ts';
-import type { NamedUrl } from '../commands/clusters/env-option.ts';
-import { buildProgramEnv } from '../commands/clusters/program-env.ts';
 
 /** Its value finds the processes of a program, also those whose parent has ended. */
 const programMarkVariable = 'REPLAB_PROGRAM';
@@ -35,12 +31,6 @@ export interface UserProgram {
   signal(name: NodeJS.Signals): void;
   /** Ends the program, and what it has left in the background. */
   end(): Promise<void>;
-}
-
-/** `what`: the command or the option that would start a program. */
-export function refuseProgramInLab({ startsPrograms }: Context, command: string, what: string): void {
-  if (!startsPrograms)
-    throw usageError(command, `A lab or an answer cannot use ${what}, because it starts a program.`);
 }
 
 /** Throws `no-such-program`. */
@@ -115,21 +105,4 @@ export async function awaitUserProgram(program: UserProgram, signal: AbortSignal
     signal.removeEventListener('abort', end);
     await ending;
   }
-}
-
-/** Runs a line of the shell. Its output goes to standard error, because standard output has the result of replab. */
-export async function runSetupCommand(
-  context: Context,
-  cluster: ClusterConnection,
-  line: string,
-  named: readonly NamedUrl[],
-): Promise<void> {
-  refuseProgramInLab(context, 'up', '--setup');
-  const variables = await buildProgramEnv(context, cluster, named);
-  context.progress('');
-  const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
-  const code = await awaitUserProgram(program, context.signal);
-  await program.end();
-  context.signal.throwIfAborted();
-  if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
 }

@@ -1,5 +1,11 @@
-import type { ValuesOf } from '../command.ts';
+import { findKind } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import { modeNames } from '../../../replication/modes.ts';
+import { requireStandbys } from '../../programs/run/start-check.ts';
+import type { Context, ValuesOf } from '../command.ts';
 import { choice, repeated, text, UsageError } from '../params.ts';
+import { pickModeOptions } from '../shared/mode-options.ts';
+import type { StartValues } from './up-options.ts';
 
 export const readCheckOptions = {
   check: choice(
@@ -15,4 +21,14 @@ export const readCheckOptions = {
   ),
 };
 
-export type CheckValues = ValuesOf<typeof readCheckOptions>;
+/** Refuses before the start, unless kept data may decide the engine. */
+export function requireCheckable(
+  context: Context,
+  options: StartValues & ValuesOf<typeof readCheckOptions>,
+): void {
+  if (options.check === null && options.allow.length > 0)
+    context.announce('warning: --allow has no effect without --check stale-reads.');
+  if (options.check !== 'stale-reads' || typeof context.typedCluster === 'string') return;
+  const kind = findKind({ engine: options.engine ?? builtInEngine, mode: options.mode ?? modeNames[0]! });
+  if (kind !== null) requireStandbys(kind, pickModeOptions(options));
+}

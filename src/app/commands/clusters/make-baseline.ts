@@ -10,7 +10,7 @@ import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import type { DumpFile } from '../shared/dump-file.ts';
 import { listInitFiles, loadInitFile, readInitFile } from './init-file.ts';
 import type { StartValues } from './up-options.ts';
-import { refuseProgramInLab, runSetupCommand } from '../../programs/user-program.ts';
+import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
 /** After a large file, a follower may need a whole new copy. */
 const spreadMs = 600_000;

@@ -6,22 +6,36 @@ import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { waitable } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
+import type { ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
+import { requireUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
-import { asksForBaseline, startCluster, type StartedCluster } from './start-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { buildProgramEnv } from './program-env.ts';
+import { refuseProgramInLab } from './setup-command.ts';
+import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
 import type { StartValues } from './up-options.ts';
-import { refuseProgramInLab, requireUserProgram } from '../../programs/user-program.ts';
 
-export interface ProgramValues extends StartValues {
-  readonly 'leave-up': boolean;
-  readonly report: string | null;
-  readonly timeout: number | null;
-}
-
+type ProgramValues = StartValues & HostedOptions;
 type ProgramCommand = 'run' | 'sweep';
 
+export async function hostProgram(
+  context: Context,
+  command: ProgramCommand,
+  program: string,
+  options: ProgramValues,
+): Promise<ProgramHost> {
+  await checkProgram(context, command, program, options);
+  return {
+    ...context,
+    // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
+    cluster: context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`,
+    start: (name) => startForProgram({ ...context, cluster: name }, command, options),
+  };
+}
+
 /** Finds mistakes before the cluster starts, which takes seconds. */
-export async function checkProgram(
+async function checkProgram(
   context: Context,
   command: ProgramCommand,
   program: string,
@@ -44,17 +58,28 @@ export async function checkProgram(
   }
 }
 
-/** REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one. */
-export function nameNewCluster({ typedCluster }: Context, command: ProgramCommand): string {
-  return typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`;
+async function startForProgram(
+  context: Context,
+  command: ProgramCommand,
+  options: ProgramValues,
+): Promise<ProgramCluster> {
+  const started = await startInTime(context, context.cluster!, options);
+  const { spec, kind, client } = started;
+  let isReleased = false;
+  return {
+    name: spec.name,
+    title: count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`),
+    use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
+    buildEnv: (cluster) => buildProgramEnv(context, cluster, options.env),
+    findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
+    writePage: (file, head) => writePage(context, command, file, head),
+    release: async () => (isReleased = await started.release()),
+    end: async () => (isReleased ? client.close() : await endStarted(context, started)),
+  };
 }
 
 /** The user's files and set-up can hang too. Without them, a start has its own limits. */
-export async function startInTime(
-  context: Context,
-  name: string,
-  options: ProgramValues,
-): Promise<StartedCluster> {
+async function startInTime(context: Context, name: string, options: ProgramValues): Promise<StartedCluster> {
   const { timeout } = options;
   if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options, true);
   const late = new AbortController();
@@ -73,7 +98,7 @@ export async function startInTime(
   }
 }
 
-export async function writePage(
+async function writePage(
   context: Context,
   command: ProgramCommand,
   file: string,
@@ -87,8 +112,4 @@ export async function writePage(
   // A suite resets before each test, and the page would open on the empty time before the first one.
   const timelines = run.timelines.map((one) => ({ ...one, scenes: [] }));
   await writeReportFile(command, file, [{ ...run, ...head, timelines }], null);
-}
-
-export function countStartedNodes({ spec, kind }: StartedCluster): string {
-  return count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`);
 }

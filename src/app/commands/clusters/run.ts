@@ -3,7 +3,7 @@ import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { startOptions } from './up-options.ts';
-import { readCheckOptions } from './check-options.ts';
+import { readCheckOptions, requireCheckable } from './check-options.ts';
 
 const runOptions = {
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
@@ -40,6 +40,11 @@ export const runProgramCommand = defineCommand({
   endless: () => true,
   removesCluster: () => true,
   unwindMs: 8000,
-  run: async (context, { args, options }) =>
-    (await import('../../programs/run/run-on-cluster.ts')).runOnNewCluster(context, args.command, options),
+  async run(context, { args: { command }, options }) {
+    const host = await (
+      await import('./program-cluster.ts')
+    ).hostProgram(context, 'run', command[0]!, options);
+    requireCheckable(context, options);
+    return (await import('../../programs/run/run-on-cluster.ts')).runOnNewCluster(host, command, options);
+  },
 });

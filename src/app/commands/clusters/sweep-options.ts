@@ -1,7 +1,9 @@
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames, findEngine } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { findSpelled } from '../../../lib/spelling.ts';
-import type { ValuesOf } from '../command.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 import {
   flag,
   integerOr,
@@ -61,7 +63,13 @@ export const sweepOptions = {
   ),
 };
 
-export type SweepValues = ValuesOf<typeof sweepOptions> & StartValues;
+export function requireSweepable({ engine }: StartValues): void {
+  if (!sweptEngines.includes(engine ?? builtInEngine))
+    throw usageError(
+      'sweep',
+      `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(sweptEngines)}.`,
+    );
+}
 
 /** Each node makes a reset slower. A program may still read at a follower, or wait for one. */
 export const sweepNodes = 2;

@@ -2,7 +2,13 @@ import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { sweepNodes, sweepOptions, sweptEngines } from './sweep-options.ts';
+import {
+  chooseNodeCount,
+  requireSweepable,
+  sweepNodes,
+  sweepOptions,
+  sweptEngines,
+} from './sweep-options.ts';
 import { startDefaults, offerEngines, startOptions } from './up-options.ts';
 
 export const sweepCommand = defineCommand({
@@ -38,10 +44,13 @@ export const sweepCommand = defineCommand({
   endless: () => true,
   removesCluster: () => true,
   unwindMs: 8000,
-  run: async (context, { args, options }) =>
-    (await import('../../programs/sweep/sweep-on-cluster.ts')).sweepOnNewCluster(
-      context,
-      args.command,
-      options,
-    ),
+  async run(context, { args: { command }, options }) {
+    const start = { ...options, nodes: chooseNodeCount(options), isResetOften: true } as const;
+    const host = await (
+      await import('./program-cluster.ts')
+    ).hostProgram(context, 'sweep', command[0]!, start);
+    requireSweepable(options);
+    const { sweepOnNewCluster } = await import('../../programs/sweep/sweep-on-cluster.ts');
+    return sweepOnNewCluster(host, command, { ...options, seed: context.chance.seed });
+  },
 });

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import type { Context } from '../../commands/command.ts';
+import type { ProgramHost } from '../host.ts';
 
 /** A process in replab's group that any signal ends. */
 interface Witness {
@@ -12,14 +12,14 @@ interface Witness {
  * program has such a signal already, and a second one would interrupt its clean-up. Node.js does not say who sent a
  * signal, so a witness in the group tells the two cases apart.
  */
-export function passSignals(context: Context, pass: (signal: NodeJS.Signals) => void): () => void {
+export function passSignals(host: ProgramHost, pass: (signal: NodeJS.Signals) => void): () => void {
   let witness: Witness | null = startWitness();
   let passing = Promise.resolve();
   const passIfOwn = async (signal: NodeJS.Signals): Promise<void> => {
     if (await witness?.isAlive()) pass(signal);
     else witness &&= startWitness();
   };
-  const giveBack = context.takeSignals((signal) => {
+  const giveBack = host.takeSignals((signal) => {
     passing = passing.then(() => passIfOwn(signal));
   });
   return () => {

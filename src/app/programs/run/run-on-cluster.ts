@@ -10,31 +10,19 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import { advise } from '../../../lib/advice.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import type { PageRun } from '../../page/page-data.ts';
-import type { Context, DocumentResult } from '../../commands/command.ts';
-import { withCluster } from '../../commands/shared/with-cluster.ts';
 import { plain, type Style } from '../../../lib/style.ts';
-import { buildProgramEnv } from '../../commands/clusters/program-env.ts';
-import {
-  checkProgram,
-  nameNewCluster,
-  countStartedNodes,
-  startInTime,
-  writePage,
-  type ProgramValues,
-} from '../../commands/clusters/program-cluster.ts';
-import { endStarted, type StartedCluster } from '../../commands/clusters/start-cluster.ts';
 import { awaitUserProgram, startUserProgram } from '../user-program.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ReadReport } from '../../../model/read-report.ts';
-import type { CheckValues } from '../../commands/clusters/check-options.ts';
+import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
 import { describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
-import { requireCheckable, startCheck } from './start-check.ts';
+import { startCheck, type CheckOptions } from './start-check.ts';
 
-type RunValues = ProgramValues & CheckValues;
+type RunValues = HostedOptions & CheckOptions;
 
 interface Ended {
   readonly exit: number;
@@ -54,29 +42,24 @@ interface Review {
 }
 
 export async function runOnNewCluster(
-  outer: Context,
+  host: ProgramHost,
   command: readonly string[],
   options: RunValues,
-): Promise<DocumentResult> {
-  await checkProgram(outer, 'run', command[0]!, options);
-  requireCheckable(outer, options);
-  const cluster = nameNewCluster(outer, 'run');
-  const context = { ...outer, cluster };
-  const started = await startInTime(context, cluster, options);
-  let leftUp = false;
+): Promise<ProgramResult> {
+  const { cluster } = host;
+  const started = await host.start(cluster);
   try {
-    await startCheck(context, started, options);
-    const { before, ...ended } = await runUntilEnd(context, command, options);
-    context.logLine(cluster);
+    const { before, ...ended } = await runUntilEnd(host, started, command, options);
+    host.logLine(cluster);
     const heading = {
-      title: `${basename(command[0]!)} on ${countStartedNodes(started)}`,
+      title: `${basename(command[0]!)} on ${started.title}`,
       verdict: judgeEnd(ended),
     };
-    const { unwritten, ...review } = await reviewRun(context, before, options, heading);
+    const { unwritten, ...review } = await reviewRun(host, started, before, options, heading);
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
     const checked = verdict?.exit ?? exitCodes.ok;
     const exit = chooseExit(ended, checked, unwritten);
-    leftUp =
+    const leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
       options['leave-up'] &&
       (await started.release());
@@ -107,8 +90,7 @@ export async function runOnNewCluster(
       ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
     };
   } finally {
-    if (leftUp) started.client.close();
-    else await endStarted(context, started);
+    await started.end();
   }
 }
 
@@ -125,24 +107,25 @@ function chooseExit(
 }
 
 async function runUntilEnd(
-  context: Context,
+  host: ProgramHost,
+  started: ProgramCluster,
   command: readonly string[],
-  { env, timeout }: RunValues,
+  options: RunValues,
 ): Promise<Ended & { readonly before: Snapshot }> {
-  const [variables, before] = await withCluster(
-    context,
-    async (cluster) =>
-      [await buildProgramEnv(context, cluster, env), await cluster.recentSnapshot()] as const,
-  );
-  context.progress('');
-  context.signal.throwIfAborted();
+  const { timeout } = options;
+  const [variables, before] = await started.use(async (cluster) => {
+    await startCheck(cluster, options);
+    return [await started.buildEnv(cluster), await cluster.recentSnapshot()] as const;
+  });
+  host.progress('');
+  host.signal.throwIfAborted();
   const beganMs = performance.now();
   const late = timeout === null ? new AbortController().signal : AbortSignal.timeout(waitable(timeout));
   const program = startUserProgram(command, variables, 'inherit');
-  const keepSignals = passSignals(context, program.signal);
+  const keepSignals = passSignals(host, program.signal);
   try {
-    const exit = await awaitUserProgram(program, AbortSignal.any([context.signal, late]));
-    context.signal.throwIfAborted();
+    const exit = await awaitUserProgram(program, AbortSignal.any([host.signal, late]));
+    host.signal.throwIfAborted();
     const tookMs = Math.round(performance.now() - beganMs);
     return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted, before };
   } finally {
@@ -153,36 +136,39 @@ async function runUntilEnd(
 
 /** A part that fails must not hide the exit code of the program, which may even have taken its cluster down. */
 async function reviewRun(
-  context: Context,
+  host: ProgramHost,
+  started: ProgramCluster,
   before: Snapshot,
   { report: file, check }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
   const problems: string[] = [];
   const addProblem = (what: string, thrown: unknown): ReplabError => {
-    context.signal.throwIfAborted();
+    host.signal.throwIfAborted();
     const error = toReplabError(thrown);
     problems.push(
       `${what} ${hasErrorCode(error, 'no-such-cluster') ? 'Another command took the cluster down.' : summarizeError(error)}`,
     );
     return error;
   };
-  const summary = await withCluster(context, (cluster) => summarizeRun(cluster, before)).catch(
-    (error: unknown) => {
+  const summary = await started
+    .use((cluster) => summarizeRun(cluster, before, started.findDrops))
+    .catch((error: unknown) => {
       addProblem('replab cannot say what the program went through.', error);
       return null;
-    },
-  );
-  const stopCheck = (): Promise<ReadReport | null> =>
-    withCluster(context, (cluster) => cluster.request('reads-stop', {})).catch((error: unknown) => {
-      addProblem('replab cannot say which reads were stale.', error);
-      return null;
     });
+  const stopCheck = (): Promise<ReadReport | null> =>
+    started
+      .use((cluster) => cluster.request('reads-stop', {}))
+      .catch((error: unknown) => {
+        addProblem('replab cannot say which reads were stale.', error);
+        return null;
+      });
   const found = { summary, problems, ...(check === 'stale-reads' && { staleReads: await stopCheck() }) };
   if (file === null) return { ...found, report: null, unwritten: null };
   try {
     const lines = describeFindings(found, plain, true);
-    await writePage(context, 'run', file, {
+    await started.writePage(file, {
       ...heading,
       ...(found.staleReads !== undefined && { verdict: addReadVerdict(heading.verdict!, found.staleReads) }),
       ...(lines.length > 0 && { summary: lines.join('\n') }),
@@ -223,16 +209,16 @@ function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly 
 }
 
 function describeEnd(
-  started: StartedCluster,
+  started: ProgramCluster,
   run: Ended & Omit<Review, 'unwritten'> & { readonly command: readonly string[]; readonly leftUp: boolean },
   style: Style,
 ): string {
   const { text, tone } = judgeEnd(run);
   return [
-    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${countStartedNodes(started)}`,
+    `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${started.title}`,
     ...describeFindings(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
-    ...(run.leftUp ? [style.caution(`The cluster ${started.spec.name} is still up.`)] : []),
+    ...(run.leftUp ? [style.caution(`The cluster ${started.name} is still up.`)] : []),
   ].join('\n');
 }

@@ -14,6 +14,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
 import { listTrapOutcomes, type TrapOutcome } from '../../../model/trap-outcomes.ts';
+import type { ProgramCluster } from '../host.ts';
 
 /** The faults that a program went through, and their effects. */
 export interface ProgramSummary {
@@ -44,7 +45,11 @@ export interface ProgramSummary {
 }
 
 /** `before` is a snapshot from just before the program began. */
-export async function summarizeRun(cluster: ClusterConnection, before: Snapshot): Promise<ProgramSummary> {
+export async function summarizeRun(
+  cluster: ClusterConnection,
+  before: Snapshot,
+  findDrops: ProgramCluster['findDrops'],
+): Promise<ProgramSummary> {
   const { dir, spec, kind } = cluster;
   const after = await cluster.recentSnapshot();
   const toMs = openAxisClock(dir)();
@@ -74,9 +79,7 @@ export async function summarizeRun(cluster: ClusterConnection, before: Snapshot)
     lateWritesMs,
     connections: countConnections(before, after),
     address: after.addressBehaviour ?? address,
-    dropped: hasNewLeader
-      ? await (await import('../../commands/status/lost/drops.ts')).findDrops(cluster, before.events)
-      : null,
+    dropped: hasNewLeader ? await findDrops(cluster, before.events) : null,
     gaps,
   };
 }

@@ -1,5 +1,5 @@
 import { quoteWord } from '../../../lib/shell-words.ts';
-import type { Context } from '../../commands/command.ts';
+import type { ProgramHost } from '../host.ts';
 import type { Target } from './plan.ts';
 
 /** A single run needs none of these, and must not replace the files of the whole sweep. */
@@ -7,7 +7,7 @@ const droppedOptions = new Set(['only', 'sample', 'junit', 'report']);
 
 /** The command line that repeats one run. It finds replab.yaml again, so it has only the options that the user typed. */
 export function formatAgain(
-  { typed }: Context,
+  { typed }: ProgramHost,
   command: readonly string[],
   { number, trap }: Target,
   orderVaries: boolean,

@@ -11,59 +11,40 @@ import {
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { advise } from '../../../lib/advice.ts';
-import { joinWithAnd } from '../../../lib/text.ts';
-import { builtInEngine } from '../../../model/spec.ts';
-import type { Context, DocumentResult } from '../../commands/command.ts';
-import { withCluster } from '../../commands/shared/with-cluster.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { plain } from '../../../lib/style.ts';
-import {
-  checkProgram,
-  nameNewCluster,
-  countStartedNodes,
-  startInTime,
-  writePage,
-} from '../../commands/clusters/program-cluster.ts';
-import { buildProgramEnv } from '../../commands/clusters/program-env.ts';
-import { endStarted } from '../../commands/clusters/start-cluster.ts';
+import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
+import type { SweepOptions } from './options.ts';
 import { formatAgain } from './again-line.ts';
 import { createComparer, createVerifier } from './judges.ts';
-import { chooseNodeCount, sweptEngines, type SweepValues } from '../../commands/clusters/sweep-options.ts';
 import { concludeSweep, findCleanFailure, isFinding, type SweepResult } from './result.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';
 import { Sweeper } from './sweeper.ts';
 
 export async function sweepOnNewCluster(
-  outer: Context,
+  host: ProgramHost,
   command: readonly string[],
-  options: SweepValues,
-): Promise<DocumentResult> {
-  await checkProgram(outer, 'sweep', command[0]!, options);
-  const cluster = nameNewCluster(outer, 'sweep');
-  const context = { ...outer, cluster };
-  checkSweep(context, cluster, options);
-  const started = await startInTime(context, cluster, {
-    ...options,
-    nodes: chooseNodeCount(options),
-    isResetOften: true,
-  });
-  let leftUp = false;
+  options: SweepOptions,
+): Promise<ProgramResult> {
+  const { cluster } = host;
+  checkSweep(host, cluster, options);
+  const started = await host.start(cluster);
   try {
     const beganMs = performance.now();
-    const { result, interrupted } = await sweepUntilSignal(context, command, options);
+    const { result, interrupted } = await sweepUntilSignal(host, started, command, options);
     const report: SweepReport = {
       ...result,
-      title: `${basename(command[0]!)} on ${countStartedNodes(started)}`,
-      seed: context.chance.seed,
+      title: `${basename(command[0]!)} on ${started.title}`,
+      seed: options.seed,
       tookMs: Math.round(performance.now() - beganMs),
-      again: (target) => formatAgain(context, command, target, result.orderVaries),
+      again: (target) => formatAgain(host, command, target, result.orderVaries),
     };
-    context.logLine(cluster);
-    const unwritten = await writeFiles(context, report, options);
+    host.logLine(cluster);
+    const unwritten = await writeFiles(host, started, report, options);
     const page = options.report !== null && unwritten === exitCodes.ok ? resolve(options.report) : null;
     const hasEvidence = result.runs.some(isFinding) || findCleanFailure(result) !== undefined;
-    leftUp = options['leave-up'] && hasEvidence && (await started.release());
+    const leftUp = options['leave-up'] && hasEvidence && (await started.release());
     if (leftUp) report.warnings.push(`The cluster ${cluster} is still up, with the data of the last run.`);
     const json = { schema: 'replab.sweep/1', cluster, command, ...listFields(report), leftUp, report: page };
     return {
@@ -75,17 +56,11 @@ export async function sweepOnNewCluster(
       ...(leftUp && { next: ['env', 'down'].map((name) => advise(name, cluster)) }),
     };
   } finally {
-    if (leftUp) started.client.close();
-    else await endStarted(context, started);
+    await started.end();
   }
 }
 
-function checkSweep({ root }: Context, cluster: string, { engine, junit }: SweepValues): void {
-  if (!sweptEngines.includes(engine ?? builtInEngine))
-    throw usageError(
-      'sweep',
-      `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(sweptEngines)}.`,
-    );
+function checkSweep({ root }: ProgramHost, cluster: string, { junit }: SweepOptions): void {
   if (readRecord(clusterDir(root, cluster)).type === 'record')
     throw usageError(
       'sweep',
@@ -97,9 +72,10 @@ function checkSweep({ root }: Context, cluster: string, { engine, junit }: Sweep
 
 /** A sweep can take minutes, so a signal or an error ends it with the runs that it has. */
 async function sweepUntilSignal(
-  outer: Context,
+  outer: ProgramHost,
+  started: ProgramCluster,
   command: readonly string[],
-  options: SweepValues,
+  options: SweepOptions,
 ): Promise<{ readonly result: SweepResult; readonly interrupted: ExitCode | null }> {
   const result: SweepResult = {
     cleanRuns: [],
@@ -112,24 +88,24 @@ async function sweepUntilSignal(
   };
   const stop = new AbortController();
   const signal = AbortSignal.any([outer.signal, stop.signal]);
-  const context = { ...outer, signal };
+  const host = { ...outer, signal };
   let interrupted: ExitCode | null = null;
   const giveBack = outer.takeSignals((name) => {
     interrupted ??= name === 'SIGINT' ? exitCodes.interrupted : exitCodes.terminated;
     stop.abort();
   });
-  const { env, verify, ignore, timeout } = options;
+  const { verify, ignore, timeout } = options;
   if (verify !== null && ignore.length > 0)
     result.warnings.push('--ignore has no effect, because --verify judges the data.');
   try {
-    await withCluster(context, async (cluster) => {
-      const setting = { variables: await buildProgramEnv(context, cluster, env), dir: cluster.dir, signal };
+    await started.use(async (cluster) => {
+      const setting = { variables: await started.buildEnv(cluster), dir: cluster.dir, signal };
       const judge =
         verify === null
           ? await createComparer(cluster, signal, ignore)
           : createVerifier(verify, setting, timeout);
-      await new Sweeper({ context, cluster, command, options, setting, judge }, result).sweep();
-    });
+      await new Sweeper({ host, cluster, command, options, setting, judge }, result).sweep();
+    }, signal);
   } catch (error) {
     outer.signal.throwIfAborted();
     if (signal.aborted) result.doubts.add('A signal interrupted the sweep.');
@@ -145,18 +121,23 @@ async function sweepUntilSignal(
 }
 
 /** A file that fails must not hide the findings, so it becomes a warning. Returns the exit code of that failure. */
-async function writeFiles(context: Context, report: SweepReport, options: SweepValues): Promise<ExitCode> {
+async function writeFiles(
+  host: ProgramHost,
+  started: ProgramCluster,
+  report: SweepReport,
+  options: SweepOptions,
+): Promise<ExitCode> {
   try {
     if (options.junit !== null) replaceUserFile('sweep', options.junit, formatSweepJunit(report));
     if (options.report !== null)
-      await writePage(context, 'sweep', options.report, {
+      await started.writePage(options.report, {
         title: `sweep of ${report.title}`,
         verdict: headSweep(report),
         summary: describeSweep(report, plain, 100).replaceAll(/^/gm, '  '),
       });
     return exitCodes.ok;
   } catch (thrown) {
-    context.signal.throwIfAborted();
+    host.signal.throwIfAborted();
     const error = toReplabError(thrown);
     report.warnings.push(`replab did not write all files. ${summarizeError(error)}`);
     return exitCodeOf(error);

@@ -1,7 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { count } from '../../../lib/text.ts';
 import type { Commit, CommitList, TrapView } from '../../../model/commit.ts';
-import type { Context } from '../../commands/command.ts';
+import type { ProgramHost } from '../host.ts';
+import type { SweepOptions } from './options.ts';
 import {
   deriveLimitMs,
   describeEnd,
@@ -10,16 +11,15 @@ import {
   type ProgramSetting,
 } from './captured-run.ts';
 import type { Judge } from './judges.ts';
-import type { SweepValues } from '../../commands/clusters/sweep-options.ts';
 import { countMatches, planSweep, type Plan, type Target } from './plan.ts';
 import { isFinding, listRunDoubts, type RunJudgement, type SweepResult, type TrappedRun } from './result.ts';
 import { nameRun } from './sweep-text.ts';
 
 interface SweepParts {
-  readonly context: Context;
+  readonly host: ProgramHost;
   readonly cluster: ClusterConnection;
   readonly command: readonly string[];
-  readonly options: SweepValues;
+  readonly options: SweepOptions;
   readonly setting: ProgramSetting;
   readonly judge: Judge;
 }
@@ -40,7 +40,7 @@ export class Sweeper {
   }
 
   async sweep(): Promise<void> {
-    const { context, options, judge } = this.#parts;
+    const { host, options, judge } = this.#parts;
     const { runs, doubts } = this.#result;
     const obstacle = (await this.#runClean(1)) ?? (await this.#runClean(2));
     if (obstacle !== null) return void doubts.add(obstacle);
@@ -50,7 +50,7 @@ export class Sweeper {
         const found = runs.filter(isFinding).length;
         if (found > 0 && options['leave-up']) break;
         const name = nameRun({ target, statement: target.commit.statement }, commits);
-        context.progress(`run ${runs.length + 1} of ${targets.length}, ${found} found; ${name}`);
+        host.progress(`run ${runs.length + 1} of ${targets.length}, ${found} found; ${name}`);
         runs.push(await this.#runTrapped(target));
       }
     } finally {
@@ -61,8 +61,8 @@ export class Sweeper {
 
   /** Says why the sweep cannot go on; null if it can. */
   async #runClean(number: 1 | 2): Promise<string | null> {
-    const { context, cluster, options, judge } = this.#parts;
-    context.progress(`clean run ${number} of 2`);
+    const { host, cluster, options, judge } = this.#parts;
+    host.progress(`clean run ${number} of 2`);
     if (number > 1) await cluster.request('reset', {});
     const life = cluster.life();
     const run = await this.#runListed(options.timeout);
@@ -96,10 +96,10 @@ export class Sweeper {
   }
 
   #plan(): Plan {
-    const { context, options } = this.#parts;
+    const { options } = this.#parts;
     const { doubts, warnings } = this.#result;
     const [first, second] = [this.#clean[0]!.commits, this.#clean[1]!.commits];
-    const plan = planSweep(first, second, options, context.chance.seed);
+    const plan = planSweep(first, second, options, options.seed);
     this.#result.plan = plan;
     this.#noteOrder(first, second.length);
     if (first.length !== second.length)

@@ -1,0 +1,57 @@
+/** The contract between this folder and the commands, which know how to turn their options into a cluster. */
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
+import type { Variables } from '../../cluster/servers/client-variables.ts';
+import type { Advice } from '../../lib/advice.ts';
+import type { Style } from '../../lib/style.ts';
+import type { FailoverDrop } from '../../model/dropped-rows.ts';
+import type { PageRun } from '../page/page-data.ts';
+
+/** All members but the last two are those of a command's `Context`. */
+export interface ProgramHost {
+  readonly root: string;
+  readonly typed?: { calledAs(): string; readonly options: Readonly<Record<string, readonly string[]>> };
+  readonly optionsFile?: string | undefined;
+  readonly signal: AbortSignal;
+  takeSignals(handle: (signal: NodeJS.Signals) => void): () => void;
+  progress(line: string): void;
+  logLine(cluster: string): void;
+  /** The name for the new cluster. */
+  readonly cluster: string;
+  /** The caller ends the cluster. */
+  start(name: string): Promise<ProgramCluster>;
+}
+
+/** A cluster that exists only for a program of the user. */
+export interface ProgramCluster {
+  readonly name: string;
+  /** Such as `3 PostgreSQL nodes`. */
+  readonly title: string;
+  /** Opens a connection while `work` runs. */
+  use<T>(work: (cluster: ClusterConnection) => Promise<T>, signal?: AbortSignal): Promise<T>;
+  /** The variables through which the program finds the cluster. */
+  buildEnv(cluster: ClusterConnection): Promise<Variables>;
+  findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]>;
+  writePage(file: string, head: Partial<PageRun>): Promise<void>;
+  /** Lets the cluster outlive `end`. False if it is gone. */
+  release(): Promise<boolean>;
+  end(): Promise<void>;
+}
+
+/** The options that all commands with a program have. */
+export interface HostedOptions {
+  readonly 'leave-up': boolean;
+  readonly report: string | null;
+  readonly timeout: number | null;
+}
+
+/** A part of a command's `DocumentResult`. */
+export interface ProgramResult {
+  readonly kind: 'document';
+  readonly json: { readonly schema: string };
+  text(style: Style, columns?: number): string;
+  closing?(style: Style, isQuiet: boolean): string;
+  readonly exit?: ExitCode;
+  readonly programExit?: number;
+  readonly next?: readonly Advice[];
+}

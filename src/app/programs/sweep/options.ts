@@ -1,0 +1,14 @@
+import type { HostedOptions } from '../host.ts';
+import type { Selection } from './plan.ts';
+
+/** `replab sweep --help` explains them. */
+export interface SweepOptions extends HostedOptions {
+  readonly engine: string | null;
+  readonly only: readonly Selection[];
+  readonly match: string | null;
+  readonly sample: number;
+  readonly seed: number;
+  readonly ignore: readonly string[];
+  readonly verify: string | null;
+  readonly junit: string | null;
+}
