@@ -111,6 +111,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'verify/datasets',
       ...model,
     ],
+    packages: ['yaml'],
   },
   'app/report': {
     from: [
@@ -153,7 +154,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: ['cluster/control', 'node/process', 'node/store', ...model],
   },
   'cluster/proxy': { from: ['cluster/control', 'node/process', ...model] },
-  'cluster/control': { from: model, packages: ['execa', 'valibot'] },
+  'cluster/control': { from: model, packages: ['execa', 'valibot', 'yaml'] },
   'node/process': { from: ['node/store', ...model] },
   'node/store': { from: model },
   'verify/sim': { from: model },

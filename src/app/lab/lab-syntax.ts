@@ -1,6 +1,6 @@
 /** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
-import { Lexer as YamlLexer, Parser as YamlParser } from 'yaml';
+import { findTooDeepYaml } from '../../cluster/control/user-yaml.ts';
 import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
 import { mistake } from './mistake.ts';
 
@@ -35,18 +35,6 @@ export function lexMarkdown(file: string, line: number, markdown: string): reado
 export function checkYamlDepth(file: string, line: number, yaml: string): void {
   const at = findTooDeepYaml(yaml, inputLimits.lab.depth);
   if (at !== null) throw mistake(file, line + at, `The YAML ${tooDeep}`);
-}
-
-/** The number of lines before the one that is nested too deeply; null if there is none. */
-export function findTooDeepYaml(yaml: string, depth: number): number | null {
-  let at = 0;
-  const parser = new YamlParser(() => (at += 1));
-  for (const lexeme of new YamlLexer().lex(yaml)) {
-    // The parser advances only while its output is read.
-    Array.from(parser.next(lexeme));
-    if (parser.stack.filter((open) => 'items' in open).length > depth) return at;
-  }
-  return null;
 }
 
 /**
