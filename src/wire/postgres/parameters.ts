@@ -16,7 +16,9 @@ export function readPgParameters(bind: Uint8Array, encoding: string): readonly s
     const length = readPgInt(bind, at);
     const bytes = bind.subarray(at + 4, at + 4 + Math.min(length, mostBytes));
     const isBinary = formats > 0 && readShort(formatsAt + 2 + (formats === 1 ? 0 : 2 * values.length)) === 1;
-    values.push(length < 0 ? 'null' : formatParameter(bytes, isBinary, encoding) + (bytes.length < length ? '…' : ''));
+    values.push(
+      length < 0 ? 'null' : formatParameter(bytes, isBinary, encoding) + (bytes.length < length ? '…' : ''),
+    );
     at += 4 + Math.max(length, 0);
   }
   return values;

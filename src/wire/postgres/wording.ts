@@ -22,7 +22,8 @@ export function wordPgStatement(sql: string, hasEscapes: boolean, isCut: boolean
     const isSpace = isPgSpace(token);
     const open = isText && isSecret ? "'…'" : token.replace(innerPassword, '$1…');
     const shown = escapeControls(open.replaceAll(/\s+/g, ' '));
-    text += shown;
+    // Two spaces mark the end of a line comment for `listStatementComments`.
+    text += token.startsWith('--') ? `${shown.trimEnd()} ` : shown;
     if (text.length > maxLength) break;
     const isConstant = /^(?:null|true|false)$/i.test(token) && /^[(,=[]$/.test(previous);
     // Comments often hold the id of a request.
