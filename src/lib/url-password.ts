@@ -31,3 +31,23 @@ export function hidePassword(text: string): string {
     .join('')
     .replaceAll(/([?&]\w*password=)[^&]*/gi, '$1…');
 }
+
+/** JSON may escape the slashes. Digits before a delimiter are a port, and a text that was cut ends with `…`. */
+const loginInText =
+  /(:(?:\\?\/){2}[^\s:/?,'"[]{0,256}):(?!\/\/|\d+[/\\?,;'")<…])(?:(?!:\/\/|\?\w+=)[^\s@]){1,4096}?(?:(?:@[^\s@/?,;'"]*)*(?=@)|(?= ?…))/g;
+
+/** As `hidePassword`, for free text such as a program's output, in which white space ends a URL. */
+export function hideUrlPasswords(text: string): string {
+  return text
+    .replaceAll(loginInText, '$1')
+    .replaceAll(/((?:redis|valkey)s?:\/\/)[^\s:/@'",]+@/gi, '$1')
+    .replaceAll(/([?&;]\w*(?:password|pwd)=)[^\s&'"]+/gi, '$1…');
+}
+
+/** A copy of plain JSON in which `hide` has seen each text. */
+export function hideInJson<T>(data: T, hide: (text: string) => string): T {
+  if (typeof data === 'string') return hide(data) as T;
+  if (typeof data !== 'object' || data === null) return data;
+  if (Array.isArray(data)) return data.map((one: unknown) => hideInJson(one, hide)) as T;
+  return Object.fromEntries(Object.entries(data).map(([key, one]) => [key, hideInJson(one, hide)])) as T;
+}

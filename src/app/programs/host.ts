@@ -32,6 +32,9 @@ export interface ProgramCluster {
   /** The variables through which the program finds the cluster. */
   buildEnv(cluster: ClusterConnection): Promise<Variables>;
   findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]>;
+  /** Hides the passwords of URLs, and that of the cluster, in free text. It also works after `end`. */
+  readonly hidePasswords: (text: string) => string;
+  /** The page has no such password. */
   writePage(file: string, head: Partial<PageRun>): Promise<void>;
   /** Lets the cluster outlive `end`. False if it is gone. */
   release(): Promise<boolean>;

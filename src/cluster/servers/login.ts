@@ -12,12 +12,15 @@ export function buildEndpoint(
   { token, spec }: Pick<ClusterRecord, 'token' | 'spec'>,
   address: string,
 ): Endpoint {
-  const password = createHash('sha256').update(`replab password ${token}`).digest('hex').slice(0, 24);
   return {
     host: '127.0.0.1',
     port: Number(address.split(':').at(-1)),
     user: engine.login.user,
     database: spec.database ?? engine.login.database,
-    password,
+    password: derivePassword(token),
   };
+}
+
+export function derivePassword(token: string): string {
+  return createHash('sha256').update(`replab password ${token}`).digest('hex').slice(0, 24);
 }

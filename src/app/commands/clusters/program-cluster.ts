@@ -1,10 +1,14 @@
 /** `run` and `sweep` both start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
+import { recordOrThrow } from '../../../cluster/control/attach.ts';
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { derivePassword } from '../../../cluster/servers/login.ts';
 import { waitable } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
+import { hideInJson, hideUrlPasswords } from '../../../lib/url-password.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import type { ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
@@ -66,13 +70,17 @@ async function startForProgram(
   const started = await startInTime(context, context.cluster!, options);
   const { spec, kind, client } = started;
   let isReleased = false;
+  const { token } = recordOrThrow(readRecord(clusterDir(context.root, spec.name)), spec.name, context.root);
+  const password = derivePassword(token);
+  const hidePasswords = (text: string): string => hideUrlPasswords(text).replaceAll(password, '…');
   return {
     name: spec.name,
     title: count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`),
     use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
     buildEnv: (cluster) => buildProgramEnv(context, cluster, options.env),
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
-    writePage: (file, head) => writePage(context, command, file, head),
+    hidePasswords,
+    writePage: (file, head) => writePage(context, command, file, head, hidePasswords),
     release: async () => (isReleased = await started.release()),
     end: async () => (isReleased ? client.close() : await endStarted(context, started)),
   };
@@ -103,6 +111,7 @@ async function writePage(
   command: ProgramCommand,
   file: string,
   head: Partial<PageRun>,
+  hide: (text: string) => string,
 ): Promise<void> {
   const { describeRecordedRun } = await import('../status/report-page.ts');
   const { writeReportFile } = await import('../status/report-file.ts');
@@ -111,5 +120,5 @@ async function writePage(
   const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
   // A suite resets before each test, and the page would open on the empty time before the first one.
   const timelines = run.timelines.map((one) => ({ ...one, scenes: [] }));
-  await writeReportFile(command, file, [{ ...run, ...head, timelines }], null);
+  await writeReportFile(command, file, [hideInJson({ ...run, ...head, timelines }, hide)], null);
 }
