@@ -68,6 +68,10 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
     const state = respellAs(entry.value, ['on', 'off']);
     if (state !== 'on' && state !== 'off')
       throw refuse(`${name} is ${JSON.stringify(entry.value)}; expected true or false.`);
+    if (name === 'accept' && state === 'on')
+      throw refuse(
+        'With `accept` in this file, no finding would ever fail. Give --accept on the command line.',
+      );
     return { ...entry, name, words: state === 'on' ? [`--${name}`] : [] };
   }
   const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
@@ -81,7 +85,7 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
 
 /** Paths and commands begin in the folder of the file, so that it works from any folder. */
 function anchorValue(run: Command, name: string, value: string, folder: string): string {
-  if (resolve(folder) === resolve('.')) return value;
+  if (resolve(folder) === resolve('.') || (name === 'accepted' && value === 'none')) return value;
   const { placeholder, completes } = run.options[name]!;
   if (placeholder === 'COMMAND') return `cd ${quoteLiterally(resolve(folder))} || exit; ${value}`;
   const isPath =

@@ -1,3 +1,4 @@
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
@@ -5,6 +6,7 @@ import { requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
 import { choice, repeated, text, UsageError } from '../params.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
+import { acceptOptions } from './accept-options.ts';
 import type { StartValues } from './up-options.ts';
 
 export const readCheckOptions = {
@@ -19,6 +21,7 @@ export const readCheckOptions = {
       throw new UsageError("a part of a statement, such as 'from feed'");
     }),
   ),
+  ...acceptOptions,
 };
 
 /** Refuses before the start, unless kept data may decide the engine. */
@@ -28,6 +31,11 @@ export function requireCheckable(
 ): void {
   if (options.check === null && options.allow.length > 0)
     context.announce('warning: --allow has no effect without --check stale-reads.');
+  if (options.accept && options.check !== 'stale-reads')
+    throw usageError(
+      'run',
+      '--accept needs --check stale-reads, because a run has no other results to accept.',
+    );
   if (options.check !== 'stale-reads' || typeof context.typedCluster === 'string') return;
   const kind = findKind({ engine: options.engine ?? builtInEngine, mode: options.mode ?? modeNames[0]! });
   if (kind !== null) requireStandbys(kind, pickModeOptions(options));

@@ -1,0 +1,180 @@
+import { existsSync } from 'node:fs';
+import { Document, isMap, isScalar, isSeq, Scalar, YAMLSeq, type YAMLMap } from 'yaml';
+import type { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { replaceUserFile } from '../../cluster/control/user-file.ts';
+import { mistakeInYaml, readUserYaml, type UserYaml } from '../../cluster/control/user-yaml.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+
+const sections = ['sweep', 'stale-reads'] as const;
+export type AcceptedSection = (typeof sections)[number];
+
+export interface AcceptedResult {
+  /** A pattern without values. */
+  readonly statement: string;
+  readonly trap?: string;
+  readonly result: string;
+  /** The tables that differ. */
+  readonly places?: readonly string[];
+}
+
+export interface AcceptedEntry extends AcceptedResult {
+  /** Empty if the entry names none. */
+  readonly command: string;
+  readonly reason: string;
+}
+
+/** The values that the entries of a section may have. */
+export interface AcceptedWords {
+  readonly results: readonly string[];
+  readonly traps: readonly string[];
+}
+
+const version = 1;
+const heading = ' These results do not fail replab. Give each a reason: see `replab help accepting`.';
+
+/** One section of the file of accepted results. It edits the parsed YAML, so that comments and the other section stay. */
+export class AcceptedFile {
+  readonly #command: string;
+  readonly #path: string;
+  readonly #section: AcceptedSection;
+  readonly #yaml: UserYaml;
+  readonly #nodes = new Map<AcceptedEntry, YAMLMap>();
+  #hasChanged = false;
+
+  /** Throws `usage`, with the line of the mistake. */
+  constructor(command: string, path: string, section: AcceptedSection, words: AcceptedWords) {
+    this.#command = command;
+    this.#path = path;
+    this.#section = section;
+    this.#yaml = existsSync(path)
+      ? readUserYaml(command, path, inputLimits.accepted)
+      : { document: new Document(''), lineOf: () => 1, textOf: String };
+    const { document } = this.#yaml;
+    if (isBlank(document.contents)) {
+      document.contents = document.createNode({});
+      document.commentBefore ??= heading;
+      return;
+    }
+    this.#checkHead(document.contents);
+    const list = document.get(section, true);
+    if (isBlank(list)) return;
+    if (!isSeq<YAMLMap>(list))
+      throw this.#refuse(list, 'Expected a list, in which each entry begins with `- statement:`.');
+    for (const node of list.items) this.#nodes.set(this.#readEntry(node, words), node);
+    // The parser gives the comment of the first entry to the list, but it has to move with its entry.
+    if (list.items.length > 0 && list.commentBefore)
+      [list.items[0]!.commentBefore, list.commentBefore] = [list.commentBefore, null];
+  }
+
+  get entries(): readonly AcceptedEntry[] {
+    return [...this.#nodes.keys()];
+  }
+
+  add(entry: AcceptedEntry): void {
+    const { statement, trap, result, command } = entry;
+    const places = entry.places?.length ? this.#listInLine(entry.places) : undefined;
+    const reason = Object.assign(new Scalar(entry.reason), { type: Scalar.QUOTE_SINGLE });
+    this.#nodes.set(
+      entry,
+      this.#yaml.document.createNode({ statement, trap, result, places, command, reason }),
+    );
+    this.#hasChanged = true;
+  }
+
+  setPlaces(entry: AcceptedEntry, places: readonly string[]): void {
+    const node = this.#nodes.get(entry)!;
+    node.set(
+      'places',
+      Object.assign(this.#listInLine(places), { comment: node.get('places', true)?.comment }),
+    );
+    this.remove(entry);
+    this.#nodes.set({ ...entry, places }, node);
+  }
+
+  remove(entry: AcceptedEntry): void {
+    this.#nodes.delete(entry);
+    this.#hasChanged = true;
+  }
+
+  write(): void {
+    if (!this.#hasChanged) return;
+    const { document } = this.#yaml;
+    const old = document.get(this.#section, true);
+    const list = Object.assign(new YAMLSeq(), isSeq(old) || isScalar(old) ? { comment: old.comment } : {});
+    list.items = this.entries
+      .toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
+      .map((entry) => this.#nodes.get(entry));
+    document.setSchema('1.2', { schema: 'core' });
+    document.set('version', version);
+    document.set(this.#section, list);
+    replaceUserFile(
+      this.#command,
+      this.#path,
+      document.toString({ lineWidth: 0, flowCollectionPadding: false }),
+    );
+  }
+
+  #listInLine(texts: readonly string[]): YAMLSeq {
+    return this.#yaml.document.createNode([...texts], { flow: true });
+  }
+
+  #checkHead(top: unknown): void {
+    const node = isMap(top) ? top.get('version', true) : undefined;
+    const given = Number(this.#yaml.textOf(node ?? null));
+    if (given > version)
+      throw this.#refuse(
+        node,
+        `The file has version ${given}, and this replab reads only version ${version}. Update replab.`,
+      );
+    if (!isMap(top) || given !== version)
+      throw this.#refuse(node ?? top, `A file of accepted results begins with \`version: ${version}\`.`);
+    for (const { key } of top.items) this.#readWord(key, 'section', ['version', ...sections]);
+  }
+
+  #readEntry(node: unknown, { results, traps }: AcceptedWords): AcceptedEntry {
+    if (!isMap(node)) throw this.#refuse(node, 'Expected an entry that begins with `- statement:`.');
+    const { textOf } = this.#yaml;
+    const get = (field: string): unknown => node.get(field, true) ?? null;
+    const fields = [
+      'statement',
+      ...(traps.length > 0 ? ['trap'] : []),
+      'result',
+      'places',
+      'command',
+      'reason',
+    ];
+    for (const { key } of node.items) this.#readWord(key, 'field', fields);
+    const missing = ['statement', 'result'].find((field) => isBlank(get(field)));
+    if (missing !== undefined) throw this.#refuse(node, `This entry has no ${missing}.`);
+    const places = get('places');
+    return {
+      statement: textOf(get('statement')),
+      ...(!isBlank(get('trap')) && { trap: this.#readWord(get('trap'), 'trap', traps) }),
+      result: this.#readWord(get('result'), 'result', results),
+      ...(!isBlank(places) && { places: (isSeq(places) ? places.items : [places]).map(textOf) }),
+      command: textOf(get('command')),
+      reason: textOf(get('reason')),
+    };
+  }
+
+  #readWord(node: unknown, what: string, known: readonly string[]): string {
+    const word = this.#yaml.textOf(node);
+    if (known.includes(word)) return word;
+    throw this.#refuse(
+      node,
+      `There is no ${what} ${JSON.stringify(word)}. Expected one of: ${known.join(', ')}.`,
+    );
+  }
+
+  #refuse(node: unknown, message: string): ReplabError {
+    return mistakeInYaml(this.#command, this.#path, this.#yaml.lineOf(node), message);
+  }
+}
+
+function isBlank(node: unknown): boolean {
+  return node === null || node === undefined || (isScalar(node) && node.value === '');
+}
+
+function rank({ statement, trap, result, command }: AcceptedEntry): string {
+  return [statement, trap, result, command].join('\n');
+}

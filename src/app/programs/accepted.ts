@@ -1,0 +1,109 @@
+/** Decides which results a team has accepted. docs/accepting.md has the rules. */
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { usageError, userFileError } from '../../cluster/control/errors/errors.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
+import { hideUrlPasswords } from '../../lib/url-password.ts';
+import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
+import type { ProgramHost } from './host.ts';
+
+export type { AcceptedResult };
+
+export interface AcceptOptions {
+  readonly accept: boolean;
+  readonly accepted: string | null;
+}
+
+export interface AcceptedResults {
+  readonly path: string;
+  find(result: AcceptedResult): { readonly reason: string } | undefined;
+  /** The entries that no longer occur. `isWhole`: replab has judged all that the command does. */
+  listGone(
+    present: readonly AcceptedResult[],
+    wasTried: (entry: AcceptedResult) => boolean,
+    isWhole: boolean,
+  ): readonly AcceptedResult[];
+  /** Only with `--accept`. Afterwards, `find` finds the added results. */
+  save(added: readonly AcceptedResult[], gone: readonly AcceptedResult[]): void;
+}
+
+/** Throws `usage`, so call it before the cluster starts. */
+export async function openAccepted(
+  host: Pick<ProgramHost, 'optionsFile'>,
+  section: AcceptedSection,
+  command: readonly string[],
+  { accept, accepted }: AcceptOptions,
+  allowed: AcceptedWords,
+): Promise<AcceptedResults> {
+  const owner = section === 'sweep' ? 'sweep' : 'run';
+  const path = accepted ?? join(dirname(host.optionsFile ?? '.'), 'replab.accepted.yaml');
+  if (accept) requireWritable(owner, path);
+  else if (path === 'none' || (accepted === null && !existsSync(path)))
+    return { path, find: () => undefined, listGone: () => [], save() {} };
+  else if (!existsSync(path))
+    throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
+  const { AcceptedFile } = await import('./accepted-file.ts');
+  let file = new AcceptedFile(owner, path, section, allowed);
+  const line = command.map((word) => quoteWord(hideUrlPasswords(word))).join(' ');
+  const isOwn = (entry: AcceptedEntry): boolean => entry.command === line || entry.command === '';
+  const listSame = (result: AcceptedResult): readonly AcceptedEntry[] => {
+    const key = identify(result);
+    return file.entries.filter((entry) => identify(entry) === key);
+  };
+  const find = (result: AcceptedResult): AcceptedEntry | undefined =>
+    listSame(result).find((entry) => listPlaces(result).every((place) => entry.places?.includes(place)));
+  return {
+    path,
+    find,
+    listGone(present, wasTried, isWhole) {
+      const keys = new Set(present.map(identify));
+      return file.entries.filter(
+        (entry) =>
+          !keys.has(identify(entry)) &&
+          isOwn(entry) &&
+          (wasTried(entry) || (isWhole && entry.command === line)),
+      );
+    },
+    save(added, gone) {
+      // A person or another command may have changed the file during the run.
+      const before = file;
+      file = new AcceptedFile(owner, path, section, allowed);
+      for (const entry of gone.flatMap(listSame).filter(isOwn)) file.remove(entry);
+      for (const result of added) {
+        if (find(result) !== undefined) continue;
+        const own = listSame(result).find(isOwn);
+        const places = [...new Set([...(own?.places ?? []), ...listPlaces(result)])].toSorted();
+        if (own !== undefined) file.setPlaces(own, places);
+        else
+          file.add({ ...result, statement: normalize(result.statement), places, command: line, reason: '' });
+      }
+      try {
+        file.write();
+      } catch (error) {
+        file = before;
+        throw error;
+      }
+    },
+  };
+}
+
+function requireWritable(command: string, path: string): void {
+  if (path === 'none') throw usageError(command, '--accept needs a file to write, but --accepted is none.');
+  try {
+    accessSync(dirname(path), constants.W_OK);
+  } catch (error) {
+    throw userFileError(command, path, error);
+  }
+}
+
+function identify({ statement, trap = '', result }: AcceptedResult): string {
+  return [normalize(statement), trap, result].join('\n');
+}
+
+function normalize(statement: string): string {
+  return hideUrlPasswords(statement).replaceAll(/\s+/g, ' ').trim();
+}
+
+function listPlaces({ places = [] }: AcceptedResult): readonly string[] {
+  return places.map(hideUrlPasswords);
+}
