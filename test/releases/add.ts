@@ -10,6 +10,7 @@ import { readCommands } from './interface/commands.ts';
 import { readDeclaredJson } from './interface/declared.ts';
 import { keepLabs } from './interface/labs.ts';
 import { findLibraryEntry, readLibraryTypes } from './interface/library.ts';
+import { programLines, recordPrograms } from './interface/programs.ts';
 import { listReleases } from './releases.ts';
 import { makeStoredData } from './stored/make.ts';
 
@@ -69,4 +70,9 @@ async function recordInterface(checkout: string, folder: string): Promise<void> 
   for (const [name, record] of Object.entries(records))
     writeFileSync(join(folder, `${name}.txt`), record.format());
   keepLabs(checkout, folder);
+  if (!records.commands.sections.has('replab sweep')) return;
+  for (const engine of Object.keys(programLines)) {
+    const record = await recordPrograms(checkout, engine, scratch);
+    writeFileSync(join(folder, `programs-${engine}.txt`), record.format());
+  }
 }

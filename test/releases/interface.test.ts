@@ -4,6 +4,8 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readLab } from '../../src/app/lab/read-lab.ts';
 import { describeEvent } from '../../src/model/event-sentences/describe-event.ts';
+import { isEngineInstalled } from '../e2e/engines/installed.ts';
+import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { accepted } from './interface/accepted.ts';
@@ -13,16 +15,21 @@ import { findGone, findTypeChanges } from './interface/compare.ts';
 import { readDeclaredJson, type EventShape } from './interface/declared.ts';
 import { readKeptLabs } from './interface/labs.ts';
 import { readLibraryTypes, writeUserConfig } from './interface/library.ts';
+import { programLines, recordPrograms } from './interface/programs.ts';
 import { InterfaceRecord } from './interface/record.ts';
 import { listReleases } from './releases.ts';
 
 const releases = listReleases();
+/** These releases have neither `run` nor `sweep`. */
+const beforePrograms = ['f0f1354', '56eacdda'];
 const folderOf = (release: string): string => join(import.meta.dirname, release, 'interface');
 
 function findBreaks(name: string, today: InterfaceRecord, compare = findGone): string[] {
+  const isOfPrograms = name.startsWith('programs-');
   return releases.flatMap((release) => {
+    if (isOfPrograms && beforePrograms.includes(release)) return [];
     const record = InterfaceRecord.parse(readFileSync(join(folderOf(release), `${name}.txt`), 'utf8'));
-    expect(record.sections.size).toBeGreaterThan(10);
+    expect(record.sections.size).toBeGreaterThan(isOfPrograms ? 0 : 10);
     return compare(record, today)
       .map((difference) => `${release} ${name}: ${difference}`)
       .filter((line) => !accepted.some(({ difference }) => difference.test(line)));
@@ -30,7 +37,7 @@ function findBreaks(name: string, today: InterfaceRecord, compare = findGone): s
 }
 
 test('every released command, option, exit code and error code exists', async () => {
-  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda']));
+  expect(releases).toEqual(expect.arrayContaining([...beforePrograms, '8c23857c']));
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
 
@@ -93,6 +100,18 @@ describe('the declarations of the library', () => {
     expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 0 });
   });
 });
+
+const hasPostgres =
+  (await isEngineInstalled('postgres')) && installed(['psql'], 'apt install postgresql-client');
+
+for (const engine of Object.keys(programLines))
+  test.skipIf(engine === 'postgres' && !hasPostgres)(
+    `${engine}: programs with a released replab.yaml get every released exit code, verdict and field`,
+    { timeout: 180_000 },
+    async () => {
+      expect(findBreaks(`programs-${engine}`, await recordPrograms(root, engine, tempDir()))).toEqual([]);
+    },
+  );
 
 describe('on real clusters', () => {
   let answers: AnswersByTour;

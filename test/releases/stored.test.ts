@@ -26,8 +26,8 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
   }
 }
 
-test('both first releases have stored data', () => {
-  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda']));
+test('each release has stored data', () => {
+  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c']));
 });
 
 describe.for(releases)('the data of %s give the answers that this release gave', (release) => {

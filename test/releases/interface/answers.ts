@@ -55,7 +55,7 @@ function addReply(record: InterfaceRecord, section: string, reply: unknown): voi
   }
 }
 
-function addValue(record: InterfaceRecord, section: string, path: string, value: unknown): void {
+export function addValue(record: InterfaceRecord, section: string, path: string, value: unknown): void {
   if (value === undefined) return;
   if (path !== '') record.add(section, path, kindOfValue(path, value));
   if (typeof value !== 'object' || value === null || varying.test(path)) return;

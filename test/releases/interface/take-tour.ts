@@ -56,7 +56,7 @@ export async function takeTour(checkout: string, { up, lines }: Tour): Promise<A
   return answers;
 }
 
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   const split = splitWords(line);
   if (split.type !== 'words') throw new Error(`The tour has a line with bad quotes: ${line}`);
   return split.words.map(({ text }) => text);

@@ -32,7 +32,8 @@ export const tours: Readonly<Record<string, Tour>> = {
       lost; reset
       url; set; sql 'CREATE TABLE t (id INTEGER PRIMARY KEY)'; n1 RL.SQL 'INSERT INTO t VALUES (1)'
       sql 'SELECT * FROM t'; n1 RL.QUERY 'SELECT * FROM t'; n1 RL.TABLES; n1 RL.CHECKPOINT
-      wait caught-up; checkpoint; log --totals; log --cdc --after 0; switchover n2; kill n1; events`,
+      wait caught-up; checkpoint; log --totals; log --cdc --after 0; switchover n2; kill n1; events
+      env; url --replicas; trap lose-reply; incr trapped --as-app; wait trapped; lag n1 1ms; reset --empty`,
   },
   'multi-leader': {
     up: { mode: 'multi-leader', nodes: 2 },

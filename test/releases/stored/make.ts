@@ -50,8 +50,9 @@ export async function makeStoredData(builtCheckout: string, releaseFolder: strin
   }
 }
 
-function prepareFolder(dir: string, { make }: Recipe): string {
+function prepareFolder(dir: string, { make, files = {} }: Recipe): string {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
   if (make.some((line) => line.startsWith('lab '))) {
     copyFileSync(join(root, 'test/example-course/labs/behind.md'), join(dir, 'behind.md'));
     writeFileSync(join(dir, 'typed.txt'), 'b\nisolate n2\nput a 1\nput b 2\ndone\n');

@@ -5,6 +5,8 @@ export interface Recipe {
   readonly name: string;
   /** A release without this command leaves the recipe out. */
   readonly needs?: string;
+  /** The texts of files in `$DIR`, by name. The archive keeps them. */
+  readonly files?: Readonly<Record<string, string>>;
   /** A line that ends in `> FILE` saves its output there. */
   readonly make: readonly string[];
   /** Command lines, each with the fields of its answer that must stay. They run in this order. */
@@ -24,6 +26,13 @@ const askTable: Recipe['ask'] = [
   [`sql "select * from t indexed by by_note order by note" --read n2`, 'rows'],
   ['get k --read n2', 'value'],
   ['diff', 'state'],
+];
+
+const askBaseline: Recipe['ask'] = [
+  ['wait caught-up'],
+  ['sql "select * from t" --read n2', 'rows'],
+  ['get setups', 'value'],
+  ['get later', 'value'],
 ];
 
 export const recipes: readonly Recipe[] = [
@@ -151,6 +160,26 @@ export const recipes: readonly Recipe[] = [
       ...['title', 'likes', 'cart', 'profile', 'note'].map(
         (key) => [`get ${key} --read n1`, 'value'] as const,
       ),
+    ],
+  },
+  {
+    name: 'baseline',
+    needs: 'sweep',
+    files: {
+      'replab.yaml': 'nodes: 2\nsync: all\ninit: [schema.sql]\nsetup: replab incr setups\n',
+      // A reset that loaded the file again would give another number.
+      'schema.sql':
+        'create table t (id integer primary key, n); insert into t values (1, random() % 1000000);',
+    },
+    make: ['up --file $DIR/replab.yaml', 'sql "update t set id = 2"', 'put later 1'],
+    ask: [
+      ['up --file $DIR/replab.yaml'],
+      ...askBaseline,
+      ['reset'],
+      ...askBaseline,
+      ['incr setups', 'value'],
+      ['wait caught-up'],
+      ['diff', 'state'],
     ],
   },
   {

@@ -1,0 +1,2 @@
+create table users (id int primary key, balance int);
+create table feed (id int);
