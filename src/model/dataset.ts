@@ -13,6 +13,12 @@ export interface StoredData {
   readonly unread: readonly { readonly name: string; readonly reason: string }[];
 }
 
+/**
+ * Chooses the tables and keys for a read while a program runs. An engine may give more. It does not wait long for a lock,
+ * because the program may hold it until the read ends.
+ */
+export type DataChoice = (name: string) => boolean;
+
 export interface DataTable extends TableShape {
   readonly rows: readonly (readonly ColumnValue[])[];
   /** The columns that get their values from a sequence. */

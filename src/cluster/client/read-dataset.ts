@@ -1,4 +1,4 @@
-import type { Dataset, StoredData } from '../../model/dataset.ts';
+import type { DataChoice, Dataset, StoredData } from '../../model/dataset.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -10,10 +10,15 @@ export type ReadStoredData = (
   snapshot: Snapshot,
   cluster: ClusterConnection,
   patience: Patience,
+  only?: DataChoice,
 ) => Promise<StoredData | string>;
 
 /** Reads the effect of all committed writes. Call it while no client writes. */
-export async function readDataset(cluster: ClusterConnection, patience: Patience): Promise<Dataset> {
+export async function readDataset(
+  cluster: ClusterConnection,
+  patience: Patience,
+  only?: DataChoice,
+): Promise<Dataset> {
   const { kind } = cluster;
   const read = await kind.rules.loadDataReader();
   // With several leaders, no node has all writes until they have caught up.
@@ -23,7 +28,7 @@ export async function readDataset(cluster: ClusterConnection, patience: Patience
     (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
     patience.withinMs,
   );
-  const data = missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience)));
+  const data = missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience, only)));
   const readAtMs = Date.now();
   return typeof data === 'string'
     ? { tables: [], keys: [], unread: [{ name: 'the data', reason: data }], readAtMs }

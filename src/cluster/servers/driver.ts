@@ -5,7 +5,7 @@ import type { Op, Outcome, Result } from '../../replication/request.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../control/attachment.ts';
-import type { StoredData } from '../../model/dataset.ts';
+import type { DataChoice, StoredData } from '../../model/dataset.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
 export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Driver>;
@@ -26,7 +26,7 @@ export interface Driver {
   /** All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. */
   readContents(isAttached?: boolean): Promise<EngineContents>;
   /** The data in the form in which `sweep` compares runs. Only an engine with traps needs it. */
-  readStoredData?(): Promise<StoredData>;
+  readStoredData?(only?: DataChoice): Promise<StoredData>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
   readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
   /** Creates replab's table in a cluster that replab did not start. Only `attach --write` leads to this. */

@@ -32,7 +32,7 @@ import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
-import type { StoredData } from '../../model/dataset.ts';
+import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import { readPgData } from './stored-data.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
@@ -94,8 +94,8 @@ class PostgresDriver implements Driver {
     return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
   }
 
-  readStoredData(): Promise<StoredData> {
-    return readPgData(this.#connection);
+  readStoredData(only?: DataChoice): Promise<StoredData> {
+    return readPgData(this.#connection, only);
   }
 
   /** A conflict with recovery may end the connection too. */

@@ -1,4 +1,4 @@
-import type { DataTable, StoredData } from '../../model/dataset.ts';
+import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import { isOfUsers } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
@@ -9,10 +9,11 @@ import { readPgValues } from './values.ts';
 /**
  * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
  * depend on a time or an id. The queries are plain, because each runs in a new session whose caches are empty.
+ * `pg_get_expr` gets no table, because it would wait for its lock.
  */
-const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and exists (
-    select from pg_attrdef where adrelid = c.oid and adnum = attnum and strpos(pg_get_expr(adbin, adrelid), 'nextval(') > 0
-  ) as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole
+const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and strpos(
+    pg_get_expr((select adbin from pg_attrdef where adrelid = c.oid and adnum = attnum), 0), 'nextval('
+  ) > 0 as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole
   from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
   where ${isOfUsers} and c.relkind in ('r', 'p') and not c.relispartition
     and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
@@ -35,19 +36,21 @@ const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, 
 type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target' | 'drawn', string>;
 
 /** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
-export async function readPgData(connection: PgConnection): Promise<StoredData> {
+export async function readPgData(connection: PgConnection, only?: DataChoice): Promise<StoredData> {
   const databases = await listOtherDatabases(connection);
   const readOthers = async (): Promise<readonly Omit<StoredData, 'keys'>[]> => {
     const others = [];
     for (const name of databases)
       others.push(
-        await connection.visit(name, (other) => inPgSnapshot(other, () => readDatabase(other, `${name}.`))),
+        await connection.visit(name, (other) =>
+          inPgSnapshot(other, () => readDatabase(other, `${name}.`, only)),
+        ),
       );
     return others;
   };
   // Two connections at a time stay within a low `max_connections`.
   const all = (
-    await Promise.all([inPgSnapshot(connection, () => readDatabase(connection, '')), readOthers()])
+    await Promise.all([inPgSnapshot(connection, () => readDatabase(connection, '', only)), readOthers()])
   ).flat();
   return {
     keys: [],
@@ -56,9 +59,14 @@ export async function readPgData(connection: PgConnection): Promise<StoredData> 
   };
 }
 
-async function readDatabase(connection: PgConnection, prefix: string): Promise<Omit<StoredData, 'keys'>> {
+async function readDatabase(
+  connection: PgConnection,
+  prefix: string,
+  only?: DataChoice,
+): Promise<Omit<StoredData, 'keys'>> {
   const tables: DataTable[] = [];
   const unread: StoredData['unread'][number][] = [];
+  if (only !== undefined) await connection.query("set local lock_timeout = '200ms'");
   const byTable = Map.groupBy(await connection.query<ColumnRow>(selectColumns), ({ oid }) => oid);
   if (byTable.size === 0) return { tables, unread };
   // A table that the server refuses must not end the transaction for the others.
@@ -70,6 +78,7 @@ async function readDatabase(connection: PgConnection, prefix: string): Promise<O
   for (const [oid, all] of byTable) {
     const { relkind, nspname, relname } = all[0]!;
     const name = nameTable(all[0]!);
+    if (only?.(name) === false) continue;
     const columns = all.map(({ attname }) => attname);
     const from = `${relkind === 'r' ? 'only' : ''} ${quoteName(nspname)}.${quoteName(relname)}`;
     const { results, error } = await connection.send(`select ${columns.map(quoteName).join()} from ${from}`);

@@ -54,7 +54,7 @@ export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
       return { leads: isRedisMaster(info), point: readRedisPoint(info) };
     },
     readContents: () => readContents(connection, endpoint.database ?? '0'),
-    readStoredData: () => readRedisData(connection, endpoint.database ?? '0'),
+    readStoredData: (only) => readRedisData(connection, endpoint.database ?? '0', only),
     readLog: () =>
       Promise.resolve(
         'Redis keeps only a backlog in memory for its replicas, and has no command that shows it.',

@@ -1,4 +1,4 @@
-import type { DataFields, DataKey, StoredData } from '../../model/dataset.ts';
+import type { DataChoice, DataFields, DataKey, StoredData } from '../../model/dataset.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { listItems, readScalar, type RedisCommand, type RedisConnection } from './connection.ts';
 import { listRedisDatabases, showRedisString } from './contents.ts';
@@ -7,11 +7,15 @@ import { findRedisRead, listRedisKeys, redisBatch, showRedisBytes } from './valu
 type KeyValue = { readonly fields: DataFields } | { readonly members: readonly DataFields[] };
 
 /** The keys of all databases. One outside the connection's own database, `home`, gets a prefix such as `(db 1) `. */
-export async function readRedisData(connection: RedisConnection, home: string): Promise<StoredData> {
+export async function readRedisData(
+  connection: RedisConnection,
+  home: string,
+  only?: DataChoice,
+): Promise<StoredData> {
   const batches: Omit<StoredData, 'tables'>[] = [];
   for (const database of await listRedisDatabases(connection)) {
     await connection.call(['SELECT', database]);
-    const all = await listRedisKeys(connection);
+    const all = (await listRedisKeys(connection)).filter((key) => only?.(key) ?? true);
     const prefix = database === home ? '' : `(db ${database}) `;
     for (let from = 0; from < all.length; from += redisBatch)
       batches.push(await readBatch(connection, all.slice(from, from + redisBatch), prefix));
