@@ -1,4 +1,4 @@
-import type { TrapEffect } from '../model/commit.ts';
+import type { TrapEffect, TrapManner } from '../model/commit.ts';
 import type { LinkId, Place } from '../model/place.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { Lane, MessageClass } from '../replication/message-class.ts';
@@ -78,7 +78,7 @@ type DiskParams = { readonly kind: 'disk'; readonly node: NodeId } & (
   | { readonly trouble: 'full' | 'lose-unsynced' }
 );
 
-interface TrapParams {
+interface TrapParams extends TrapManner {
   readonly kind: 'trap';
   readonly effect: TrapEffect;
   /** It fires at this one of the matching commits, counted from 1. */

@@ -1,5 +1,5 @@
 import { quoteWord } from '../lib/shell-words.ts';
-import { trapEffects } from '../model/commit.ts';
+import { trapEffects, trapEndings } from '../model/commit.ts';
 import type { ActiveFault, CommitFaultKind, ParamsOf } from './fault.ts';
 import { parseFaultWords } from './words.ts';
 
@@ -21,18 +21,40 @@ export const trap: CommitFaultKind = {
     const at = args.indexOf('--match');
     const match = at === -1 ? null : (args[at + 1] ?? '').replaceAll(/\s+/g, ' ').trim();
     if (match === '') return '--match needs a part of a statement, or the name of a table';
-    const words = parseFaultWords(at === -1 ? args : args.with(at + 1, ''), [], ['--nth', '--match']);
+    const words = parseFaultWords(
+      at === -1 ? args : args.with(at + 1, ''),
+      ['--pipeline'],
+      ['--nth', '--match', '--ending'],
+    );
     if (typeof words === 'string') return words;
     const effect = trapEffects.find((one) => one === words.plain[0]);
     if (effect === undefined || words.plain.length > 1) return `it needs one of ${trapEffects.join(', ')}`;
     const nth = words.values.get('--nth') ?? '1';
     if (!/^[1-9]\d*$/.test(nth) || Number(nth) > maxTrapNth)
       return `--nth must be a whole number from 1 to ${maxTrapNth}`;
-    return { kind: 'trap', effect, nth: Number(nth), match };
+    const ending = trapEndings.find((one) => one === (words.values.get('--ending') ?? 'close'));
+    if (ending === undefined) return `--ending must be ${trapEndings.join(' or ')}`;
+    const pipeline = words.flags.has('--pipeline');
+    if (pipeline && effect === 'lose-request')
+      return '--pipeline takes replies, so it needs lose-reply or hang';
+    return {
+      kind: 'trap',
+      effect,
+      nth: Number(nth),
+      match,
+      ...(ending === 'reset' && { ending }),
+      ...(pipeline && { pipeline }),
+    };
   },
 
-  format: ({ effect, nth, match }) =>
-    `trap ${effect}${nth === 1 ? '' : ` --nth ${nth}`}${match === null ? '' : ` --match ${quoteWord(match)}`}`,
+  format: ({ effect, nth, match, ending, pipeline }) =>
+    [
+      `trap ${effect}`,
+      ...(pipeline === true ? ['--pipeline'] : []),
+      ...(ending === 'reset' ? ['--ending reset'] : []),
+      ...(nth === 1 ? [] : [`--nth ${nth}`]),
+      ...(match === null ? [] : [`--match ${quoteWord(match)}`]),
+    ].join(' '),
 };
 
 export function isTrap(fault: ActiveFault): fault is ActiveTrap {

@@ -1,4 +1,5 @@
 import type { NodeId } from '../replication/node-id.ts';
+import type { TracedStatement } from './statement-kind.ts';
 
 /** A transaction of a client that has written, or one command that writes. Long texts are cut. */
 export interface Commit {
@@ -20,10 +21,10 @@ export interface Commit {
   readonly isOpaque?: true;
   /** The request waits for data, and writes only if some comes, as `BLPOP` does. */
   readonly isBlocking?: true;
-}
-
-export interface SeenCommit extends Commit {
-  readonly node: NodeId;
+  /** Only in a trace: its statements that may have written. */
+  readonly writes?: readonly TracedStatement[];
+  /** Only in a trace: the values for `$1` and so on in `statement`, as literals. */
+  readonly parameters?: readonly string[];
 }
 
 /** Traffic that passed unchanged because the proxy could not read it. It may have contained commits. */
@@ -36,7 +37,7 @@ export interface UnreadTraffic {
 /** The commits of users' programs while the proxy listed them. */
 export interface CommitList {
   /** Those that succeeded, in the order of the servers' answers, also if a trap took the answer. */
-  readonly commits: readonly SeenCommit[];
+  readonly commits: readonly Commit[];
   /** The number of later commits, for which the list had no room. */
   readonly unlisted: number;
   readonly unread: readonly UnreadTraffic[];
@@ -45,10 +46,21 @@ export interface CommitList {
 export const trapEffects = ['lose-request', 'lose-reply', 'hang'] as const;
 export type TrapEffect = (typeof trapEffects)[number];
 
+/** The client gets FIN, or RST. Libraries report them as different errors, and many retry only one. */
+export const trapEndings = ['close', 'reset'] as const;
+export type TrapEnding = (typeof trapEndings)[number];
+
+export interface TrapManner {
+  /** The default is `close`. */
+  readonly ending?: TrapEnding;
+  /** With `lose-reply` or `hang`: the whole pipeline of the commit runs, and the client gets none of its replies. */
+  readonly pipeline?: boolean;
+}
+
 export interface TrapView {
   /** The number of matching commits that the trap has let pass. */
   readonly passed: number;
   /** Null while the trap is armed. If the trap has a pattern, `statement` is one that matches. */
-  readonly fired: Pick<SeenCommit, 'statement' | 'tables' | 'node'> | null;
+  readonly fired: (Pick<Commit, 'statement' | 'tables'> & { readonly node: NodeId }) | null;
   readonly unread: readonly UnreadTraffic[];
 }

@@ -1,11 +1,12 @@
-import type { Commit, SeenCommit, TrapEffect, TrapView } from '../model/commit.ts';
+import type { Commit, TrapEffect, TrapEnding, TrapManner, TrapView } from '../model/commit.ts';
 import { matchCommit } from '../model/statement-pattern.ts';
+import type { TraceStep } from '../model/trace.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { PendingCommit } from './conversation.ts';
 import { UnreadTally } from './unread-tally.ts';
 import type { ReadCheck } from './reads/read-check.ts';
 
-export interface TrapRule {
+export interface TrapRule extends TrapManner {
   /** The id of the fault. */
   readonly id: string;
   readonly effect: TrapEffect;
@@ -21,15 +22,19 @@ export type CommitNotice =
 
 export interface CommitListener {
   readonly unread: UnreadTally;
-  /** The commit has succeeded, and its client does not have the answer yet. */
-  noteCommit?(commit: SeenCommit): void;
+  /** The bytes of the step have not passed yet. */
+  noteStep?(step: TraceStep, connection: WatchedConnection): void;
 }
 
 /** A connection of a client, as traps act on it. */
 export interface WatchedConnection {
   readonly node: NodeId;
   hang(): void;
-  breakOff(): void;
+  breakOff(ending?: TrapEnding): void;
+  /** Lets the current pipeline run without a reply, and then calls `finish`. */
+  mutePipeline(finish: () => void): void;
+  /** The server gets no request and the client no break, until the caller calls the result. */
+  hold(): () => void;
 }
 
 interface TrapAction {
@@ -75,6 +80,19 @@ export class CommitWatch {
     return this.#armed.size > 0 || this.#listeners.size > 0;
   }
 
+  get isTraced(): boolean {
+    return this.#listeners.size > 0 && [...this.#listeners].some((one) => 'noteStep' in one);
+  }
+
+  /** A trap would take the whole pipeline of one of the next commits. */
+  get wantsPipeline(): boolean {
+    return this.#armed.size > 0 && [...this.#armed].some(({ pipeline }) => pipeline === true);
+  }
+
+  trace(step: TraceStep, connection: WatchedConnection): void {
+    for (const listener of this.#listeners) listener.noteStep?.(step, connection);
+  }
+
   add(listener: CommitListener): void {
     this.#listeners.add(listener);
   }
@@ -89,7 +107,7 @@ export class CommitWatch {
       if (rules.some(({ id }) => id === trap.id)) continue;
       this.#traps.delete(trap.id);
       this.#armed.delete(trap);
-      trap.hung?.breakOff();
+      trap.hung?.breakOff(trap.ending);
     }
     for (const rule of rules) {
       if (this.#traps.has(rule.id)) continue;
@@ -167,23 +185,25 @@ export class CommitWatch {
 
   /** If several traps are due, the oldest fires, and the others wait for the next commit. */
   #succeed(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
-    for (const listener of this.#listeners) listener.noteCommit?.({ ...commit, node: connection.node });
+    this.trace({ type: 'commit', commit }, connection);
     const due = matches.find(
       ({ trap }) => this.#armed.has(trap) && trap.takes === 'reply' && trap.passed + 1 >= trap.nth,
     );
     if (due !== undefined) this.#fire(due, connection, commit);
     // A trap on a request can fire while earlier commits are in flight. They still count as passed.
     for (const { trap } of matches) if (trap.fired === null || trap.takes === 'request') trap.passed += 1;
-    return due === undefined;
+    return due === undefined || due.trap.pipeline === true;
   }
 
-  #fire({ trap, statement }: Match, connection: WatchedConnection, { tables }: Commit): void {
+  #fire({ trap, statement }: Match, connection: WatchedConnection, commit: Commit): void {
     const { id, effect } = trap;
-    trap.fired = { statement, tables, node: connection.node };
+    trap.fired = { statement, tables: commit.tables, node: connection.node };
     this.#armed.delete(trap);
     this.#notify({ name: 'trap-fired', id, effect, ...trap.fired });
-    if (!trap.hangs) return connection.breakOff();
-    trap.hung = connection;
-    connection.hang();
+    this.trace({ type: 'trap', commit }, connection);
+    if (trap.hangs) trap.hung = connection;
+    const finish = (): void => (trap.hangs ? connection.hang() : connection.breakOff(trap.ending));
+    if (trap.pipeline === true) connection.mutePipeline(finish);
+    else finish();
   }
 }

@@ -1,4 +1,5 @@
 import type { Commit } from '../model/commit.ts';
+import type { TraceStep } from '../model/trace.ts';
 import type { ReadWatch } from './reads/read.ts';
 
 /** The protocols in which the proxy can find commits. */
@@ -17,6 +18,8 @@ export interface Conversation {
   readonly backlogBytes: number;
   /** It has more to send to the server, so the client's FIN has to wait. */
   readonly isBusy: boolean;
+  /** The client has begun commands that libraries send without a wait, as from MULTI to EXEC. */
+  readonly isInBatch?: boolean;
 }
 
 /** A host never calls its conversation from inside one of these functions. */
@@ -30,6 +33,8 @@ export interface ConversationHost {
   readonly wantsCommits: boolean;
   /** Present while the check for stale reads is on. `wantsCommits` is true then. */
   readonly reads?: ReadWatch | undefined;
+  /** Present during a trace; `wantsCommits` is true then. It takes the steps `sent`, `schema` and `rollback`. */
+  readonly trace?: ((step: TraceStep) => void) | undefined;
   /**
    * Call this just before the request that commits goes to the server, when the client has the answers to all earlier
    * commits. Send nothing behind that request until it is settled. Null: a trap takes the request, and the conversation is over.

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CommitLister } from '../../src/cluster/proxy/commit-lister.ts';
+import { Tracer } from '../../src/cluster/proxy/tracer.ts';
 import { maxControlLineBytes } from '../../src/cluster/control/message.ts';
 import { trapEffects } from '../../src/model/commit.ts';
 import { CommitWatch, type CommitNotice, type TrapRule } from '../../src/wire/commit-watch.ts';
@@ -15,7 +15,7 @@ function watchWith(...rules: readonly Partial<TrapRule>[]) {
   arm(...rules);
   const begin = (statement: string, ...more: readonly string[]) =>
     watch.begin(
-      { node: 'n1', hang() {}, breakOff() {} },
+      { node: 'n1', hang() {}, breakOff() {}, mutePipeline() {}, hold: () => () => {} },
       { statement, pattern: statement, statements: [statement, ...more], tables: [] },
     );
   return { watch, notices, arm, begin };
@@ -69,15 +69,15 @@ test('a commit in flight meets neither a trap that has ended nor a later one', (
   expect(pending.succeed()).toBe(true);
 });
 
-test('the list has the first commits that fit into an answer of the supervisor, and counts the others', () => {
+test('a trace comes in pages that fit into an answer of the supervisor, and counts the commits beyond its limit', async () => {
   const { watch, begin } = watchWith();
-  const lister = new CommitLister(watch);
-  lister.start();
-  for (let i = 0; i < 1000; i += 1) begin('é"'.repeat(500))!.succeed();
+  const tracer = new Tracer(watch);
+  for (let i = 0; i < 100; i += 1) begin('é"'.repeat(50_000))!.succeed();
   begin('short')!.succeed();
-  const list = lister.stop();
-  expect(Buffer.byteLength(JSON.stringify(list))).toBeLessThan(maxControlLineBytes);
-  expect(list.commits.length + list.unlisted).toBe(1001);
-  expect(list.commits.at(-1)!.statement).not.toBe('short');
+  tracer.stop();
+  const pages = [await tracer.next()];
+  while (pages.at(-1)!.end === undefined) pages.push(await tracer.next());
+  for (const page of pages) expect(Buffer.byteLength(JSON.stringify(page))).toBeLessThan(maxControlLineBytes);
+  expect([pages.flatMap(({ steps }) => steps).length, pages.at(-1)!.end!.unlisted]).toEqual([55, 46]);
   expect(watch.wantsCommits).toBe(false);
 });

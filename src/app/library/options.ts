@@ -1,3 +1,4 @@
+import type { TrapManner } from '../../model/commit.ts';
 import type { HitView } from '../../model/snapshot.ts';
 import type { ListSettings, Settings } from './command-line.ts';
 import type { TrapHit } from '../../model/trap-outcomes.ts';
@@ -96,7 +97,7 @@ export interface Fault {
   heal(): Promise<HitView | null>;
 }
 
-export interface TrapOptions extends FaultOptions {
+export interface TrapOptions extends FaultOptions, TrapManner {
   /** Fire at this one of the matching commits. The default is 1. */
   readonly nth?: number;
   /** A part of a statement, in which `*` stands for any text, or on PostgreSQL the name of a table. */

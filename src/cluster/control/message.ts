@@ -6,7 +6,8 @@ import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
-import type { CommitList, TrapView } from '../../model/commit.ts';
+import type { TrapView } from '../../model/commit.ts';
+import type { TracePage } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 
 /**
@@ -285,10 +286,9 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
-  /** Begins an empty list of the commits of users' programs. */
-  'commits-start': { params: Record<string, never>; result: Record<string, never>; item: never };
-  /** Ends the list. It is empty if none was begun. */
-  'commits-stop': { params: Record<string, never>; result: CommitList; item: never };
+  /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */
+  trace: { params: { readonly isOn: boolean }; result: Record<string, never>; item: never };
+  'trace-next': { params: Record<string, never>; result: TracePage; item: never };
   /** Begins the check for stale reads. Statements that match a pattern of `allow` may be stale. */
   'reads-start': {
     params: { readonly allow: readonly string[] };

@@ -137,7 +137,7 @@ export class ProxyConnection implements Guest {
     this.#dialled = dialled;
     // The tap listens first, so that its last bytes come before a reset.
     const tap = this.#link.tap(dialled, this.#service);
-    tap?.on('broken', () => this.#linger());
+    tap?.on('broken', (ending) => (ending === 'close' ? this.#linger() : this.#back.passReset()));
     this.#watch(dialled, this.#back, this.#forward, tap);
     this.#back.readFrom(tap ?? dialled);
     this.#forward.writeTo(tap ?? dialled, () => (tap === null ? resetSocket(dialled) : tap.passReset()));

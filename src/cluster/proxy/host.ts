@@ -3,7 +3,7 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { CommitList } from '../../model/commit.ts';
+import type { TracePage } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type {
   EntranceRoute,
@@ -65,9 +65,8 @@ export interface Proxy {
   /** Closes all links from and to a node that was removed, and frees their ports. */
   closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
-  /** Begins an empty list of the commits of users' programs. */
-  startCommits(): Promise<void>;
-  stopCommits(): Promise<CommitList>;
+  switchTrace(isOn: boolean): Promise<void>;
+  readTrace(): Promise<TracePage>;
   readonly reads: ProxyReads;
   /** A notice comes before the answer to any request that shows its effect. */
   onNotice(listener: (notice: CommitNotice) => void): void;
@@ -133,8 +132,8 @@ export async function startProxy({
     discard: (node) => ask('discard', node),
     closeLinks: async (node) => void (await ask('closeLinks', node)),
     counters: () => ask('counters', null),
-    startCommits: async () => void (await ask('startCommits', null)),
-    stopCommits: () => ask('stopCommits', null),
+    switchTrace: async (isOn) => void (await ask('switchTrace', isOn)),
+    readTrace: () => ask('readTrace', null),
     reads: createProxyReads(worker, ask),
     onNotice(listener) {
       worker.on('message', (message: FromProxy) => message.type === 'notice' && listener(message.notice));

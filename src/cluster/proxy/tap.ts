@@ -1,9 +1,11 @@
 import type { Socket } from 'node:net';
-import type { Commit } from '../../model/commit.ts';
+import type { Commit, TrapEnding } from '../../model/commit.ts';
+import type { TraceStep } from '../../model/trace.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
 import type { StartConversation } from './protocols.ts';
+import { ReplyGate } from './reply-gate.ts';
 import type { Room } from './room.ts';
 import { isBlocked, resetSocket, type PipeSink, type PipeSource } from './socket.ts';
 import type { ReadWatch } from '../../wire/reads/read.ts';
@@ -22,7 +24,7 @@ interface TapListeners {
   end(): void;
   drain(): void;
   /** The tap ends the client's stream itself. */
-  broken(): void;
+  broken(ending: TrapEnding): void;
 }
 
 const readerFailed = 'the reader of the protocol has failed, which is a bug in replab';
@@ -55,6 +57,13 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   #excessBytes: number | null = null;
   /** Only a conversation that was asked for commits holds bytes back or adds its own. */
   #mayHaveChangedBytes = false;
+  #ending: TrapEnding = 'close';
+  #holds = 0;
+  readonly #gate = new ReplyGate({
+    isWorking: () => this.#isBusy || this.#pending.size > 0,
+    isInBatch: () => this.#conversation?.isInBatch === true,
+    pass: (bytes) => this.#passToClient(bytes),
+  });
 
   constructor(server: Socket, link: TapLink) {
     this.#server = server;
@@ -87,6 +96,11 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     return this.#conversation?.backlogBytes ?? 0;
   }
 
+  /** The server has not got all requests yet. */
+  get #isBusy(): boolean {
+    return this.#holds > 0 || this.#conversation?.isBusy === true;
+  }
+
   get writableNeedDrain(): boolean {
     return !this.isCutOff && (isBlocked(this.#server) || this.#isBacklogFull);
   }
@@ -108,6 +122,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   write(chunk: Buffer): void {
     if (this.#unreadReason !== null) this.noteUnread(this.#unreadReason);
     this.#feed('fromClient', chunk, this.#toServer);
+    this.#gate.noteRequest();
   }
 
   end(): void {
@@ -117,7 +132,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   /** The client has reset. Without a tap, the server would already have the requests that wait here, so it still gets them. */
   passReset(): void {
-    if (this.#conversation?.isBusy === true) this.end();
+    if (this.#isBusy) this.end();
     else resetSocket(this.#server);
   }
 
@@ -140,7 +155,12 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   }
 
   get wantsCommits(): boolean {
-    return this.#link.commits.wantsCommits && !this.#isFlooded;
+    return (this.#link.commits.wantsCommits || this.#gate.isShut) && !this.#isFlooded;
+  }
+
+  get trace(): ((step: TraceStep) => void) | undefined {
+    const { commits } = this.#link;
+    return commits.isTraced ? (step) => commits.trace(step, this) : undefined;
   }
 
   get reads(): ReadWatch | undefined {
@@ -160,7 +180,11 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     if (pending === null) return null;
     this.#pending.add(pending);
     return {
-      succeed: () => this.#pending.delete(pending) && pending.succeed(),
+      succeed: () => {
+        const passes = this.#pending.delete(pending) && pending.succeed();
+        this.#gate.noteCommit();
+        return passes;
+      },
       fail: () => void (this.#pending.delete(pending) && pending.fail()),
     };
   }
@@ -181,14 +205,30 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   /** The session at the server stays, with its locks, as when a network loses all packets. */
   hang(): void {
-    this.#state = 'hung';
+    if (!this.isCutOff) this.#state = 'hung';
     this.#dropConversation();
   }
 
-  breakOff(): void {
+  breakOff(ending: TrapEnding = 'close'): void {
     if (this.#state === 'broken') return;
     this.#state = 'breaking';
+    this.#ending = ending;
     this.#dropConversation();
+  }
+
+  mutePipeline(finish: () => void): void {
+    this.#gate.shut(this.#backlogBytes > 0, (pipeline) => {
+      if (pipeline !== null) this.trace?.({ type: 'pipeline', ...pipeline });
+      finish();
+    });
+  }
+
+  hold(): () => void {
+    this.#holds += 1;
+    return () => {
+      this.#holds -= 1;
+      this.#flushSoon();
+    };
   }
 
   #feed(side: 'fromClient' | 'fromServer', chunk: Buffer, onward: Uint8Array[]): void {
@@ -215,6 +255,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     }
     this.#dropConversation();
     this.#flush();
+    this.#gate.open();
   }
 
   /** Bytes may be stuck in the conversation. The connection then has to end, or the client could get a wrong answer. */
@@ -246,11 +287,13 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     const server = this.#server;
     this.#willFlush = false;
     if (!server.writable) this.#toServer.length = 0;
-    if (this.#toServer.length > 0) server.write(takeJoined(this.#toServer));
-    if (this.#toClient.length > 0) this.#passToClient(takeJoined(this.#toClient));
+    if (this.#toServer.length > 0 && this.#holds === 0) server.write(takeJoined(this.#toServer));
+    if (this.#toClient.length > 0)
+      this.#gate.take(takeJoined(this.#toClient), this.#link.commits.wantsPipeline);
     if (this.#excessBytes !== null) this.#pauseOrResume();
-    if (this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded)) this.#break();
-    else if (this.#hasClientEnded && server.writable && this.#conversation?.isBusy !== true) server.end();
+    const isDue = this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded);
+    if (isDue && this.#holds === 0) this.#break();
+    else if (this.#hasClientEnded && server.writable && !this.#isBusy) server.end();
     const owedDrain = this.#owesDrain;
     this.#owesDrain = this.writableNeedDrain;
     if (owedDrain && !this.#owesDrain) queueMicrotask(() => this.#listeners.drain?.());
@@ -272,12 +315,12 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     else this.#server.pause();
   }
 
-  /** The client gets FIN, because RST would drop the answers to its earlier requests. */
   #break(): void {
     this.#state = 'broken';
+    this.#gate.open();
     resetSocket(this.#server);
-    this.#listeners.broken?.();
-    this.#listeners.end?.();
+    this.#listeners.broken?.(this.#ending);
+    if (this.#ending === 'close') this.#listeners.end?.();
   }
 }
 

@@ -1,11 +1,11 @@
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
 import { CommitWatch } from '../../wire/commit-watch.ts';
-import { CommitLister } from './commit-lister.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { messageOf } from '../../lib/text.ts';
 import { ReadChecker } from './read-checker.ts';
+import { Tracer } from './tracer.ts';
 
 /**
  * The entry of the proxy's worker thread, which has all the links. An uncaught error ends the thread, and `host.ts`
@@ -14,7 +14,7 @@ import { ReadChecker } from './read-checker.ts';
 assert(parentPort !== null, 'the proxy runs in a worker thread');
 const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
-const lister = new CommitLister(commits);
+let tracer: Tracer | null = null;
 const reads = new ReadChecker(commits, send);
 const links = createLinks(commits);
 
@@ -47,11 +47,15 @@ const handlers: Handlers = {
     return null;
   },
   counters: links.counters,
-  startCommits() {
-    lister.start();
+  switchTrace(isOn) {
+    tracer?.stop();
+    if (isOn) tracer = new Tracer(commits);
     return null;
   },
-  stopCommits: () => lister.stop(),
+  readTrace() {
+    assert(tracer !== null, 'a trace is read only after it has begun');
+    return tracer.next();
+  },
   startReads: (allow) => reads.start(allow),
   stopReads: () => reads.stop(),
   forgetWrites: () => reads.forgetWrites(),

@@ -90,13 +90,13 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     },
     'load-stop': ({ id }) => loads.stop(id),
     drops: async () => ({ unsaved: (await cluster.operator.settleDrops?.()) ?? [] }),
-    async 'commits-start'() {
+    async trace({ isOn }) {
       await whileUp();
       requireWire(cluster.kind.engine, cluster.spec.name);
-      await cluster.proxy.startCommits();
+      await cluster.proxy.switchTrace(isOn);
       return {};
     },
-    'commits-stop': () => whileUp().then(() => cluster.proxy.stopCommits()),
+    'trace-next': () => whileUp().then(() => cluster.proxy.readTrace()),
     ...createReadCheckHandlers(cluster, whileUp),
     loads: () => Promise.resolve({ loads: loads.running() }),
     down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),

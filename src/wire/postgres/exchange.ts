@@ -40,7 +40,7 @@ export class PgExchange {
     this.host = host;
     this.toServer = new PgOutbox((bytes) => host.toServer(bytes));
     this.#toClient = new PgOutbox((bytes) => host.toClient(bytes));
-    this.session = new PgSessionState(startup);
+    this.session = new PgSessionState(startup, host);
     this.replies = new PgReplies(this.session, this.#toClient);
   }
 

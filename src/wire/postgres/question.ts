@@ -56,6 +56,7 @@ export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | '
   }
   const isOpaque = (status === 'I' && transaction.hasProcedure) || (id !== null && seesLocks !== 't');
   if (tables.length === 0 && !isOpaque) return null;
+  transaction.isCounted = true;
   return {
     ...transaction.describe(tables),
     tables,

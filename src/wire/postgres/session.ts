@@ -1,3 +1,5 @@
+import { traceSql } from '../../model/statement-kind.ts';
+import type { ConversationHost } from '../conversation.ts';
 import { decodePgText, pgHeaderBytes, readPgName, slicePgText } from './messages.ts';
 import { PgNames } from './names.ts';
 import { PgRequest, PgRequests, type PgView } from './requests.ts';
@@ -35,8 +37,10 @@ export class PgSessionState {
   lexing: PgLexing = { encoding: 'UTF8', hasEscapes: false };
   /** Null until a statement has run in it. */
   transaction: PgTransaction | null = null;
+  readonly #host: Pick<ConversationHost, 'trace'>;
 
-  constructor(startup: ReadonlyMap<string, string>) {
+  constructor(startup: ReadonlyMap<string, string>, host: Pick<ConversationHost, 'trace'>) {
+    this.#host = host;
     this.startup = startup;
     // The login ends with ReadyForQuery, as a Sync does.
     this.requests.add(new PgRequest('S', 'whole'));
@@ -61,6 +65,7 @@ export class PgSessionState {
     if (view !== 'hidden' && view !== 'commit') {
       if (type === 'Q') request.sql = sql ?? new PgSql(message, pgHeaderBytes, this.lexing);
       else if (type !== 'S' && type !== 'D') this.#followNames(request, message);
+      if (type === 'Q' || type === 'E') this.#traceRequest(request);
     }
     if ('PBDESQCFcf'.includes(type)) this.requests.add(request);
     return request;
@@ -92,6 +97,31 @@ export class PgSessionState {
     return true;
   }
 
+  #traceRequest({ type, sql, index }: PgRequest): void {
+    const { trace } = this.#host;
+    if (trace === undefined || sql === null) return;
+    for (const { words, wording } of type === 'Q' ? sql.statements : sql.statements.slice(index, index + 1)) {
+      const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
+      trace({ type: 'sent', statement: traceSql((prepared ?? wording).pattern) });
+    }
+  }
+
+  /** A trace also has the transactions that no trap counts. */
+  #endTransaction(outcome: 'commit' | 'rollback'): void {
+    const { transaction, database } = this;
+    this.transaction = null;
+    if (transaction === null || transaction.isCounted || this.#host.trace === undefined) return;
+    const commit = { ...transaction.describe([]), tables: [], database };
+    const main = commit.writes?.find(({ kind, pattern }) =>
+      outcome === 'commit' ? kind === 'schema' || /^drop /i.test(pattern) : kind !== 'call',
+    );
+    if (main !== undefined)
+      this.#host.trace({
+        type: outcome === 'commit' ? 'schema' : 'rollback',
+        commit: { ...commit, statement: main.pattern, pattern: main.pattern },
+      });
+  }
+
   #followNames(request: PgRequest, message: Uint8Array): void {
     const name = readPgName(message);
     if (request.type === 'P') {
@@ -113,10 +143,11 @@ export class PgSessionState {
   }
 
   #noteReady(status: string): void {
+    const outcome = this.status === 'E' ? 'rollback' : 'commit';
     this.requests.skipsAfter = null;
     this.status = status === 'T' || status === 'E' ? status : 'I';
     if (this.status !== 'I') return;
-    this.transaction = null;
+    this.#endTransaction(outcome);
     this.portals.clear();
   }
 
@@ -139,10 +170,13 @@ export class PgSessionState {
       // The end of a long text is unknown, and a needless question is better than a missed commit.
       const goesOn = statement === undefined ? tag === 'ROLLBACK' : statement.kind === 'savepoint';
       this.status = goesOn || statement?.chains ? 'T' : 'I';
-      if (!goesOn) this.transaction = null;
+      if (!goesOn) this.#endTransaction(tag === 'ROLLBACK' ? 'rollback' : 'commit');
     } else if (tag !== 'COMMIT PREPARED') {
       if (/^(?:PREPARE|DEALLOCATE|DISCARD ALL)/.test(tag)) this.#followSqlNames(tag, sql, index);
-      this.transaction ??= new PgTransaction((word) => this.#findPrepared(word));
+      this.transaction ??= new PgTransaction(
+        (word) => this.#findPrepared(word),
+        this.#host.trace === undefined ? null : this.lexing.encoding,
+      );
       this.transaction.add({ sql, index, bind, tag });
     }
   }

@@ -1,5 +1,7 @@
 import type { Commit } from '../../model/commit.ts';
+import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
+import { readPgParameters } from './parameters.ts';
 import type { PgSql, PgStatement } from './statements.ts';
 import type { PgWording } from './wording.ts';
 
@@ -20,8 +22,6 @@ const evidence = { none: 0, data: 1, call: 2, text: 3, tag: 4 };
 const writingTag = /^(?:(?:INSERT \d+|UPDATE|DELETE|MERGE) [1-9]|TRUNCATE)/;
 const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
-const harmlessCall =
-  /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
 
 const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
 const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
@@ -40,22 +40,31 @@ function weigh({ pattern }: PgWording, tag: string): number {
   if (writingText.test(pattern))
     return /^(?:INSERT|UPDATE|DELETE|MERGE)/.test(tag) ? evidence.call : evidence.text;
   const calls = pattern.match(/(?<![\w\x80-\uFFFF])[\w\x80-\uFFFF]+(?="? ?\()/g) ?? [];
-  return calls.every((name) => harmlessCall.test(name)) ? evidence.data : evidence.call;
+  return calls.every((name) => harmlessSqlCall.test(name)) ? evidence.data : evidence.call;
 }
 
 /** The statements of the current transaction of a session. */
 export class PgTransaction {
   hasTruncated = false;
+  /** The server has said that it is a commit for traps. */
+  isCounted = false;
   readonly #findPrepared: (word: string) => PgWording | undefined;
+  readonly #tracedIn: string | null;
   #deferred: PgRun[] = [];
   #deferredBytes = 0;
-  readonly #entries: { readonly wording: PgWording; weight: number }[] = [];
+  readonly #entries: {
+    readonly wording: PgWording;
+    weight: number;
+    readonly parameters: readonly string[];
+  }[] = [];
   /** The keys of runs whose repeats would change nothing. */
   readonly #known = new Set<string>();
   #weight = evidence.none;
   #hasProcedure = false;
 
-  constructor(findPrepared: (word: string) => PgWording | undefined) {
+  /** `tracedIn`: the encoding of the session, if a trace is on. */
+  constructor(findPrepared: (word: string) => PgWording | undefined, tracedIn: string | null) {
+    this.#tracedIn = tracedIn;
     this.#findPrepared = findPrepared;
   }
 
@@ -82,7 +91,9 @@ export class PgTransaction {
     return this.#hasProcedure;
   }
 
-  describe(tables: readonly string[]): Pick<Commit, 'statement' | 'pattern' | 'statements'> {
+  describe(
+    tables: readonly string[],
+  ): Pick<Commit, 'statement' | 'pattern' | 'statements' | 'writes' | 'parameters'> {
     this.readTexts();
     // A write that names none of the tables may have gone to a temporary one, or back to a savepoint.
     const names = tables.map((table) => table.slice(table.indexOf('.') + 1).toLowerCase());
@@ -90,8 +101,16 @@ export class PgTransaction {
       const words = new Set(wording.pattern.toLowerCase().split(/[\s".,(]/));
       return weight >= evidence.text && names.some((name) => words.has(name)) ? evidence.tag + 1 : weight;
     });
-    const { text, pattern } = this.#entries[scores.indexOf(Math.max(...scores))]?.wording ?? unknown;
-    return { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
+    const main = this.#entries[scores.indexOf(Math.max(...scores))];
+    const { text, pattern } = main?.wording ?? unknown;
+    const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
+    if (this.#tracedIn === null) return texts;
+    const patterns = new Set(this.#entries.map(({ wording }) => wording.pattern));
+    return {
+      ...texts,
+      writes: Array.from(patterns, traceSql).filter(mayChangeData),
+      parameters: main?.parameters ?? [],
+    };
   }
 
   /** Most transactions end without a need for their texts, so this waits as long as it can. */
@@ -108,7 +127,7 @@ export class PgTransaction {
         const { words, wording, kind } = statement;
         const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
         if (prepared !== undefined) this.#list(prepared, weigh(prepared, tag));
-        this.#list(wording, prepared === undefined ? weigh(wording, tag) : evidence.data);
+        this.#list(wording, prepared === undefined ? weigh(wording, tag) : evidence.data, run.bind);
         this.#hasProcedure ||= kind === 'procedure';
         // The values decide what a DO does and where a long text is cut, and the name in an EXECUTE can get a new meaning.
         const isPlain = words[0] !== 'do' && words[0] !== 'execute' && !wording.text.endsWith('…');
@@ -127,12 +146,19 @@ export class PgTransaction {
     return `${writingTag.test(tag)} ${keepsValues ? text : text.replace(nameOrValue, '$1$2\0')}`;
   }
 
-  #list(wording: PgWording, weight: number): void {
+  /** A wording hides the passwords in a text, so those in parameters must not appear either. */
+  #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {
+    return bind === null || this.#tracedIn === null || /password/i.test(pattern)
+      ? []
+      : readPgParameters(bind, this.#tracedIn);
+  }
+
+  #list(wording: PgWording, weight: number, bind: Uint8Array | null = null): void {
     const key = this.#entries.length < limits.texts ? 'text' : 'pattern';
     const same = this.#entries.find((entry) => entry.wording[key] === wording[key]);
     if (same !== undefined) same.weight = Math.max(same.weight, weight);
     else if (this.#entries.length < limits.entries || weight > this.#weight)
-      this.#entries.push({ wording, weight });
+      this.#entries.push({ wording, weight, parameters: this.#readParameters(wording, bind) });
     this.#weight = Math.max(this.#weight, weight);
   }
 }

@@ -38,7 +38,7 @@ export class RespConversation implements Conversation {
 
   constructor(host: ConversationHost, scripts: ScriptNames) {
     this.#host = host;
-    this.#session = new RespSession(scripts);
+    this.#session = new RespSession(scripts, host);
     this.#judge = new RequestJudge(host, this.#request, this.#session, scripts);
   }
 
@@ -49,6 +49,10 @@ export class RespConversation implements Conversation {
   /** A blocked server must see the FIN, or it would pop an item for a client that has gone. */
   get isBusy(): boolean {
     return !this.#isOver && this.#waitsAt !== null && !this.#session.isBlocked;
+  }
+
+  get isInBatch(): boolean {
+    return this.#session.transaction !== null;
   }
 
   fromClient(bytes: Uint8Array): void {

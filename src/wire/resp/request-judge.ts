@@ -6,9 +6,13 @@ import type { ReplyScanner } from './reply-scanner.ts';
 import type { RequestScanner } from './request-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
 import type { RespSession } from './session.ts';
-import type { WriteCommand } from './statement.ts';
+import { describeWrite, type WriteCommand } from './statement.ts';
+import { findCommandKeys, traceCommand } from './trace-command.ts';
 
 const mostLearnedNames = 1000;
+/** A trace leaves these out: they read no key, and some carry a password. */
+const withoutData =
+  /^(?:ACL|AUTH|CLUSTER|COMMAND|CONFIG|ECHO|HELLO|INFO|PING|QUIT|ROLE|TIME|UNWATCH|RL\.(?:LAST|SESSION|SHARD|WHO))$/;
 
 /** `wait`: ask again after the next reply. `trapped`: a trap has taken the command. `leave`: see `stepAside`. */
 export type RequestVerdict = 'pass' | 'wait' | 'trapped' | { readonly leave: string | null };
@@ -62,12 +66,28 @@ export class RequestJudge {
     const { name, readArgs } = this.#request;
     const kind = refineKind(name, this.#findKind() ?? 'script', readArgs);
     this.#isAfterPrefix = name === 'CLIENT' && /^CACHING$/i.test(this.#request.word(1));
-    if (kind === 'read') return this.#passPlain();
+    if (kind === 'read') {
+      if (!withoutData.test(name))
+        this.#host.trace?.({
+          type: 'sent',
+          statement: { pattern: name, kind, ...findCommandKeys(this.#readWrite(kind)) },
+        });
+      return this.#passPlain();
+    }
     if (kind === 'endless-read') {
       this.#session.expect({ type: kind });
       return 'pass';
     }
-    return kind === 'session' ? this.#judgeSessionCommand() : this.#judgeWrite(kind);
+    if (kind === 'session') return this.#judgeSessionCommand();
+    const verdict = this.#judgeWrite(kind);
+    if (verdict === 'pass' && this.#host.trace !== undefined) {
+      const write = this.#readWrite(kind);
+      this.#host.trace({
+        type: 'sent',
+        statement: traceCommand(write, describeWrite(write, this.#scripts).pattern),
+      });
+    }
+    return verdict;
   }
 
   #findKind(): CommandKind | undefined {

@@ -1,10 +1,11 @@
 import { Fifo } from '../../lib/fifo.ts';
 import type { Commit } from '../../model/commit.ts';
-import type { PendingCommit } from '../conversation.ts';
+import type { ConversationHost, PendingCommit } from '../conversation.ts';
 import type { ReplyScanner } from './reply-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
 import { describeWrite, type WriteCommand } from './statement.ts';
 import { RespSubscriptions } from './subscriptions.ts';
+import { traceCommand } from './trace-command.ts';
 
 const mostStatements = 100;
 
@@ -33,6 +34,7 @@ export class RespSession {
   /** The transaction to which the client's next command belongs. */
   transaction: MultiBlock | null = null;
   readonly #scripts: ScriptNames;
+  readonly #host: Pick<ConversationHost, 'trace'>;
   readonly #awaited = new Fifo<AwaitedReply>();
   #last: AwaitedReply | undefined;
   #blocking = 0;
@@ -40,7 +42,8 @@ export class RespSession {
   #subscriptions = new RespSubscriptions();
   #isMonitor = false;
 
-  constructor(scripts: ScriptNames) {
+  constructor(scripts: ScriptNames, host: Pick<ConversationHost, 'trace'>) {
+    this.#host = host;
     this.#scripts = scripts;
   }
 
@@ -95,6 +98,7 @@ export class RespSession {
       ...texts[0]!,
       statements: [...new Set(texts.map(({ statement }) => statement))],
       tables: [],
+      ...(this.#host.trace && { writes: writes.map((write, at) => traceCommand(write, texts[at]!.pattern)) }),
       ...(this.#database !== '0' && { database: this.#database }),
       ...(writes.every(({ isOpaque }) => isOpaque) && { isOpaque: true }),
       ...(writes[0]!.isBlocking && { isBlocking: true }),

@@ -120,6 +120,21 @@ test.each([
   await forgotten();
 });
 
+test.each([
+  ['close', undefined],
+  ['reset', 'ECONNRESET'],
+])('with --pipeline, all commits run and no answer comes before the %s', async (ending, code) => {
+  const { client, server } = await startTapped(`trap lose-reply --pipeline --ending ${ending} --nth 3`);
+  let error: NodeJS.ErrnoException | undefined;
+  client.socket.on('error', (thrown) => (error = thrown));
+  answerAll(server);
+  client.socket.write('A');
+  await gets(client, 'a');
+  client.socket.write('BCDE');
+  await until('the break', () => client.ended || client.closed);
+  expect([textOf(client), textOf(server), error?.code]).toEqual(['a', 'ABCDE', code]);
+});
+
 test('a cut holds the break too, and a client that ignores the break is closed', async () => {
   const trap = 'trap lose-reply --nth 2';
   const { client, server, faults, forgotten } = await startTapped(trap, 'cut n1:client');

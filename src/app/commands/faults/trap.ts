@@ -1,11 +1,12 @@
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { parseFault } from '../../../faults/faults.ts';
+import { formatFault, parseFault } from '../../../faults/faults.ts';
 import { maxTrapNth } from '../../../faults/trap.ts';
 import { advise } from '../../../lib/advice.ts';
-import { trapEffects } from '../../../model/commit.ts';
+import { trapEffects, trapEndings } from '../../../model/commit.ts';
+import type { FaultView } from '../../../model/snapshot.ts';
 import { trapEffectSummaries } from '../../../model/trap-words.ts';
 import { defineCommand } from '../command.ts';
-import { integerOr, requiredChoice, text } from '../params.ts';
+import { choice, flag, integerOr, requiredChoice, text } from '../params.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { forOption, injectFault } from './fault-command.ts';
 
@@ -22,6 +23,15 @@ export const trapCommand = defineCommand({
   options: {
     nth: integerOr('fire at the Nth commit from now', 1, maxTrapNth, 1),
     match: text('PATTERN', 'count only commits with such a statement or table'),
+    ending: {
+      ...choice(
+        'close|reset',
+        'end the connection with a close (FIN), or with a reset (ECONNRESET)',
+        trapEndings,
+      ),
+      fallback: 'close',
+    },
+    pipeline: flag("let the commit's whole pipeline run, and take all its replies"),
     ...forOption,
   },
   look: () => ['faults'],
@@ -29,9 +39,15 @@ export const trapCommand = defineCommand({
     { run: 'replab trap lose-reply', does: 'the next write commits, but its client gets an error' },
     { run: "replab trap lose-request --match 'insert into orders'", does: 'the next order never commits' },
     { run: 'replab trap hang --nth 3', does: 'the third write commits, and its client waits for ever' },
+    {
+      run: 'replab trap lose-reply --pipeline --ending reset',
+      does: 'the next pipeline runs, and its client sees only a reset',
+    },
   ],
-  run(context, { args: { effect }, options: { nth, match, for: forMs } }) {
+  run(context, { args: { effect }, options: { nth, match, ending, pipeline, for: forMs } }) {
     const words = [effect, '--nth', String(nth), ...(match === null ? [] : ['--match', match])];
+    if (ending !== null) words.push('--ending', ending);
+    if (pipeline) words.push('--pipeline');
     const fault = parseFault('trap', words, []);
     if (typeof fault === 'string') throw usageError('trap', `${fault}.`);
     const commit = match === null ? 'commit' : 'matching commit';
@@ -40,15 +56,25 @@ export const trapCommand = defineCommand({
     return withCluster(context, async (cluster) => {
       try {
         const result = await injectFault(cluster, { fault, forMs, does });
+        // A supervisor of 0.2.0 drops the options that it does not know.
+        const { id, text: armed } = result.json as typeof result.json & Pick<FaultView, 'id' | 'text'>;
+        if (armed !== formatFault(fault)) {
+          await cluster.request('heal', { ids: [id] });
+          throw refuseOlder(cluster.name, 'neither --ending nor --pipeline');
+        }
         return { ...result, next: [advise('faults', cluster.name), ...result.next!.slice(1)] };
       } catch (error) {
         // The trap has parsed here, so only a supervisor that knows no traps can find it invalid.
         if (!(error instanceof ReplabError) || error.code !== 'bad-fault') throw error;
-        throw new ReplabError('unsupported', {
-          detail: `an older replab, which has no traps, has started the cluster ${cluster.name}`,
-          advice: `Start it again: \`replab down -c ${cluster.name} --keep\`, then \`replab up -c ${cluster.name}\`.`,
-        });
+        throw refuseOlder(cluster.name, 'no traps');
       }
     });
   },
 });
+
+function refuseOlder(cluster: string, lack: string): ReplabError {
+  return new ReplabError('unsupported', {
+    detail: `an older replab, which has ${lack}, has started the cluster ${cluster}`,
+    advice: `Start it again: \`replab down -c ${cluster} --keep\`, then \`replab up -c ${cluster}\`.`,
+  });
+}

@@ -41,7 +41,7 @@ const acting: Readonly<Record<string, string>> = {
   link: 'both delay jitter latency scale bandwidth loss duplicate reorder lane class add for',
   heal: '',
   lag: 'pause for',
-  trap: 'nth match for',
+  trap: 'nth match ending pipeline for',
   skew: 'offset drift monotonic-drift for',
   limit: 'for',
   disk: 'for',

@@ -1,0 +1,74 @@
+import { Fifo } from '../../lib/fifo.ts';
+import { mayHideRows, type TracePage, type TraceStep } from '../../model/trace.ts';
+import type { CommitListener, CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
+import { UnreadTally } from '../../wire/unread-tally.ts';
+import { maxControlLineBytes } from '../control/message.ts';
+
+/** A page travels in one line of the control socket. */
+const pageBytes = maxControlLineBytes - 128 * 1024;
+/** For the commits, and again for the other steps, so that many reads push out no commit. */
+const mostBytes = 32 * 2 ** 20;
+
+interface Entry {
+  readonly step: TraceStep;
+  readonly bytes: number;
+  readonly release: (() => void) | null;
+}
+
+/**
+ * Traces all links for one reader. A connection waits at a trap, and before a statement that may hide rows, until the
+ * reader has got that step and asks for the next page. So the reader can look at the data and the output of that moment.
+ */
+export class Tracer implements CommitListener {
+  readonly unread = new UnreadTally();
+  readonly #watch: CommitWatch;
+  readonly #entries = new Fifo<Entry>();
+  readonly #bytes = { commits: 0, others: 0 };
+  #delivered: readonly Entry[] = [];
+  #waitingHolds = 0;
+  #unlisted = 0;
+  #isOver = false;
+  #wake = (): void => {};
+
+  constructor(watch: CommitWatch) {
+    this.#watch = watch;
+    watch.add(this);
+  }
+
+  noteStep(step: TraceStep, connection: WatchedConnection): void {
+    const bytes = Buffer.byteLength(JSON.stringify(step)) + 1;
+    const holds = step.type === 'trap' || (step.type === 'sent' && mayHideRows(step.statement));
+    const total = (this.#bytes[step.type === 'sent' ? 'others' : 'commits'] += bytes);
+    if (total > mostBytes || bytes > pageBytes) {
+      if (step.type === 'commit') this.#unlisted += 1;
+      return;
+    }
+    this.#entries.push({ step, bytes, release: holds ? connection.hold() : null });
+    if (!holds) return;
+    this.#waitingHolds += 1;
+    this.#wake();
+  }
+
+  /** Waits until a connection waits, or the trace is over. */
+  async next(): Promise<TracePage> {
+    for (const { release } of this.#delivered) release?.();
+    if (this.#waitingHolds === 0 && !this.#isOver)
+      await new Promise<void>((resolve) => void (this.#wake = resolve));
+    const page: Entry[] = [];
+    for (let room = pageBytes; (this.#entries.first?.bytes ?? Infinity) <= room; room -= page.at(-1)!.bytes)
+      page.push(this.#entries.shift()!);
+    this.#delivered = page.filter(({ release }) => release !== null);
+    this.#waitingHolds -= this.#delivered.length;
+    const steps = page.map(({ step }) => step);
+    if (!this.#isOver || this.#entries.size > 0) return { steps };
+    for (const { release } of this.#delivered) release!();
+    this.#delivered = [];
+    return { steps, end: { unlisted: this.#unlisted, unread: this.unread.view() } };
+  }
+
+  stop(): void {
+    this.#watch.remove(this);
+    this.#isOver = true;
+    this.#wake();
+  }
+}

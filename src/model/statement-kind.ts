@@ -1,0 +1,52 @@
+/**
+ * The effect of a statement, as far as its text tells.
+ * - `add`: it has more effect each time, as a plain INSERT or INCR.
+ * - `set`: any other write that leaves its row or key.
+ * - `erase`: it removes data.
+ * - `take`: it removes data and hands them on, as a worker does with a job.
+ * - `call`: a function or a script, which may do anything.
+ */
+export type StatementEffect = 'read' | 'add' | 'set' | 'erase' | 'take' | 'call' | 'schema' | 'other';
+
+export interface TracedStatement {
+  /** See `Commit.pattern`. */
+  readonly pattern: string;
+  readonly kind: StatementEffect;
+  /** Absent for SQL, and if the command does not name all keys that it touches. */
+  readonly keys?: readonly string[];
+}
+
+export const harmlessSqlCall =
+  /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
+
+/** The first row that fits counts. */
+const sqlKinds: readonly (readonly [RegExp, StatementEffect])[] = [
+  [/^(?:truncate|drop (?:table|schema|database|owned))\b/, 'erase'],
+  [/^create (?:\w+ )?temp(?:orary)? /, 'other'],
+  [/^(?:create|alter|drop|grant|revoke|comment|refresh)\b/, 'schema'],
+  [/^(?:call|do|execute)\b/, 'call'],
+  [/\bdelete from\b.*\b(?:skip locked|insert into|limit\b.*\breturning)\b/, 'take'],
+  [/\bdelete from\b|\bthen delete\b/, 'erase'],
+  [/\b(\w+) ?= ?\(?(?:coalesce\()?(?:\w+\.)*\1(?:, ?\S+\))? ?(?:[-+]|\|\|)/, 'add'],
+  [/\bon conflict\b|\binsert into\b.*\bnot exists\b|^(?:merge|replace|insert or)\b/, 'set'],
+  [/\binsert into\b|^copy [^(].* from /, 'add'],
+  [/(?<!for |key )\bupdate .*\bset\b/, 'set'],
+];
+
+export function traceSql(pattern: string): TracedStatement {
+  const text = pattern
+    .toLowerCase()
+    .replaceAll('"', '')
+    .replace(/^prepare .*? as /, '');
+  return { pattern, kind: sqlKinds.find(([form]) => form.test(text))?.[1] ?? classifyQuery(text) };
+}
+
+function classifyQuery(text: string): StatementEffect {
+  if (!/^(?:select|with|table|values|copy|\()/.test(text)) return 'other';
+  const [, called] = /^select (?:\* from )?(?:\w+\.)?(\w+) ?\(/.exec(text) ?? [];
+  return called === undefined || harmlessSqlCall.test(called) ? 'read' : 'call';
+}
+
+export function mayChangeData({ kind }: TracedStatement): boolean {
+  return kind !== 'read' && kind !== 'other';
+}

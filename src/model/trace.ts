@@ -1,0 +1,29 @@
+/** A trace lists what the programs of a user have sent and committed, on all connections, in the order in which the proxy saw it. */
+import type { Commit, UnreadTraffic } from './commit.ts';
+import type { TracedStatement } from './statement-kind.ts';
+
+export type TraceStep =
+  /** The statement goes to the server, and may still fail. */
+  | { readonly type: 'sent'; readonly statement: TracedStatement }
+  /**
+   * - `commit`: it has succeeded, also if a trap takes the reply.
+   * - `schema`: a transaction has changed only the schema. Traps do not count it.
+   * - `rollback`: a transaction has written, and its client has rolled it back.
+   * - `trap`: a trap has fired at this commit.
+   */
+  | { readonly type: 'commit' | 'schema' | 'rollback' | 'trap'; readonly commit: Commit }
+  /** A trap with `--pipeline` has taken more than one reply. `isFirst`: its commit was the first of the pipeline. */
+  | { readonly type: 'pipeline'; readonly isFirst: boolean };
+
+export interface TracePage {
+  readonly steps: readonly TraceStep[];
+  /** Only the last page has this. `unlisted`: the number of commits for which the trace had no room. */
+  readonly end?: { readonly unlisted: number; readonly unread: readonly UnreadTraffic[] };
+}
+
+/** After such a statement, the rows of a table may be gone, or locked until they are. */
+export function mayHideRows({ kind, keys, pattern }: TracedStatement): boolean {
+  return (
+    kind === 'erase' || (kind === 'call' && keys === undefined) || /^(?:alter table|lock) /i.test(pattern)
+  );
+}

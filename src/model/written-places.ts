@@ -1,0 +1,72 @@
+import type { Commit } from './commit.ts';
+import type { TracedStatement } from './statement-kind.ts';
+
+/** The tables or keys to which some commits have written. */
+export class WrittenPlaces {
+  /** By database. */
+  readonly #names = new Map<string, Set<string>>();
+  /** The same, in each form that a dataset may have. */
+  readonly #owners = new Set<string>();
+  #isUnknown = false;
+  #isOpaque = false;
+
+  constructor(commits: Iterable<Commit> = []) {
+    for (const commit of commits) this.add(commit);
+  }
+
+  add(commit: Commit): void {
+    const { database = '0', isOpaque = false } = commit;
+    const names = listPlaces(commit);
+    this.#isUnknown ||= names === undefined;
+    this.#isOpaque ||= isOpaque;
+    if (!this.#names.has(database)) this.#names.set(database, new Set());
+    for (const name of names ?? []) {
+      this.#names.get(database)!.add(name);
+      this.#owners.add(name).add(`${database}.${name}`).add(`(db ${database}) ${name}`);
+    }
+  }
+
+  /** Takes a name from a dataset. A script may write to keys that it does not declare. */
+  mayHave(owner: string): boolean {
+    return this.#isUnknown || this.#isOpaque || this.#owners.has(owner);
+  }
+
+  /** `names`: a part of the commit's places. */
+  overlaps(commit: Commit, names: readonly string[] | undefined = listPlaces(commit)): boolean {
+    const own = this.#names.get(commit.database ?? '0');
+    return this.#isUnknown || (names?.some((name) => own?.has(name)) ?? true);
+  }
+
+  isNamedIn({ pattern, keys }: Pick<TracedStatement, 'pattern' | 'keys'>): boolean {
+    if (this.#isUnknown) return true;
+    if (keys !== undefined) return keys.some((key) => this.#owners.has(key));
+    const words = listSqlWords(pattern);
+    return [...this.#owners].some((name) => words.has(name.split('.').at(-1)!.toLowerCase()));
+  }
+
+  /** The server names no table for a DROP, so its text has to tell. */
+  isDroppedBy(pattern: string): boolean {
+    const [, what] = /^drop (\w+)/.exec(pattern.toLowerCase()) ?? [];
+    if (what === undefined) return false;
+    if (what === 'table' || this.#isUnknown) return this.isNamedIn({ pattern });
+    const parents = [...this.#names].flatMap(([database, names]) =>
+      what === 'database' ? [database] : Array.from(names, (name) => name.split('.').at(-2) ?? 'public'),
+    );
+    const words = listSqlWords(pattern);
+    return (
+      what === 'owned' || parents.some((name) => [...listSqlWords(name)].every((word) => words.has(word)))
+    );
+  }
+}
+
+/** In lower case, and without quotes. */
+export function listSqlWords(text: string): ReadonlySet<string> {
+  return new Set(text.toLowerCase().match(/[\p{L}\d_$]+/gu));
+}
+
+function listPlaces({ tables, writes = [] }: Commit): readonly string[] | undefined {
+  if (tables.length > 0) return tables;
+  return writes.length > 0 && writes.every(({ keys }) => keys)
+    ? writes.flatMap(({ keys }) => keys!)
+    : undefined;
+}
