@@ -1,7 +1,7 @@
 import { escapeControls } from '../../lib/controls.ts';
 import { compareText } from '../../lib/text.ts';
 import type { CommitList, TrapEffect } from '../../model/commit.ts';
-import type { Dataset } from '../../model/dataset.ts';
+import type { DataChoice, Dataset } from '../../model/dataset.ts';
 import {
   alternatePlaces,
   describeDifference,
@@ -9,10 +9,10 @@ import {
   namePlace,
   type DataDifference,
 } from './differences.ts';
-import { CleanChanges, locateLack, weighCommits, type WriteDirection } from './direction.ts';
+import { CleanChanges, locateLack, locateRepeats, weighCommits, type WriteDirection } from './direction.ts';
 import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
-import { listDataItems, type DataItem } from './items.ts';
+import { cancelEqual, listDataItems, type DataItem } from './items.ts';
 import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason, type ListedData } from './masks.ts';
 import { isRetryCount, mayRetryStamp } from './recovery.ts';
 import { SecondLook } from './second-look.ts';
@@ -41,6 +41,8 @@ interface CleanData {
   readonly ends: readonly [Dataset, Dataset];
   readonly commits?: readonly CommitList[];
   readonly ignore: readonly string[];
+  /** The default is all tables and keys. */
+  readonly only?: DataChoice;
 }
 
 const mostSentences = 20;
@@ -50,6 +52,8 @@ const mostNames = 8;
 export class CleanRuns {
   /** The reasons why `equal` may hide a difference, as sentences. */
   readonly doubts: readonly string[];
+  /** The clean run changes nothing that a comparison sees. */
+  readonly isBlind: boolean;
   readonly #start: Dataset;
   readonly #ends: CleanData['ends'];
   readonly #end: ListedData;
@@ -61,11 +65,11 @@ export class CleanRuns {
   readonly #unread: Dataset['unread'];
   readonly #unreadNames: ReadonlySet<string>;
 
-  constructor({ start, ends, commits = [], ignore }: CleanData) {
+  constructor({ start, ends, commits = [], ignore, only }: CleanData) {
     this.#start = start;
     this.#ends = ends;
     this.#commits = commits;
-    this.#ignore = new IgnoreList(ignore);
+    this.#ignore = new IgnoreList(ignore, only);
     const unread = [start, ...ends].flatMap((data) => data.unread);
     this.#unread = unread;
     this.#unreadNames = new Set(unread.map(({ name }) => name));
@@ -76,15 +80,14 @@ export class CleanRuns {
     this.#secondLook = new SecondLook(before, listed, this.#masks, this.#ignore);
     const changes = this.#masks.subtract([before.items, this.#end.items]);
     this.#changes = new CleanChanges(changes);
-    const doubts = [
+    this.doubts = [
       ...this.#describeUnread(unread),
       ...Array.from(this.#masks.unsteady, (family) => {
         const name = escapeControls(family.replaceAll(/<\w+>/g, '*'));
         return `The size of ${name} differs between the clean runs, so replab cannot compare it. --ignore '${name}' accepts that.`;
       }),
     ];
-    const isBlind = doubts.length === 0 && changes.flat().length === 0;
-    this.doubts = isBlind ? ['The clean run leaves no change in the data that replab compares.'] : doubts;
+    this.isBlind = this.doubts.length === 0 && changes.flat().length === 0;
   }
 
   /** A comparison may add to this. */
@@ -98,6 +101,15 @@ export class CleanRuns {
   /** A sentence for each name of `ignore` that no dataset so far has. */
   listUnmatched(): readonly string[] {
     return this.#ignore.describeUnmatched();
+  }
+
+  /** Whether a run has left the data exactly as they were, apart from the ignored ones. */
+  isUntouched(data: Dataset): boolean {
+    const sides = cancelEqual([this.#list(data).items, this.#list(this.#start).items], ({ text }) => text);
+    return (
+      data.unread.length === 0 &&
+      sides.flat().every(({ owner, kind }) => this.#ignore.covers(owner, kind === 'row'))
+    );
   }
 
   /** `tookMs`: the time from the start of the program until its data were read. */
@@ -120,6 +132,7 @@ export class CleanRuns {
       lean,
       isSure: counted !== undefined,
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
+      mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
     });
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';

@@ -1,5 +1,6 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
@@ -43,11 +44,31 @@ export function locateLack(
     });
 }
 
+/** Returns a test whether the statements that a run has repeated can explain a difference. */
+export function locateRepeats(
+  clean: CommitList | undefined,
+  found: CommitList | undefined,
+  data: Dataset,
+): CommitEvidence['mayRepeat'] {
+  const all = found?.commits ?? [];
+  const extra = new Set(
+    cancelEqual([all, clean?.commits ?? []], ({ pattern }) => pattern)[0].map(({ pattern }) => pattern),
+  );
+  const repeated = all.filter(({ pattern }) => extra.has(pattern));
+  const known = new Set(data.tables.map(({ name }) => name));
+  const hasPartition = repeated.some(({ tables, database }) =>
+    tables.some((name) => !known.has(name) && !known.has(`${database}.${name}`)),
+  );
+  const places = new WrittenPlaces(repeated);
+  return ({ one }) => hasPartition || places.mayHave(one.item.owner);
+}
+
 interface CommitEvidence {
   /** The direction that the commits show (`isSure`), or else the one that the trap makes likely. */
   readonly lean: WriteDirection;
   readonly isSure: boolean;
   mayLack(difference: DataDifference): boolean;
+  mayRepeat(difference: DataDifference): boolean;
 }
 
 /** Weighs differences against the changes that the clean run made to the start. */
@@ -89,10 +110,14 @@ export class CleanChanges {
       : isNewCount(difference);
   }
 
-  #weighOne(difference: DataDifference, { lean, isSure, mayLack }: CommitEvidence): WriteDirection {
+  #weighOne(
+    difference: DataDifference,
+    { lean, isSure, mayLack, mayRepeat }: CommitEvidence,
+  ): WriteDirection {
     if (isSure && lean === 'less')
       return mayLack(difference) || this.#weighData(difference, null, false) === 'less' ? 'less' : null;
-    const own = this.#weighData(difference, lean, isSure);
+    // A lock that was taken twice does not explain a higher number in another table.
+    const own = this.#weighData(difference, isSure && !mayRepeat(difference) ? null : lean, isSure);
     // A run that has made all commits lacks none. It may have popped twice.
     return isSure && lean === 'more' && own === 'less' ? null : own;
   }

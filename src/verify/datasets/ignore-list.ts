@@ -1,14 +1,17 @@
 import { closestWord } from '../../lib/closest-word.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import type { Dataset } from '../../model/dataset.ts';
+import type { DataChoice, Dataset } from '../../model/dataset.ts';
 
 /** The names of `--ignore`: a table or a key, perhaps with a path into it. `*` stands for any text. */
 export class IgnoreList {
   readonly #patterns: readonly { readonly given: string; readonly form: RegExp }[];
   readonly #matched = new Set<string>();
   readonly #known = new Set<string>();
+  readonly #only: DataChoice | undefined;
 
-  constructor(names: readonly string[]) {
+  /** With `only`, the list also covers all other tables and keys. */
+  constructor(names: readonly string[], only?: DataChoice) {
+    this.#only = only;
     this.#patterns = names.map((given) => {
       const source = given.replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll(/\*+/g, '.*');
       return { given, form: new RegExp(`^${source}$`, 's') };
@@ -17,6 +20,7 @@ export class IgnoreList {
 
   /** A table may be named with or without its schema, and a key with or without its database. */
   covers(owner: string, isTable: boolean, path: readonly string[] = []): boolean {
+    if (this.#only?.(owner) === false) return true;
     if (this.#patterns.length === 0) return false;
     const aliases = isTable
       ? [`public.${owner}`, ...owner.split('.').map((_, i, parts) => parts.slice(i).join('.'))]

@@ -439,7 +439,7 @@ test('says when equal data prove nothing', () => {
   expect(learn(unread, { ignore: ['bloom'] }).doubts).toEqual([]);
   expect(learn(unread).compare(unread, 'lose-reply').verdict).toBe('unknown');
   expect(learn(balance(90)).compare(unread, 'lose-reply').verdict).toBe('unknown');
-  expect(learn(balance(90), { start: balance(90) }).doubts[0]).toContain('leaves no change');
+  expect(learn(balance(90), { start: balance(90) }).isBlind).toBe(true);
   expect(learn(data(list('q', 'a')), { second: data(list('q', 'a', 'a')) }).doubts[0]).toContain(
     'The size of q differs',
   );

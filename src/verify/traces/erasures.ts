@@ -1,0 +1,51 @@
+import type { Commit } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
+import type { TraceStep } from '../../model/trace.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
+import { nameCommitGroup, type RunPosition } from './traced-run.ts';
+
+/** A commit that may remove what a statement has written. */
+export interface Erasure extends RunPosition {
+  /** How often the statement has committed by then. */
+  readonly uses: number;
+  /** The index of the last of these steps. */
+  readonly lastUseAt: number;
+  /** The data just before the erasure, if a look has seen them. */
+  readonly before: Dataset | undefined;
+}
+
+/** The erasures of the statement of `commit` after `at`. Those without a write between them count as one. */
+export function listErasures({ run, at: from, commit: own }: RunPosition): readonly Erasure[] {
+  const group = nameCommitGroup(own);
+  const places = new WrittenPlaces([own]);
+  const erasures: Erasure[] = [];
+  let [uses, lastUseAt, changedAt, isWritten] = [0, from, -1, true];
+  for (const [at, step] of run.steps.entries()) {
+    if (step.type !== 'commit' && step.type !== 'schema') continue;
+    const { commit } = step;
+    const isUse = nameCommitGroup(commit) === group;
+    if (isUse) [uses, lastUseAt] = [uses + 1, at];
+    if (isUse && at > from) places.add(commit);
+    const erases = !isUse && at > from && erasesFrom(step, places);
+    if (erases && isWritten) {
+      // A later look may have come while the erasure ran.
+      const before = run.looks.find((look) => look.at > changedAt && look.at <= at)?.data;
+      erasures.push({ run, at, commit, uses, lastUseAt, before });
+    }
+    if (erases || (step.type === 'commit' && places.overlaps(commit))) [changedAt, isWritten] = [at, !erases];
+  }
+  return erasures;
+}
+
+/** A function, or a script without keys, counts too: a needless comparison does no harm. */
+export function erasesFrom(
+  { type, commit }: Extract<TraceStep, { readonly commit: Commit }>,
+  places: WrittenPlaces,
+): boolean {
+  return (commit.writes ?? []).some(({ kind, pattern, keys }) => {
+    if (kind !== 'erase' && (kind !== 'call' || keys !== undefined)) return false;
+    return /^drop /i.test(pattern)
+      ? places.isDroppedBy(pattern)
+      : type === 'commit' && places.overlaps(commit, keys);
+  });
+}

@@ -1,0 +1,121 @@
+/** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
+import type { Commit } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
+import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
+import { cancelEqual, listDataItems } from '../datasets/items.ts';
+import { createTextMask, timeMark } from '../datasets/text-mask.ts';
+import { listErasures } from './erasures.ts';
+import {
+  findSurplus,
+  isCumulative,
+  listPositions,
+  listSent,
+  onlyErases,
+  tallySurplus,
+  type RunPosition,
+  type TracedRun,
+  type TrapSite,
+} from './traced-run.ts';
+
+/** After the trap, the program has retried the commit, or asked what became of it. */
+export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
+  return (
+    findSurplus(
+      listRelated(trapped).length,
+      clean.map((one) => listRelated(one).length),
+    ) > 0
+  );
+}
+
+/** The read with which the program has gone on after the trap, just as the clean runs do after the commit. */
+export function findUsualRead({ trapped, clean }: TrapSite): string | null {
+  const [next] = listRelated(trapped);
+  return next?.kind === 'read' && clean.every((one) => listRelated(one)[0]?.pattern === next.pattern)
+    ? next.pattern
+    : null;
+}
+
+/** The later statements that concern a commit. */
+function listRelated({ run, at, commit }: RunPosition): readonly TracedStatement[] {
+  const places = new WrittenPlaces([commit]);
+  return listSent(run, at).filter(
+    (sent) =>
+      sent.kind !== 'other' &&
+      (sent.pattern === commit.pattern ||
+        /(?:xact|txid)_status|^(?:KEYS|SCAN|DBSIZE)$/i.test(sent.pattern) ||
+        places.isNamedIn(sent)),
+  );
+}
+
+/** A test that fails at its double write skips its later writes, so only the values show the repeat. */
+export function findExactRepeat(site: TrapSite): Commit | undefined {
+  return tallySurplus(site, ({ statements, parameters, tables }) =>
+    JSON.stringify([statements, parameters, tables]),
+  ).find(({ commit, surplus }) => surplus > 0 && isCumulative(commit))?.commit;
+}
+
+/** A runner has given a test to another worker, so a table has lost commits to its namesake in another schema or database. */
+export function hasSwappedWorkers(site: TrapSite): boolean {
+  const namePlace = ({ database, tables }: Commit): string => [database, ...tables].join();
+  const nameBare = ({ tables, pattern }: Commit): string =>
+    tables.map((name) => name.split('.').at(-1)).join() || pattern;
+  const [extra] = cancelEqual(
+    [site.trapped.run.commits, site.clean[0].run.commits],
+    (one) => namePlace(one) + nameBare(one),
+  );
+  return tallySurplus(site, (one) => namePlace(one) + nameBare(one)).some(
+    ({ commit, surplus }) => surplus < 0 && extra.some((one) => nameBare(one) === nameBare(commit)),
+  );
+}
+
+export interface RunExtent {
+  readonly hasWritten: boolean;
+  readonly hasAllCommits: boolean;
+  /** The data at the end say nothing about the moment of the failure. */
+  readonly hidesData: boolean;
+}
+
+export function measureExtent(site: TrapSite): RunExtent {
+  const { run, at } = site.trapped;
+  const countAll = (one: TracedRun): number => one.commits.length + listPositions(one, 'schema').length;
+  const hasSchema = listPositions(run, 'schema').length > 0;
+  const usual = new Set(site.clean[0].run.commits.map(({ pattern }) => pattern));
+  const last = listPositions(run, 'commit').findLast((one) => one.at < at && !onlyErases(one.commit));
+  return {
+    hasWritten: countAll(run) > 0,
+    hasAllCommits:
+      site.clean.some((one) => countAll(run) >= countAll(one.run)) &&
+      tallySurplus(site, ({ pattern }) => pattern).every(({ surplus }) => surplus > 0),
+    hidesData:
+      hasSchema ||
+      (last !== undefined &&
+        listErasures(last).some(
+          (one) => one.at > at && (usual.has(one.commit.pattern) || one.commit.tables.length === 0),
+        )),
+  };
+}
+
+/** The failed run has taken a lock that each run takes, and the next run has not got past it. */
+export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: TracedRun): boolean {
+  const taken = new Set(control.commits.map(({ pattern }) => pattern));
+  const usual = new Set(listSent(control).map(({ pattern }) => pattern));
+  return (
+    failed.commits.some(({ pattern }) => taken.has(pattern)) &&
+    listSent(rerun).every((sent) => !mayChangeData(sent) || usual.has(sent.pattern))
+  );
+}
+
+/** The failed run has left a TTL or a time in a place where the clean run leaves none, so time may free the program. */
+export function leavesDeadline(start: Dataset, clean: Dataset, failed: Dataset): boolean {
+  const mask = createTextMask(start.readAtMs, []);
+  const old = listDataItems(start);
+  const listTimed = (data: Dataset): readonly string[] =>
+    cancelEqual([listDataItems(data), old], ({ text }) => text)[0].flatMap(({ owner, fields, expiresAtMs }) =>
+      fields.flatMap(([name, value]) =>
+        expiresAtMs !== undefined || mask(value ?? '').includes(timeMark) ? `${owner}.${name}` : [],
+      ),
+    );
+  const usual = new Set(listTimed(clean));
+  return listTimed(failed).some((place) => !usual.has(place));
+}

@@ -1,0 +1,87 @@
+import type { Commit } from '../../model/commit.ts';
+import type { DataChoice, Dataset } from '../../model/dataset.ts';
+import type { TracedStatement } from '../../model/statement-kind.ts';
+import { mayHideRows, type TraceStep } from '../../model/trace.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
+import { erasesFrom } from './erasures.ts';
+import { onlyErases, type DataLook } from './traced-run.ts';
+
+/** The program waits during a look, within its own timeouts, and a clean run keeps all its looks. */
+const most = { looks: 500, looksAfterTrap: 4, itemsOfLook: 100_000, items: 2_000_000 };
+
+/** Follows the trace of a run, and says when to look at its data: before a statement may remove what no look has seen. */
+export class LookPlan {
+  readonly looks: DataLook[] = [];
+  readonly #start: Dataset;
+  readonly #written = new WrittenPlaces();
+  #unseen: Commit[] = [];
+  #steps = 0;
+  #items = 0;
+  #allowedLooks: number;
+  /** The trapped commit, until its rows are erased. It gets looks beyond the allowed number. */
+  #trapped: { readonly pattern: string; readonly places: WrittenPlaces } | null = null;
+
+  constructor(start: Dataset, hasTrap: boolean) {
+    this.#start = start;
+    this.#allowedLooks = hasTrap ? 0 : most.looks;
+  }
+
+  /** Takes the next steps, and returns what to read now; null if nothing. */
+  follow(steps: readonly TraceStep[]): DataChoice | null {
+    this.#steps += steps.length;
+    const isWanted = steps.map((step) => this.#take(step)).includes(true);
+    if (!isWanted || this.looks.length >= most.looks || this.#items > most.items) return null;
+    const only: DataChoice = (name) => this.#written.mayHave(name);
+    return countItems(this.#start, only) <= most.itemsOfLook ? only : null;
+  }
+
+  add(data: Dataset): void {
+    this.looks.push({ at: this.#steps, data });
+    this.#items += countItems(data, () => true);
+    this.#unseen = [];
+  }
+
+  #take(step: TraceStep): boolean {
+    if (step.type === 'sent')
+      return (
+        mayHideRows(step.statement) &&
+        this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit))
+      );
+    if (step.type !== 'commit' && step.type !== 'trap') return false;
+    const { commit } = step;
+    this.#written.add(commit);
+    this.#unseen.push(commit);
+    if (step.type === 'trap') {
+      this.#allowedLooks = most.looksAfterTrap;
+      this.#trapped = { pattern: commit.pattern, places: new WrittenPlaces([commit]) };
+    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.places.add(commit);
+    else if (
+      this.#trapped !== null &&
+      this.looks.length >= this.#allowedLooks &&
+      erasesFrom(step, this.#trapped.places)
+    )
+      this.#trapped = null;
+    return false;
+  }
+
+  #isFollowed(commit: Commit): boolean {
+    return this.looks.length < this.#allowedLooks || this.#trapped?.places.overlaps(commit) === true;
+  }
+}
+
+/** SQL can reach tables that it does not name. But a fixture that empties one table after the other needs only one look. */
+function endangers(statement: TracedStatement, commit: Commit): boolean {
+  if (statement.pattern === commit.pattern) return false;
+  const isNarrow =
+    statement.keys !== undefined || (onlyErases(commit) && /^(?:delete|truncate) /i.test(statement.pattern));
+  return !isNarrow || new WrittenPlaces([commit]).isNamedIn(statement);
+}
+
+function countItems({ tables, keys }: Dataset, only: DataChoice): number {
+  return [...tables, ...keys]
+    .filter(({ name }) => only(name))
+    .reduce(
+      (sum, one) => sum + ('rows' in one ? one.rows : 'members' in one ? one.members : one.fields).length,
+      0,
+    );
+}

@@ -1,0 +1,108 @@
+import type { Commit, CommitList } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
+import type { TracedStatement } from '../../model/statement-kind.ts';
+import type { TraceStep } from '../../model/trace.ts';
+
+/** The written tables or keys of a program that still runs. */
+export interface DataLook {
+  /** The number of steps before it. */
+  readonly at: number;
+  readonly data: Dataset;
+}
+
+export interface TracedRun extends CommitList {
+  readonly steps: readonly TraceStep[];
+  readonly looks: readonly DataLook[];
+}
+
+/** A commit of a run, with the index of its step. */
+export interface RunPosition {
+  readonly run: TracedRun;
+  readonly at: number;
+  readonly commit: Commit;
+}
+
+/** The place of a trap, and the same place in the two clean runs. */
+export interface TrapSite {
+  readonly trapped: RunPosition;
+  readonly clean: readonly [RunPosition, RunPosition];
+}
+
+/** Equal for the commits of one statement on the same tables. */
+export function nameCommitGroup({ pattern, database, tables }: Commit): string {
+  return [pattern, database, ...tables].join('\n');
+}
+
+export function listPositions(
+  run: TracedRun,
+  type: 'commit' | 'schema' | 'rollback' | 'trap',
+): readonly RunPosition[] {
+  return run.steps.flatMap((step, at) => (step.type === type ? [{ run, at, commit: step.commit }] : []));
+}
+
+export function listSent({ steps }: TracedRun, from = 0): readonly TracedStatement[] {
+  return steps.slice(from).flatMap((step) => (step.type === 'sent' ? [step.statement] : []));
+}
+
+/** How often the run has committed the statement of this position. */
+export function countUses({ run, commit }: RunPosition): number {
+  const group = nameCommitGroup(commit);
+  return run.commits.filter((one) => nameCommitGroup(one) === group).length;
+}
+
+/** How far a count lies above or below those of both clean runs. */
+export function findSurplus(found: number, clean: readonly number[]): number {
+  return Math.max(0, found - Math.max(...clean)) + Math.min(0, found - Math.min(...clean));
+}
+
+export function findUseSurplus({ trapped, clean }: TrapSite): number {
+  return findSurplus(countUses(trapped), clean.map(countUses));
+}
+
+/** Null if the trace has no trap. `hasCommitted`: the trap has taken a reply. */
+export function locateTrap(
+  run: TracedRun,
+  clean: readonly [TracedRun, TracedRun],
+  hasCommitted: boolean,
+): TrapSite | null {
+  const [trapped] = listPositions(run, 'trap');
+  if (trapped === undefined) return null;
+  const earlier = listPositions(run, 'commit').filter(({ at }) => at < trapped.at - Number(hasCommitted));
+  const findTwin = (other: TracedRun): RunPosition => {
+    const all = listPositions(other, 'commit');
+    // Another worker has other tables, and a random name gives another pattern.
+    const twins = [nameCommitGroup, ({ pattern }: Commit) => pattern, () => ''].map((keyOf) => {
+      const isAlike = ({ commit }: RunPosition): boolean => keyOf(commit) === keyOf(trapped.commit);
+      return all.filter(isAlike)[earlier.filter(isAlike).length];
+    });
+    return twins.find((one) => one !== undefined) ?? all.at(-1)!;
+  };
+  return { trapped, clean: [findTwin(clean[0]), findTwin(clean[1])] };
+}
+
+/** The surplus of commits for each key. It leaves out those with the same count as a clean run. */
+export function tallySurplus(
+  { trapped, clean }: TrapSite,
+  keyOf: (commit: Commit) => string,
+): readonly { readonly commit: Commit; readonly surplus: number }[] {
+  const [found, ...others] = [trapped, ...clean].map(({ run }) => Map.groupBy(run.commits, keyOf));
+  return [...others[0]!]
+    .filter(([key]) => others[1]!.has(key))
+    .map(([key, [commit]]) => ({
+      commit: commit!,
+      surplus: findSurplus(
+        found!.get(key)?.length ?? 0,
+        others.map((one) => one.get(key)!.length),
+      ),
+    }))
+    .filter(({ surplus }) => surplus !== 0);
+}
+
+/** A repeat of such a commit writes twice, as far as its text tells. One that deletes first may only replace its rows. */
+export function isCumulative({ writes = [] }: Commit): boolean {
+  return writes.some(({ kind }) => kind === 'add') && !writes.some(({ kind }) => kind === 'erase');
+}
+
+export function onlyErases({ writes = [] }: Commit): boolean {
+  return writes.length > 0 && writes.every(({ kind }) => kind === 'erase');
+}

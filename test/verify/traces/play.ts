@@ -1,0 +1,74 @@
+import type { Commit } from '../../../src/model/commit.ts';
+import type { Dataset } from '../../../src/model/dataset.ts';
+import { traceSql } from '../../../src/model/statement-kind.ts';
+import type { TraceStep } from '../../../src/model/trace.ts';
+import { LookPlan } from '../../../src/verify/traces/look-plan.ts';
+import { locateTrap } from '../../../src/verify/traces/traced-run.ts';
+
+/** Each verb has the SQL for a table, and its effect on the rows. */
+const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {
+  add: ['insert into T values (*)', (rows, value) => [...rows, value]],
+  put: [
+    'insert into T values (*) on conflict do update set v = *',
+    (rows, value) => [...new Set([...rows, value])],
+  ],
+  copy: ['insert into T select distinct v from t', (rows, value) => [...rows, value]],
+  incr: ['update T set v = v + *', ([old]) => [String(Number(old ?? 0) + 1)]],
+  set: ['update T set v = *', (_, value) => [value]],
+  wipe: ['truncate T', () => []],
+  del: ['delete from T where id = *', (rows) => rows.slice(1)],
+  call: ['select clean_up()', () => []],
+  get: ['select v from T', (rows) => rows],
+};
+
+const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => ({
+  readAtMs: 0,
+  keys: [],
+  unread: [],
+  tables: Array.from(all, ([name, rows]) => ({
+    name,
+    columns: ['v'],
+    key: [],
+    serial: [],
+    references: [],
+    rows: rows.map((one) => [one]),
+  })),
+});
+const emptyData = toData(new Map());
+
+/** Plays a script such as `add t a!, add t a, wipe t`. A `!` loses the reply, and a `?` the request. */
+function play(script: string) {
+  const tables = new Map<string, string[]>();
+  const plan = new LookPlan(emptyData, /[!?]/.test(script));
+  const [steps, commits]: [TraceStep[], Commit[]] = [[], []];
+  const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(toData(tables));
+  for (const line of script.split(', ')) {
+    const [verb = '', table = '', value = ''] = line.split(/[ !?]/);
+    const [sql, apply] = verbs[verb]!;
+    const sent = traceSql(sql.replace('T', table));
+    const statement = sent.pattern.replace('*', value);
+    const commit = {
+      statement,
+      pattern: sent.pattern,
+      statements: [statement],
+      tables: [table],
+      writes: [sent],
+    };
+    const rows = tables.get(table) ?? [];
+    note({ type: 'sent', statement: sent });
+    if (verb !== 'get' && !line.endsWith('?') && (verb !== 'del' || rows.length > 0)) {
+      tables.set(table, apply(rows, value));
+      commits.push(commit);
+      note({ type: 'commit', commit });
+    }
+    if (/[!?]$/.test(line)) note({ type: 'trap', commit });
+  }
+  return { steps, commits, looks: plan.looks, unlisted: 0, unread: [], end: toData(tables) };
+}
+
+export function playTrap(clean: string, trapped: string, { hasLooks = true } = {}) {
+  const run = { ...play(trapped), ...(!hasLooks && { looks: [] }) };
+  const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
+  const site = locateTrap(run, [play(clean), play(clean)], effect === 'lose-reply')!;
+  return { site, facts: { effect, hasSucceeded: true, ignore: [], start: emptyData, end: run.end } as const };
+}

@@ -1,0 +1,115 @@
+import { expect, test } from 'vitest';
+import { traceSql } from '../../../src/model/statement-kind.ts';
+import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
+import {
+  findExactRepeat,
+  findUsualRead,
+  hasFollowedUp,
+  hasSwappedWorkers,
+} from '../../../src/verify/traces/failure-signs.ts';
+import { playTrap } from './play.ts';
+
+const summarize = (all: readonly ErasedWrite[]) =>
+  all.flatMap(({ verdict, isDoubt }) => (verdict === 'equal' ? [] : isDoubt ? 'doubt' : verdict)).join();
+
+test.for([
+  ['a blind retry', 'add t a, wipe t, add t b', 'add t a!, add t a, wipe t, add t b', 'twice'],
+  ['a function as the fixture', 'add t a, call t', 'add t a!, add t a, call t', 'twice'],
+  ['a fixture that deletes row by row', 'add t a, del t', 'add t a!, add t a, del t, del t', 'twice'],
+  [
+    'a retry after a clean-up',
+    'add t a, wipe t, add t a, wipe t',
+    'add t a!, wipe t, add t a, add t a, wipe t',
+    'twice',
+  ],
+  [
+    'a retry of an earlier commit too',
+    'add t a, put u b, wipe t',
+    'add t a, put u b?, add t a, put u b, wipe t',
+    'twice',
+  ],
+  ['a swallowed insert', 'add t a, wipe t', 'add t a?, wipe t', 'absent'],
+  ['a swallowed delete', 'add t a, del t, wipe t', 'add t a, del t?, wipe t', 'absent'],
+  [
+    'a fixture that finds nothing to delete',
+    'add t a, del t, add t a, del t',
+    'add t a?, del t, add t a, del t',
+    'erased',
+  ],
+  ['a fixture that sets a row back', 'incr t, set t 0', 'incr t!, incr t, set t 0', 'doubt'],
+  ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
+  ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
+  [
+    'a loader that starts over',
+    'wipe t, add t a, add t b, wipe t',
+    'wipe t, add t a!, wipe t, add t a, add t b, wipe t',
+    '',
+  ],
+  [
+    'a program that removes its duplicate',
+    'add t a, put t b, wipe t',
+    'add t a!, add t a, del t, put t b, wipe t',
+    '',
+  ],
+  ['a staging table', 'add t a, copy u a, wipe t', 'add t a!, add t a, copy u a, wipe t', 'doubt'],
+  [
+    'a queue with an idempotent worker',
+    'add t a, put u a, del t',
+    'add t a!, add t a, put u a, del t, put u a, del t',
+    'doubt',
+  ],
+] as const)('before an erasure: %s', ([, clean, trapped, expected]) => {
+  const { site, facts } = playTrap(clean, trapped);
+  expect(summarize(judgeErasedWrites(site, facts))).toBe(expected);
+});
+
+test.for([
+  ['add', 'erased'],
+  ['put', 'doubt'],
+])('a repeated %s whose rows are gone unseen gives: %s', ([verb, expected]) => {
+  const { site, facts } = playTrap(`${verb} t a, wipe t`, `${verb} t a!, ${verb} t a, wipe t`, {
+    hasLooks: false,
+  });
+  expect(summarize(judgeErasedWrites(site, facts))).toBe(expected);
+  expect(judgeErasedWrites(site, { ...facts, ignore: ['t'] })).toEqual([]);
+});
+
+test('a test that fails at its double write shows it, although it skips its fixture or its later writes', () => {
+  const { site, facts } = playTrap('add t a, wipe t, add t a', 'add t a!, add t a');
+  expect(summarize(judgeErasedWrites(site, { ...facts, hasSucceeded: false }))).toBe('twice');
+  expect(findExactRepeat(playTrap('add t a, add t b', 'add t a!, add t a').site)).toBeDefined();
+  expect(findExactRepeat(playTrap('put t a, put t b', 'put t a!, put t a').site)).toBeUndefined();
+});
+
+test.for([
+  ['add t a!, get t', false, true],
+  ['add t a!, add log a, get t', false, true],
+  ['add t a!, get t, get t', true, true],
+  ['add t a!, add t a, get t', true, false],
+  ['add t a?', false, false],
+] as const)('%s: follows up %s, goes on with the usual read %s', ([trapped, ...expected]) => {
+  const { site } = playTrap('add t a, get t', trapped);
+  expect([hasFollowedUp(site), findUsualRead(site) !== null]).toEqual(expected);
+});
+
+test('only a table that loses commits to its namesake shows another worker', () => {
+  const swaps = (trapped: string) => hasSwappedWorkers(playTrap('add w1.t a', trapped).site);
+  expect(['add w2.t a!', 'add w1.t a!, add w1.t a', 'add w1.t a?, add w2.u a'].map(swaps)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+test.for([
+  ['UPDATE "a" SET "n" = ("a"."n" + *)', 'add'],
+  ['insert into a values (*) on conflict (id) do update set n = a.n + *', 'add'],
+  ['update a set n = m + *', 'set'],
+  ['with gone as (delete from a returning id) select count(*) from gone', 'erase'],
+  ['prepare wipe as truncate a', 'erase'],
+  ['delete from a where id = (select id from a for update skip locked) returning *', 'take'],
+  ['create table b (a int references a on delete cascade on update set null)', 'schema'],
+  ['select count(*) from a for update', 'read'],
+])('%s is a statement of the kind %s', ([pattern, kind]) => {
+  expect(traceSql(pattern!).kind).toBe(kind);
+});
