@@ -24,7 +24,7 @@ import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { runCost } from './run.ts';
 import { stores } from './stores.ts';
-import { sweepCost } from './sweep.ts';
+import { sweepCost, sweepJobs } from './sweep.ts';
 import { tapCost } from './taps.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
@@ -42,6 +42,7 @@ export const parts = {
   engines: engineStarts,
   run: runCost,
   sweep: sweepCost,
+  jobs: sweepJobs,
   stores,
   resp,
   writes,

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { engines } from '../../src/engines/engines.ts';
+import { engines, findEngine } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, type Figure } from './measure.ts';
 
@@ -13,10 +13,11 @@ const seedCommands = numbers.map((n) => `HSET order:${n} item "item ${n}"\n`).jo
 /** It repeats a write that does no harm twice, so the sweep reads and compares the data after every run. */
 const program = 'for key in a b c; do replab put $key 1 --as-app || replab put $key 1 --as-app; done';
 
-type SweepTimes = { readonly tookMs: number } & Record<
-  'cleanRuns' | 'runs',
-  readonly { readonly program: { readonly tookMs: number } }[]
->;
+interface SweepTimes {
+  readonly tookMs: number;
+  /** All runs of the program. */
+  readonly programRuns: { readonly count: number; readonly tookMs: number };
+}
 
 /** The time of a sweep for each run, without the program, and without the start and the end of the cluster. */
 export async function sweepCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -40,8 +41,24 @@ export async function sweepCost(bench: Bench, runs: number): Promise<readonly Fi
 
 async function timeSweep(bench: Bench, flags: readonly string[]): Promise<number> {
   const answer = await bench.replab('sweep', '--json', ...flags, '--', 'sh', '-c', program);
-  const { tookMs, cleanRuns, runs } = JSON.parse(answer) as SweepTimes;
-  const all = [...cleanRuns, ...runs];
+  const { tookMs, programRuns } = JSON.parse(answer) as SweepTimes;
   // The first run needs no reset, and must not lower the figure.
-  return all.reduce((left, run) => left - run.program.tookMs, tookMs) / (all.length - 1);
+  return (tookMs - programRuns.tookMs) / (programRuns.count - 1);
+}
+
+/** The whole command with 1 job and with 4, for a program that waits 2 s and makes 12 commits on Redis. */
+export async function sweepJobs(bench: Bench, runs: number): Promise<readonly Figure[]> {
+  if ((await findEngine('redis')!.database!.find(process.env)) === null) {
+    console.error('  no Redis here: it is skipped');
+    return [];
+  }
+  const waiting =
+    'sleep 2; for key in a b c d e f g h i j k l; do until redis-cli -e -u "${REDIS_URL:?}" set $key 1; do :; done; done';
+  const time = async (jobs: string): Promise<number> => {
+    const beganMs = performance.now();
+    await bench.replab('sweep', '--engine', 'redis', '--jobs', jobs, '--', 'sh', '-c', waiting);
+    return performance.now() - beganMs;
+  };
+  const values = await repeat(runs, async () => (await time('1')) / (await time('4')));
+  return [{ name: '`sweep` of a program that waits, time with 1 job ÷ time with 4', unit: 'x', values }];
 }

@@ -117,7 +117,7 @@ test(
     await execa('git', ['apply', 'fix.patch'], { cwd });
     const fixed = await examine();
     expect(fixed.exits, fixed.text).toEqual([0, 0]);
-    expect(fixed.text).toContain('2 failed honestly, 2 passed');
+    expect(fixed.text).toContain('2 passed, 2 failed honestly (1 stopped halfway)');
   },
 );
 

@@ -129,7 +129,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     expect(stdout).toMatch(/^written twice.*1 of 2 traps/s);
     expect(exit).toBe(130);
     const children = readFileSync(pids, 'utf8').trim().split('\n');
-    expect(children.map((pid) => identify(Number(pid)))).toEqual([null, null, null, null]);
+    expect(children.map((pid) => identify(Number(pid)))).toEqual([null, null, null, null, null]);
     expect(await own.json('ls')).toMatchObject({ clusters: [] });
   });
 });

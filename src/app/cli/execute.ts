@@ -154,7 +154,7 @@ class Line {
     refuseEndless(command, input, this.host);
     const timeoutMs = timeoutOf(name, this.globals.timeout);
     checkSave(command, input, this.globals.save);
-    const chance = createChance(seedOf(name, this.globals.seed));
+    const chance = createChance(seedOf(name, this.globals.seed ?? command.seed?.toString()));
     this.output = { ...this.output, chance };
     this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
     const progress = this.host.progress(!this.output.quiet && !this.output.json);

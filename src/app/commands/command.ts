@@ -25,6 +25,8 @@ export interface Command {
   readonly takesModeOptions?: true;
   /** Options also come from replab.yaml, or from the file that the option `file` names. */
   readonly readsOptionsFile?: true;
+  /** The default of `--seed`, in place of a random one. */
+  readonly seed?: number;
   /** Command lines as users type them. A test runs each of them in two shells. */
   readonly examples: readonly Example[];
   /** True if the command may never end. Then only a `--timeout` that the user gives ends it, and not the default. */

@@ -3,7 +3,10 @@ import { runCaptured } from '../../../src/app/programs/sweep/captured-run.ts';
 import { chooseNodeCount } from '../../../src/app/commands/clusters/sweep-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
 import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
-import { describeTables, excerptOutput } from '../../../src/app/programs/sweep/sweep-text.ts';
+import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';
+import { excerptOutput } from '../../../src/app/programs/sweep/output.ts';
+import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
+import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { tempDir } from '../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -52,10 +55,40 @@ test('a run keeps the end of both streams in their order, and ends at its limit'
   expect(await runCaptured(['sleep', '300'], setting, 1)).toMatchObject({ exit: null });
 });
 
-test("the totals of a test runner do not hide the program's remark on the trap", () => {
-  const output = 'port 81\nmail not sent\npass 1\nfail 0\ntook 2.5';
-  const clean = 'port 80\npass 1\nfail 0\ntook 3';
-  expect(excerptOutput(output, 2, clean)).toEqual(['| mail not sent', '| …', '| took 2.5']);
+test.for([
+  ['port 81\nmail not sent\npass 1\ntook 2.5', 'mail not sent'],
+  ['client.rb:1: Connection lost (Redis::ConnectionError)\n\tfrom client.rb:2:in call', 'Connection lost'],
+  [
+    '    except OperationalError:\n>   raise Error("x")\nE   OperationalError: closed',
+    'OperationalError: closed',
+  ],
+  ['Error: expected 7\nError: read ECONNRESET', 'ECONNRESET'],
+] as const)('the excerpt of %j is the error', ([afterTrap, error]) => {
+  expect(excerptOutput({ output: '', afterTrap }, 1, 'port 80\nError: expected 3\npass 1\ntook 3')).toEqual([
+    expect.stringContaining(error),
+  ]);
+});
+
+test.for([
+  ['equal but for the time', (at: number) => `2031-01-01T10:00:${at}.123Z Error: lost`, 1],
+  ['all different', (at: number) => `Error: lost ${'x'.repeat(at)}`, 3],
+] as const)('20 honest failures that are %s take half a screen', ([, print, errors]) => {
+  const commits = commitsOf(...Array.from({ length: 10 }, (_, at) => `SET a ${at}`));
+  const runs = planSweep(commits, commits, { only: [], match: null, sample: 10 }, 1).targets.map(
+    (target, at): TrappedRun => ({
+      ...target.commit,
+      target,
+      verdict: 'failed',
+      details: [],
+      variants: [],
+      parameters: ['1'],
+      callers: [],
+      program: { exit: 1, tookMs: 0, output: print(at) },
+    }),
+  );
+  const lines = describeFailures(runs, { exit: 0, tookMs: 0, output: '' }, 63);
+  expect(lines.length).toBeLessThanOrEqual(12);
+  expect(lines.filter((line) => line.includes('Error: lost'))).toHaveLength(errors);
 });
 
 test.for([

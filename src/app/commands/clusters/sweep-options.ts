@@ -16,6 +16,7 @@ import {
 } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
+import { acceptOptions } from './accept-options.ts';
 import type { StartValues } from './up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
@@ -23,6 +24,9 @@ import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 export const sweptEngines = engineNames.filter((name) => findEngine(name)!.wire !== undefined);
 
 export const sweepOptions = {
+  strict: flag('answer "not decided" for each doubt and each run that stopped halfway, until you accept it'),
+  ...acceptOptions,
+  jobs: integerOr('spread the runs over this many clusters', 1, 32, 1),
   only: repeated(
     withCompletion(
       fixed(...sweptEffects),
@@ -63,7 +67,9 @@ export const sweepOptions = {
   ),
 };
 
-export function requireSweepable({ engine }: StartValues): void {
+export function requireSweepable({ engine, port, jobs }: StartValues & { readonly jobs: number }): void {
+  if (jobs > 1 && port !== null)
+    throw usageError('sweep', '--jobs starts several clusters, which cannot share one --port.');
   if (!sweptEngines.includes(engine ?? builtInEngine))
     throw usageError(
       'sweep',

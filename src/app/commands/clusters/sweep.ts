@@ -15,13 +15,14 @@ export const sweepCommand = defineCommand({
   name: 'sweep',
   summary: 'break each commit of your program, and find double and missing writes',
   notes: [
-    'replab runs the command twice without a fault, to learn its commits and the data that it leaves. Then it runs it twice for each commit: once the reply is lost, and once the request. It resets the cluster between the runs, and compares the data with those of the clean runs.',
+    'replab runs the command twice without a fault, to learn its commits and the data that it leaves. At each commit it then loses the reply, and the request, each with a close and with a reset of the connection. It resets the cluster between the runs, and compares the data with those of the clean runs. After a failure, it runs the command again to see whether it recovers.',
     'The command gets the variables of `replab run`. It has to do the same each time, and end with exit 0 only if it has succeeded. Sweeps work on PostgreSQL, Redis and the built-in nodes.',
-    'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. `replab help sweeps` explains the results.',
+    'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. In CI, use --strict, and record the intended results with --accept. The default --seed is 1. `replab help sweeps` says what exit 0 promises.',
   ],
   args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },
   takesModeOptions: true,
   readsOptionsFile: true,
+  seed: 1,
   options: withModeFlags({
     ...sweepOptions,
     ...startOptions,
@@ -33,7 +34,7 @@ export const sweepCommand = defineCommand({
   }),
   examples: [
     {
-      run: `replab sweep --nodes 1 -- sh -c 'until replab put x 1 --as-app; do :; done'`,
+      run: `replab sweep --strict --nodes 1 -- sh -c 'until replab put x 1 --as-app; do :; done'`,
       does: 'show that this retry is safe',
     },
     {

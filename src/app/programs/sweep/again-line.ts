@@ -2,15 +2,16 @@ import { quoteWord } from '../../../lib/shell-words.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Target } from './plan.ts';
 
-/** A single run needs none of these, and must not replace the files of the whole sweep. */
-const droppedOptions = new Set(['only', 'sample', 'junit', 'report']);
+/** A single trap needs none of these, and must not replace the files of the whole sweep. */
+const droppedOptions = new Set(['only', 'sample', 'junit', 'report', 'accept', 'jobs']);
 
-/** The command line that repeats one run. It finds replab.yaml again, so it has only the options that the user typed. */
+/** The command line that repeats one trap. It finds replab.yaml again, so it has only the options that the user typed. */
 export function formatAgain(
   { typed }: ProgramHost,
   command: readonly string[],
   { number, trap }: Target,
   orderVaries: boolean,
+  hide: (word: string) => string = (word) => word,
 ): string {
   const byPattern = orderVaries && trap.match !== null;
   const options = {
@@ -21,5 +22,5 @@ export function formatAgain(
   const words = Object.entries(options).flatMap(([name, values]) =>
     values.flatMap((value) => (value === '' ? [`--${name}`] : [`--${name}`, value])),
   );
-  return `${typed?.calledAs() ?? 'replab'} sweep ${[...words, '--', ...command].map(quoteWord).join(' ')}`;
+  return `${typed?.calledAs() ?? 'replab'} sweep ${[...words, '--', ...command].map(hide).map(quoteWord).join(' ')}`;
 }

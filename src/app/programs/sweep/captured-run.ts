@@ -13,6 +13,8 @@ export interface CapturedRun {
   readonly tookMs: number;
   /** The end of standard output and standard error, without colours. */
   readonly output: string;
+  /** The output since a trap fired, without the middle of a long one. */
+  readonly afterTrap?: string;
 }
 
 export interface ProgramSetting {
@@ -27,11 +29,15 @@ export async function runCaptured(
   words: readonly string[],
   { variables, dir, signal }: ProgramSetting,
   limitMs: number | null,
+  trapFired?: AbortSignal,
 ): Promise<CapturedRun> {
   signal.throwIfAborted();
   // Unlike pipes, one file keeps the order of both streams, and is complete even if a daemon holds it open.
   const path = join(dir, 'program-output');
   const file = openSync(path, 'a+', 0o600);
+  let trapAt: number | undefined;
+  const noteTrap = (): void => void (trapAt = fstatSync(file).size);
+  trapFired?.addEventListener('abort', noteTrap);
   try {
     rmSync(path);
     const beganMs = performance.now();
@@ -42,17 +48,28 @@ export async function runCaptured(
     const ended = { exit: late.aborted ? null : code, tookMs: Math.round(performance.now() - beganMs) };
     await program.end();
     signal.throwIfAborted();
-    return { ...ended, output: readEnd(file) };
+    const output = readSince(file, 0, 0);
+    return {
+      ...ended,
+      output,
+      ...(trapAt !== undefined && { afterTrap: readSince(file, trapAt, keptBytes / 2) }),
+    };
   } finally {
+    trapFired?.removeEventListener('abort', noteTrap);
     closeSync(file);
   }
 }
 
-function readEnd(file: number): string {
-  const from = Math.max(0, fstatSync(file).size - keptBytes);
-  const bytes = Buffer.alloc(keptBytes);
-  const text = bytes.toString('utf8', 0, readSync(file, bytes, 0, keptBytes, from));
-  return `${from > 0 ? '…' : ''}${stripVTControlCharacters(text)}`;
+/** A long text keeps `headBytes` of its start, and its end. A cut takes its whole word, which may be a URL with a password. */
+function readSince(file: number, from: number, headBytes: number): string {
+  const read = (at: number, length: number): string => {
+    const bytes = Buffer.alloc(length);
+    return stripVTControlCharacters(bytes.toString('utf8', 0, readSync(file, bytes, 0, length, at)));
+  };
+  const { size } = fstatSync(file);
+  if (size - from <= keptBytes) return read(from, keptBytes);
+  const tailBytes = keptBytes - headBytes;
+  return `${read(from, headBytes).replace(/\S{1,300}$/, '')}…${read(size - tailBytes, tailBytes).replace(/^\S{1,300}/, '')}`;
 }
 
 /** After a trap, a program may start over, and may first wait some seconds before it connects again. */

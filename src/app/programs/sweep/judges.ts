@@ -1,9 +1,10 @@
 /** The two ways to judge the data that a run has left: a comparison with the clean runs, and `--verify`. */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
-import type { CommitList } from '../../../model/commit.ts';
+import type { CommitList, TrapEffect } from '../../../model/commit.ts';
 import type { Dataset } from '../../../model/dataset.ts';
 import { CleanRuns } from '../../../verify/datasets/clean-runs.ts';
+import { leavesDeadline } from '../../../verify/traces/failure-signs.ts';
 import {
   deriveLimitMs,
   describeEnd,
@@ -11,18 +12,24 @@ import {
   type CapturedRun,
   type ProgramSetting,
 } from './captured-run.ts';
-import type { Target } from './plan.ts';
-import type { RunJudgement, SweepResult } from './result.ts';
+import type { RunJudgement } from './result.ts';
 
 /** The time to read all data once. */
 const readMs = 300_000;
 
 export interface Judge {
+  /** Only a comparison has these, and `clean` only after the clean runs. */
+  readonly start?: Dataset;
+  readonly clean?: CleanRuns | undefined;
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
-  judge(target: Target, run: CommitList & { readonly program: CapturedRun }): Promise<RunJudgement>;
-  /** Adds what the judge did not see. Call this after the last run. */
-  addLimits(result: SweepResult): void;
+  judge(effect: TrapEffect, run: CommitList & { readonly program: CapturedRun }): Promise<JudgedData>;
+}
+
+export interface JudgedData {
+  readonly judgement: RunJudgement;
+  readonly end?: Dataset;
+  hasDeadline?(): boolean;
 }
 
 /** Call this before the first run. */
@@ -34,34 +41,34 @@ export async function createComparer(
   const read = (): Promise<Dataset> => readDataset(cluster, { withinMs: readMs, signal });
   const start = await read();
   let first: { readonly end: Dataset; readonly list: CommitList } | undefined;
-  let clean: CleanRuns;
+  let clean: CleanRuns | undefined;
   return {
+    start,
+    get clean() {
+      return clean;
+    },
     async learn(list) {
       const end = await read();
       if (first === undefined) first = { end, list };
       else clean = new CleanRuns({ start, ends: [first.end, end], commits: [first.list, list], ignore });
       return {};
     },
-    async judge({ trap }, run) {
+    async judge(effect, run) {
       const beganMs = Date.now() - run.program.tookMs;
-      const data = await read();
-      const { verdict, differences, count, places } = clean.compare(
-        data,
-        trap.effect,
+      const end = await read();
+      const { verdict, differences, count, places } = clean!.compare(
+        end,
+        effect,
         run,
-        data.readAtMs - beganMs,
+        end.readAtMs - beganMs,
       );
-      return {
+      const judgement: RunJudgement = {
         verdict: verdict === 'equal' ? 'passed' : verdict,
         details: differences,
         ...(places && { places }),
         ...(count > differences.length && { omitted: count - differences.length }),
       };
-    },
-    addLimits(result) {
-      result.leftOut = clean.leftOut;
-      for (const doubt of clean.doubts) result.doubts.add(doubt);
-      result.warnings.push(...clean.listUnmatched());
+      return { judgement, end, hasDeadline: () => leavesDeadline(start, first!.end, end) };
     },
   };
 }
@@ -76,15 +83,12 @@ export function createVerifier(line: string, setting: ProgramSetting, timeout: n
       clean.push(verify);
       return { verify };
     },
-    async judge() {
+    async judge(_, { program }) {
+      if (program.exit !== 0) return { judgement: { verdict: 'unknown', details: [] } };
       const verify = await run(timeout ?? deriveLimitMs(clean));
-      if (verify.exit === 0) return { verdict: 'passed', details: [], verify };
-      return {
-        verdict: verify.exit === null ? 'unknown' : 'rejected',
-        details: [`--verify ${describeEnd(verify)}`],
-        verify,
-      };
+      if (verify.exit === 0) return { judgement: { verdict: 'passed', details: [], verify } };
+      const verdict = verify.exit === null ? 'unknown' : 'rejected';
+      return { judgement: { verdict, details: [`--verify ${describeEnd(verify)}`], verify } };
     },
-    addLimits() {},
   };
 }

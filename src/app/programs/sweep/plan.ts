@@ -12,11 +12,15 @@ export interface Selection {
   readonly effect: SweptEffect | null;
 }
 
-/** One run with a trap. */
+/** One trap at one commit. */
 export interface Target {
   /** Counts from 1, among the commits that `--match` leaves. */
   readonly number: number;
+  /** Counts from 0, among all commits. */
+  readonly index: number;
   readonly commit: Commit;
+  /** The pattern of the commit without random names, so that it is the same in each sweep. */
+  readonly name: string;
   /** Equal for the commits of one statement. */
   readonly group: string;
   readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
@@ -44,6 +48,7 @@ export function planSweep(
   seed: number,
 ): Plan {
   const known = new Set(first.map(({ pattern }) => pattern));
+  const knownWords = new Set([...known].join(' ').match(/\w+/g));
   // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
   const groupOf = ({ pattern, tables }: Commit): string =>
     known.has(pattern) ? [pattern, ...tables].join('\n') : pattern.split(' ')[0]!;
@@ -68,6 +73,10 @@ export function planSweep(
       .filter((effect) => asked.some((one) => (one.effect ?? effect) === effect))
       .map((effect) => ({
         number,
+        index: at,
+        name: known.has(commit.pattern)
+          ? commit.pattern
+          : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),
         commit,
         group,
         // Concurrent requests change the order of commits, so a trap counts only those of its statement.

@@ -1,20 +1,61 @@
 import { count } from '../../../lib/text.ts';
+import type { TrapManner } from '../../../model/commit.ts';
 import type { LeftOut } from '../../../verify/datasets/clean-runs.ts';
 import type { CapturedRun } from './captured-run.ts';
-import type { Plan, Target } from './plan.ts';
+import { sweptEffects, type Plan, type Target } from './plan.ts';
 
-/** The results of a run with a trap, in the order of the report. `open` keeps a sweep from saying that it found nothing. */
+/** The gravest first. `open` keeps a sweep from saying that it found nothing. */
+const weights = ['finding', 'open', 'warning', 'skipped', 'passed', 'accepted'] as const;
+export type RunWeight = (typeof weights)[number];
+
+/** The results of a run with a trap, in the order of the report. `doubt` continues a sentence that begins with "2 runs". */
 export const verdicts = {
   twice: { weight: 'finding', label: 'written twice' },
   absent: { weight: 'finding', label: 'write absent' },
   rejected: { weight: 'finding', label: '--verify failed' },
-  differs: { weight: 'open', label: 'other data' },
-  hung: { weight: 'open', label: 'did not end' },
-  unknown: { weight: 'open', label: 'not judged' },
+  stuck: { weight: 'finding', label: 'does not recover' },
+  swallowed: {
+    weight: 'open',
+    label: 'error ignored',
+    doubt: 'went on without a lost write, and failed only later. Look for code that swallows the error.',
+  },
+  repeated: {
+    weight: 'open',
+    label: 'committed twice',
+    doubt: 'repeated a write, and then failed. An assertion may have noticed a double write.',
+  },
+  erased: {
+    weight: 'open',
+    label: 'evidence gone',
+    doubt: 'may have written twice or lost a write, but a later statement removed the evidence.',
+  },
+  differs: {
+    weight: 'open',
+    label: 'other data',
+    doubt: 'left other data than the clean runs. If these are right too, use --ignore or --verify.',
+  },
+  blocked: { weight: 'open', label: 'may not recover', doubt: 'left data on which the program fails again.' },
+  unsteady: {
+    weight: 'open',
+    label: 'not reproduced',
+    doubt: 'gave a finding that did not come again. Does the program keep state outside the database?',
+  },
+  hung: {
+    weight: 'open',
+    label: 'did not end',
+    doubt: 'did not end. If the program only needs more time, give --timeout.',
+  },
+  unknown: { weight: 'open', label: 'not judged', doubt: 'could not be judged.' },
   missed: { weight: 'skipped', label: 'not fired' },
-  failed: { weight: 'skipped', label: 'failed honestly' },
+  failed: {
+    weight: 'skipped',
+    label: 'failed honestly',
+    doubt: 'stopped halfway, with only a part of the commits.',
+  },
   passed: { weight: 'passed', label: 'passed' },
 } as const;
+
+export const halfwayLabel = 'stopped halfway';
 
 export interface RunJudgement {
   readonly verdict: keyof typeof verdicts;
@@ -22,16 +63,30 @@ export interface RunJudgement {
   /** The number of differences beyond `details`. */
   readonly omitted?: number;
   /** Where the data differ, as names for `--ignore`. */
-  readonly places?: readonly string[];
+  readonly places?: readonly string[] | undefined;
   /** The run of `--verify`. */
   readonly verify?: CapturedRun;
+  /** The last run on the data that this one has left. */
+  readonly rerun?: CapturedRun;
+  /** With `failed`: the run has left a part of its work. */
+  readonly halfway?: boolean;
+  /** An open result without evidence of a bug. It is only a warning, unless the sweep is strict. */
+  readonly isDoubt?: boolean;
+  readonly accepted?: { readonly reason: string };
 }
 
+export type TrapVariant = Required<TrapManner>;
+
+/** It stands for all variants of a trap that had this outcome. */
 export interface TrappedRun extends RunJudgement {
   readonly target: Target;
+  readonly variants: readonly TrapVariant[];
   /** The commit that the trap hit; if it did not fire, the one that it waited for. */
   readonly statement: string;
   readonly tables: readonly string[];
+  readonly parameters: readonly string[];
+  /** The SQL comments of its transaction. */
+  readonly callers: readonly string[];
   readonly program: CapturedRun;
 }
 
@@ -42,20 +97,52 @@ export interface CleanRun {
 }
 
 /** It grows during the sweep, so that an interruption or an error loses no finding. */
-export interface SweepResult {
-  readonly cleanRuns: CleanRun[];
-  plan: Plan | null;
-  readonly runs: TrappedRun[];
+export class SweepResult {
+  cleanRuns: readonly CleanRun[] = [];
+  /** All runs of the program, with each variant, repeat and rerun. */
+  readonly programRuns = { count: 0, tookMs: 0 };
+  plan: Plan | null = null;
+  runs: TrappedRun[] = [];
+  /** A statement for each transaction of the clean run that no trap can hit. */
+  schemaChanges: readonly string[] = [];
+  rolledBack: readonly string[] = [];
   /** The commits came in another order in some run, so their numbers do not name them. */
-  orderVaries: boolean;
-  leftOut: readonly LeftOut[];
+  orderVaries = false;
+  /** A comparison before an erasure has seen data of the program. */
+  hasSeenData = false;
+  /** The cluster of the first new finding, or of a failed clean run. */
+  evidenceAt: string | null = null;
+  leftOut: readonly LeftOut[] = [];
   /** Sentences that say why the sweep may have missed a bug. */
-  readonly doubts: Set<string>;
-  readonly warnings: string[];
+  readonly doubts = new Set<string>();
+  readonly warnings: string[] = [];
+}
+
+export function weighRun(
+  { verdict, halfway, isDoubt, accepted }: RunJudgement,
+  isStrict: boolean,
+): RunWeight {
+  if (accepted !== undefined) return 'accepted';
+  if (isStrict) return halfway === true ? 'open' : verdicts[verdict].weight;
+  return isDoubt === true ? 'warning' : verdicts[verdict].weight;
+}
+
+export function labelRun({ verdict, halfway }: RunJudgement): string {
+  return halfway === true ? halfwayLabel : verdicts[verdict].label;
 }
 
 export function isFinding({ verdict }: RunJudgement): boolean {
   return verdicts[verdict].weight === 'finding';
+}
+
+export function isNewFinding(run: RunJudgement): boolean {
+  return isFinding(run) && run.accepted === undefined;
+}
+
+/** Among equals, the first wins. */
+export function pickGravest<T extends RunJudgement>(all: readonly T[]): T {
+  const rank = (one: T): number => weights.indexOf(weighRun(one, false));
+  return all.toSorted((a, b) => rank(a) - rank(b))[0]!;
 }
 
 /** The program or `--verify`, if it has failed without a trap. A program without a commit may say why, too. */
@@ -66,34 +153,58 @@ export function findCleanFailure({ cleanRuns }: SweepResult): CapturedRun | unde
   );
 }
 
-/** Why these runs do not show that the program is right. */
-export function listRunDoubts(runs: readonly TrappedRun[]): readonly string[] {
-  const having = (verdict: RunJudgement['verdict']): readonly TrappedRun[] =>
-    runs.filter((run) => run.verdict === verdict);
+/** Each run has failed, so no comparison speaks for the program. */
+export function hasOnlyFailures(runs: readonly TrappedRun[]): boolean {
+  return runs.every(({ verdict, program }) => verdict === 'missed' || program.exit !== 0);
+}
+
+/** Adds why the runs do not show that the program is right. */
+export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: boolean): void {
+  const having = (weight: RunWeight): readonly TrappedRun[] =>
+    runs.filter((run) => weighRun(run, isStrict) === weight);
+  const describe = (some: readonly TrappedRun[]): readonly string[] =>
+    Object.entries(verdicts).flatMap(([verdict, row]) => {
+      const { length } = some.filter((run) => run.verdict === verdict);
+      return length > 0 && 'doubt' in row ? `${count(length, 'run')} ${row.doubt}` : [];
+    });
+  for (const doubt of describe(having('open'))) doubts.add(doubt);
+  warnings.push(
+    ...describe(having('warning')).map((doubt) => `${doubt} With --strict, that is not decided.`),
+  );
   const keyOf = ({ target }: TrappedRun): string => `${target.trap.effect} ${target.group}`;
   // A loop that polls has fewer commits in some runs. It is enough that the trap hit another one of them.
   const hit = new Set(runs.filter(({ verdict }) => verdict !== 'missed').map(keyOf));
-  const untried = having('missed').filter((run) => !hit.has(keyOf(run)));
-  const isUnjudged = runs.every(({ verdict }) => verdicts[verdict].weight === 'skipped');
-  const doubts = [
-    [
-      having('differs'),
-      'reported success and left other data. If these are right too, use --ignore or --verify.',
-    ],
-    [having('hung'), 'did not end. If the program only needs more time, give --timeout.'],
-    [having('unknown'), 'could not be judged.'],
-    [untried, 'never reached the commit with the trap. The program has to do the same in each run.'],
-    [
-      isUnjudged ? having('failed') : [],
-      'failed, and none reported success. A program that gives up leaves nothing to judge; include the code that retries.',
-    ],
-  ] as const;
-  return doubts
-    .filter(([some]) => some.length > 0)
-    .map(([some, rest]) => `${count(some.length, 'run')} ${rest}`);
+  const untried = runs.filter((run) => !hit.has(keyOf(run))).length;
+  if (untried > 0)
+    doubts.add(
+      `${count(untried, 'run')} never reached the commit with the trap. The program has to do the same in each run.`,
+    );
+  const failed = runs.filter(
+    ({ verdict, accepted }) => verdict !== 'missed' && accepted === undefined,
+  ).length;
+  if (failed > 0 && hasOnlyFailures(runs) && having('open').length + having('finding').length === 0)
+    doubts.add(
+      `${count(failed, 'run')} failed, and none reported success. To report the error can be right.`,
+    );
+}
+
+export function countResults({
+  runs,
+  cleanRuns,
+  schemaChanges,
+}: SweepResult): Readonly<Record<'passed' | 'failed' | 'halfway' | 'accepted' | 'notTried', number>> {
+  const having = (fits: (run: TrappedRun) => unknown): number => runs.filter(fits).length;
+  const tried = new Set(runs.filter(({ verdict }) => verdict !== 'missed').map(({ target }) => target));
+  return {
+    passed: having(({ verdict }) => verdict === 'passed'),
+    failed: having(({ verdict }) => verdict === 'failed'),
+    halfway: having(({ halfway }) => halfway),
+    accepted: having(({ accepted }) => accepted),
+    notTried: ((cleanRuns.at(-1)?.commits ?? 0) + schemaChanges.length) * sweptEffects.length - tried.size,
+  };
 }
 
 export function concludeSweep({ runs, doubts }: SweepResult): 'violated' | 'inconclusive' | 'ok' {
-  if (runs.some(isFinding)) return 'violated';
+  if (runs.some(isNewFinding)) return 'violated';
   return doubts.size > 0 ? 'inconclusive' : 'ok';
 }

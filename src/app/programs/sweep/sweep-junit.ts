@@ -1,11 +1,19 @@
 import { formatJunit, type JunitCase } from '../../../lib/junit.ts';
-import { findCleanFailure, verdicts, type TrappedRun } from './result.ts';
-import { describeTables, listDetails, nameRun, type SweepReport } from './sweep-text.ts';
+import { findCleanFailure, labelRun, weighRun, type TrappedRun } from './result.ts';
+import { describeOrigin, describeVariants, listDetails, nameRun } from './run-text.ts';
+import { describeUntried, type SweepReport } from './sweep-text.ts';
 
-const elements = { finding: 'failure', open: 'error', skipped: 'skipped', passed: null } as const;
+const elements = {
+  finding: 'failure',
+  open: 'error',
+  warning: 'skipped',
+  skipped: 'skipped',
+  accepted: 'skipped',
+  passed: null,
+} as const;
 const classname = 'replab sweep';
 
-/** A case for each trap, and one for the doubts, so that a sweep that decided nothing is not green. */
+/** A case for each result, and one for the doubts, so that a sweep that decided nothing is not green. */
 export function formatSweepJunit(report: SweepReport): string {
   const { title, tookMs, seed, doubts, cleanRuns, runs } = report;
   const output = findCleanFailure(report)?.output ?? '';
@@ -16,27 +24,36 @@ export function formatSweepJunit(report: SweepReport): string {
     problem: doubts.size > 0 ? { element: 'error', text: [...doubts].join('\n'), output } : null,
   };
   const cases = [whole, ...runs.map((run) => toCase(run, report))];
-  return formatJunit(classname, [{ name: title, ms: tookMs, properties: { seed }, cases }]);
+  const untried = describeUntried(report).join('; ');
+  return formatJunit(classname, [
+    { name: title, ms: tookMs, properties: { seed, ...(untried !== '' && { 'not tried': untried }) }, cases },
+  ]);
 }
 
-function toCase(run: TrappedRun, { plan, again }: SweepReport): JunitCase {
-  const { target, program, verify, verdict } = run;
-  const { label, weight } = verdicts[verdict];
-  const element = elements[weight];
+function toCase(run: TrappedRun, { runs, plan, strict, again }: SweepReport): JunitCase {
+  const { target, program, verify, rerun, accepted } = run;
+  const element = elements[weighRun(run, strict)];
+  const variants = describeVariants(run, runs);
+  const isFirst = runs.find((one) => one.target === target) === run;
   return {
     classname,
     // A CI server follows a test by its name, so that has no values.
-    name: nameRun({ target, statement: target.commit.pattern }, plan!.commits),
+    name: [
+      nameRun({ target, statement: target.commit.pattern }, plan!.commits),
+      ...(isFirst ? [] : variants),
+    ].join(', '),
     ms: program.tookMs,
     problem: element && {
       element,
       text: [
-        `${label}: ${run.statement}`,
-        ...describeTables(run),
+        `${labelRun(run)}: ${run.statement}`,
+        ...(accepted ? [`accepted: ${accepted.reason || 'without a reason'}`] : []),
+        ...describeOrigin(run),
+        ...variants,
         ...listDetails(run),
         `again: ${again(target)}`,
       ].join('\n'),
-      output: program.output + (verify?.output ?? ''),
+      output: program.output + (rerun?.output ?? '') + (verify?.output ?? ''),
     },
   };
 }

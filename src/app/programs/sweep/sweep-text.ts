@@ -1,21 +1,28 @@
-import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { fold, textWidth } from '../../../lib/fold.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
-import { count, joinWithAnd } from '../../../lib/text.ts';
+import type { Style } from '../../../lib/style.ts';
+import { count } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../verify/datasets/clean-runs.ts';
-import type { Style } from '../../../lib/style.ts';
+import { listAcceptable, type Acceptance } from './acceptance.ts';
+import { describeFailures } from './failures-text.ts';
+import { excerptOutput, nameFailure } from './output.ts';
 import type { Target } from './plan.ts';
 import {
   concludeSweep,
+  countResults,
   findCleanFailure,
   isFinding,
+  isNewFinding,
   verdicts,
+  weighRun,
+  type RunWeight,
   type SweepResult,
   type TrappedRun,
 } from './result.ts';
+import { describeOrigin, describeVariants, listDetails, nameRun } from './run-text.ts';
 
 const labelCells = 17;
 const shownDetails = 5;
@@ -25,11 +32,18 @@ export interface SweepReport extends SweepResult {
   /** Such as `node on 3 PostgreSQL nodes`. */
   readonly title: string;
   readonly seed: number;
+  readonly strict: boolean;
   readonly tookMs: number;
+  readonly acceptance: Acceptance;
   again(target: Target): string;
 }
 
-export function describeSweep(report: SweepReport, style: Style, columns?: number): string {
+export function describeSweep(
+  report: SweepReport,
+  style: Style,
+  columns?: number,
+  page: string | null = null,
+): string {
   const { runs, plan, doubts, warnings, leftOut, seed } = report;
   const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
     labelLines(label, foldSentences(sentences, columns), paint);
@@ -37,12 +51,14 @@ export function describeSweep(report: SweepReport, style: Style, columns?: numbe
     .map(([verdict, { label }]) => ({ label, some: runs.filter((run) => run.verdict === verdict) }))
     .filter(({ some }) => some.length > 0);
   const tally = byVerdict.map(({ label, some }) => `${some.length} ${label}`).join(', ');
+  const shown = byVerdict
+    .flatMap(({ some }) => some)
+    .filter(({ verdict, accepted }) => verdict !== 'passed' && !accepted);
   const { text, tone } = headSweep(report);
+  const mayAccept = tone === 'warn' && listAcceptable(runs).length > 0;
   const blocks = [
-    ...byVerdict
-      .flatMap(({ some }) => joinEqualFailures(some))
-      .map((equal) => describeRuns(equal, report, style, columns)),
-    labelLines('clean run', excerptOutput(findCleanFailure(report)?.output ?? '', 30), style.caution),
+    ...joinEqualRuns(shown, report).map((equal) => describeRuns(equal, report, style, columns)),
+    labelLines('clean run', excerptOutput(findCleanFailure(report) ?? { output: '' }, 30), style.caution),
     [
       ...row('runs', runs.length === 0 ? [] : [tally]),
       ...row(
@@ -53,17 +69,56 @@ export function describeSweep(report: SweepReport, style: Style, columns?: numbe
               `${plan.commits - plan.unsampled} of ${plan.commits} commits, with --seed ${seed}; a higher --sample tries more`,
             ],
       ),
-      ...row('differences in', describePlaces(runs)),
+      ...row('not tried', describeUntried(report)),
+      ...row('differences in', describePlaces(shown)),
       ...row('not compared', describeLeftOut(leftOut)),
+      ...row('accepted', describeAcceptance(report)),
       ...row('warning', warnings, style.caution),
-      ...row('not decided', [...doubts], style.caution),
+      ...row(
+        'not decided',
+        [...doubts, ...(mayAccept ? ['If these results are right, --accept records them.'] : [])],
+        style.caution,
+      ),
     ],
-    [`${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report)}`],
+    [
+      ...(page === null ? [] : [`The page of the sweep is ${page}.`]),
+      `${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report)}`,
+    ],
   ];
   return blocks
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
+}
+
+export function describeUntried({ schemaChanges, rolledBack }: SweepResult): readonly string[] {
+  const kinds = [
+    [schemaChanges, 'commit', 'that changed only the schema'],
+    [rolledBack, 'transaction', 'that the program rolled back'],
+  ] as const;
+  return kinds
+    .filter(([some]) => some.length > 0)
+    .map(
+      ([some, noun, rest]) =>
+        `${count(some.length, noun)} ${rest}${some.length > 1 ? ', such as' : ''}: ${shortenStatement(some[0]!, 60)}`,
+    );
+}
+
+function describeAcceptance(report: SweepReport): readonly string[] {
+  const { file, isSaved, gone } = report.acceptance;
+  const { accepted } = countResults(report);
+  return [
+    ...(accepted === 0
+      ? []
+      : [`${count(accepted, 'result')}, by ${file}${isSaved ? '; give each a reason there' : ''}`]),
+    ...gone.map(
+      ({ result, trap, statement }) => `no longer occurs: ${result}, ${trap}: ${shortenStatement(statement)}`,
+    ),
+    ...(gone.length === 0
+      ? []
+      : [`${isSaved ? 'replab has removed' : '--accept removes'} that from ${file}`]),
+    ...(isSaved && accepted + gone.length === 0 ? ['no result needs an entry'] : []),
+  ];
 }
 
 /** Only the user knows whether a table has orders or the heartbeats of a library. */
@@ -84,120 +139,80 @@ export function headSweep(result: SweepResult): {
 } {
   const conclusion = concludeSweep(result);
   if (conclusion === 'violated')
-    return { text: count(result.runs.filter(isFinding).length, 'finding'), tone: 'bad' };
-  return conclusion === 'ok'
-    ? { text: 'nothing found', tone: 'good' }
-    : { text: 'not decided', tone: 'warn' };
+    return { text: count(result.runs.filter(isNewFinding).length, 'finding'), tone: 'bad' };
+  if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
+  return { text: result.runs.some(isFinding) ? 'nothing new found' : 'nothing found', tone: 'good' };
 }
 
-function describeExtent({ title, plan, runs, tookMs }: SweepReport): string {
+function describeExtent(report: SweepReport): string {
+  const { title, plan, runs, tookMs } = report;
   if (plan === null) return title;
-  const part = runs.length < plan.targets.length ? `${runs.length} of ` : '';
-  return `${title}, ${count(plan.commits, 'commit')}, ${part}${count(plan.targets.length, 'trap')} in ${formatDuration(tookMs)}`;
-}
-
-export function nameRun(
-  { target, statement }: Pick<TrappedRun, 'target' | 'statement'>,
-  commits: number,
-): string {
-  return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenStatement(statement)}`;
-}
-
-/** One statement stands for a whole transaction, and a call of a function names no table at all. */
-export function describeTables({
-  statement,
-  tables,
-}: Pick<TrappedRun, 'statement' | 'tables'>): readonly string[] {
-  const words = new Set(
-    shortenStatement(statement)
-      .toLowerCase()
-      .split(/[^\p{L}\d_$]+/u),
-  );
-  if (tables.every((name) => words.has(name.split('.').at(-1)!.toLowerCase()))) return [];
-  const rest = tables.length > shownPlaces ? [`${tables.length - shownPlaces} more`] : [];
-  return [`the commit writes to ${joinWithAnd([...tables.slice(0, shownPlaces), ...rest])}`];
-}
-
-export function listDetails(
-  { verdict, target, details, omitted = 0 }: TrappedRun,
-  most = details.length,
-): readonly string[] {
-  const more = omitted + Math.max(0, details.length - most);
-  // After a lost reply, the named write itself has committed.
-  const which = target.trap.effect === 'lose-reply' ? 'a write' : 'the write';
-  return [
-    ...(verdict === 'absent' ? [`the program reported success, but ${which} is absent`] : []),
-    ...details.slice(0, most),
-    ...(more > 0 ? [`and ${count(more, 'more difference')}`] : []),
+  const { passed, failed, halfway, accepted, notTried } = countResults(report);
+  const mention = (weight: RunWeight, words: string): readonly string[] => {
+    const { length } = runs.filter(
+      (run) => run.verdict !== 'failed' && weighRun(run, report.strict) === weight,
+    );
+    return length === 0 ? [] : [`${length} ${words}`];
+  };
+  const { size } = new Set(runs.map(({ target }) => target));
+  const counts = [
+    `${passed} passed`,
+    `${failed} failed honestly (${halfway} stopped halfway)`,
+    ...mention('open', 'not decided'),
+    ...mention('warning', 'with a warning'),
+    `${notTried} not tried`,
   ];
+  const traps = (size < plan.targets.length ? `${size} of ` : '') + count(plan.targets.length, 'trap');
+  return `${title}, ${count(plan.commits, 'commit')}, ${traps} in ${formatDuration(tookMs)}; ${counts.join(', ')}${accepted > 0 ? `; ${accepted} accepted` : ''}`;
 }
 
-/** A program without a retry fails alike at each commit, apart from durations. Its output would bury the findings. */
-function joinEqualFailures(runs: readonly TrappedRun[]): readonly (readonly TrappedRun[])[] {
-  const keyOf = (run: TrappedRun): unknown =>
-    run.verdict === 'failed'
-      ? `${run.program.exit} ${excerptRun(run)
-          .join('\n')
-          .replaceAll(/[\d.]+ ?m?s\b/g, '')}`
-      : run;
-  return [
-    ...Map.groupBy(
-      runs.filter(({ verdict }) => verdict !== 'passed'),
-      keyOf,
-    ).values(),
-  ];
+function joinEqualRuns(
+  runs: readonly TrappedRun[],
+  { cleanRuns }: SweepResult,
+): readonly (readonly TrappedRun[])[] {
+  const keyOf = (run: TrappedRun): unknown => {
+    if (run.verdict === 'failed') return run.verdict;
+    const details = run.verdict === 'hung' ? [] : run.details;
+    return run.program.exit === 0
+      ? run
+      : [run.verdict, ...details, nameFailure(run.rerun ?? run.program, cleanRuns[0]!.program)].join('\n');
+  };
+  return [...Map.groupBy(runs, keyOf).values()];
 }
 
 function describeRuns(
   equal: readonly TrappedRun[],
-  { plan, cleanRuns, again }: SweepReport,
+  { runs, plan, cleanRuns, again }: SweepReport,
   style: Style,
   columns: number | undefined,
 ): readonly string[] {
-  const run = equal[0]!;
+  const run = equal.find(({ halfway }) => halfway) ?? equal[0]!;
   const { label, weight } = verdicts[run.verdict];
-  const lines = [
-    ...foldSentences(
-      [
-        ...equal.flatMap((one) => [nameRun(one, plan!.commits), ...describeTables(one)]),
-        ...listDetails(run, shownDetails),
-      ],
-      columns,
-    ),
-    ...excerptRun(run, cleanRuns[0]?.program.output).map((line) => style.dim(line)),
-    `again: ${again(run.target)}`,
-  ];
+  const clean = cleanRuns[0]!.program;
+  const places = equal.flatMap((one) => [
+    nameRun(one, plan!.commits),
+    ...describeOrigin(one),
+    ...describeVariants(one, runs),
+  ]);
+  const quote = (heading: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : [heading, ...lines];
+  const lines =
+    run.verdict === 'failed'
+      ? describeFailures(equal, clean, (columns ?? Infinity) - labelCells)
+      : [
+          ...foldSentences([...places, ...listDetails(run, shownDetails)], columns),
+          ...excerptOutput(run.program, 3, clean.output),
+          ...quote(
+            'the rerun:',
+            run.rerun?.exit === 0 ? [] : excerptOutput(run.rerun ?? { output: '' }, 2, clean.output),
+          ),
+          ...quote('--verify:', excerptOutput(run.verify ?? { output: '' }, 6)),
+        ];
   return labelLines(
     label,
-    lines,
+    [...lines.map((line) => (line.startsWith('| ') ? style.dim(line) : line)), `again: ${again(run.target)}`],
     { finding: style.bad, open: style.caution, skipped: style.bold, passed: style.good }[weight],
   );
-}
-
-function excerptRun({ program, verify }: TrappedRun, cleanOutput?: string): readonly string[] {
-  const { output, exit } = verify ?? program;
-  return exit === 0 ? excerptOutput(output, 3, cleanOutput) : excerptOutput(output, 6);
-}
-
-/**
- * The last lines without stack frames. A crash or a test runner prints much after the error, so that line stays too. If no
- * line looks like an error, the first one that the clean run lacks takes its place.
- */
-export function excerptOutput(output: string, most: number, cleanOutput = output): readonly string[] {
-  const lines = output.split(/[\r\n]+/).filter((line) => !/^\s*$|^\s+at \S/.test(line));
-  const usual = maskNumbers(cleanOutput);
-  const named = lines.findLastIndex((line) => /(?:error|exception|fatal|panic)(?: \[\w+\])?:/i.test(line));
-  const error = named >= 0 ? named : lines.findIndex((line) => !usual.includes(maskNumbers(line)));
-  const from = Math.max(0, lines.length - most);
-  const kept =
-    error >= 0 && error < from
-      ? [lines[error]!, '…', ...lines.slice(from + 1)]
-      : [...(from > 0 ? ['…'] : []), ...lines.slice(from)];
-  return kept.map((line) => `| ${shortenToCells(escapeControls(line.replaceAll('\t', '  ')), 200)}`);
-}
-
-function maskNumbers(text: string): string {
-  return text.replaceAll(/[\d.]+/g, '0');
 }
 
 function labelLines(

@@ -1,38 +1,26 @@
-import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { count } from '../../../lib/text.ts';
-import type { Commit, CommitList, TrapView } from '../../../model/commit.ts';
-import type { ProgramHost } from '../host.ts';
+import { listPositions } from '../../../verify/traces/traced-run.ts';
+import type { SweepJob } from './job.ts';
 import type { SweepOptions } from './options.ts';
-import {
-  deriveLimitMs,
-  describeEnd,
-  runCaptured,
-  type CapturedRun,
-  type ProgramSetting,
-} from './captured-run.ts';
-import type { Judge } from './judges.ts';
-import { countMatches, planSweep, type Plan, type Target } from './plan.ts';
-import { isFinding, listRunDoubts, type RunJudgement, type SweepResult, type TrappedRun } from './result.ts';
-import { nameRun } from './sweep-text.ts';
+import { planSweep, type Plan } from './plan.ts';
+import { RecoveryCheck } from './recovery-check.ts';
+import { isNewFinding, type SweepResult, type TrappedRun } from './result.ts';
+import { nameRun } from './run-text.ts';
+import { differsInOrder, TrapTrial, type TrialSetting } from './trial.ts';
 
 interface SweepParts {
-  readonly host: ProgramHost;
-  readonly cluster: ClusterConnection;
-  readonly command: readonly string[];
+  readonly jobs: readonly SweepJob[];
   readonly options: SweepOptions;
-  readonly setting: ProgramSetting;
-  readonly judge: Judge;
+  progress(line: string): void;
+  markAccepted(run: TrappedRun): TrappedRun;
 }
 
-interface ListedRun extends CommitList {
-  readonly program: CapturedRun;
-}
-
-/** Runs the program cleanly and then with each trap, and writes what it sees into a result. */
+/** Makes the clean runs, hands the traps to the jobs, and writes what they see into a result. */
 export class Sweeper {
   readonly #parts: SweepParts;
   readonly #result: SweepResult;
-  readonly #clean: ListedRun[] = [];
+  #taken = 0;
+  #hasFailed = false;
 
   constructor(parts: SweepParts, result: SweepResult) {
     this.#parts = parts;
@@ -40,68 +28,76 @@ export class Sweeper {
   }
 
   async sweep(): Promise<void> {
-    const { host, options, judge } = this.#parts;
-    const { runs, doubts } = this.#result;
-    const obstacle = (await this.#runClean(1)) ?? (await this.#runClean(2));
-    if (obstacle !== null) return void doubts.add(obstacle);
-    const { targets, commits } = this.#plan();
+    const result = this.#result;
+    if (!(await this.#runClean(1)) || !(await this.#runClean(2))) return;
+    const { targets } = (result.plan = this.#plan());
+    const lostReplies: TrialSetting['lostReplies'] = new Map();
+    const settings = this.#parts.jobs.map((job) => ({
+      job,
+      recovery: new RecoveryCheck(job),
+      result,
+      lostReplies,
+    }));
     try {
-      for (const target of targets) {
-        const found = runs.filter(isFinding).length;
-        if (found > 0 && options['leave-up']) break;
-        const name = nameRun({ target, statement: target.commit.statement }, commits);
-        host.progress(`run ${runs.length + 1} of ${targets.length}, ${found} found; ${name}`);
-        runs.push(await this.#runTrapped(target));
-      }
+      await awaitAll(settings.map((setting) => this.#work(setting)));
     } finally {
-      judge.addLimits(this.#result);
-      for (const doubt of listRunDoubts(runs)) doubts.add(doubt);
+      result.runs.sort((a, b) => targets.indexOf(a.target) - targets.indexOf(b.target));
+      this.#addLimits(settings);
     }
   }
 
-  /** Says why the sweep cannot go on; null if it can. */
-  async #runClean(number: 1 | 2): Promise<string | null> {
-    const { host, cluster, options, judge } = this.#parts;
-    host.progress(`clean run ${number} of 2`);
-    if (number > 1) await cluster.request('reset', {});
-    const life = cluster.life();
-    const run = await this.#runListed(options.timeout);
-    const { program, commits } = run;
-    const { verify } = program.exit === 0 ? await judge.learn(run) : {};
-    this.#clean.push(run);
-    this.#result.cleanRuns.push({ program, commits: commits.length, ...(verify && { verify }) });
-    const blame = (what: string, advice: string): string =>
-      number === 1
-        ? `${what} in the clean run. ${advice}`
-        : `${what} in the second clean run, unlike in the first. Does it keep state outside the database?`;
-    const engineHint =
-      options.engine === null
-        ? ' If it needs PostgreSQL or a full Redis, add `--engine postgres` or `--engine redis`.'
-        : '';
-    if (program.exit !== 0)
-      return blame(
-        `The program ${describeEnd(program)}`,
-        `It has to pass under \`replab run\` first.${engineHint}`,
+  /** False if the sweep cannot go on. */
+  async #runClean(number: 1 | 2): Promise<boolean> {
+    const { jobs, progress } = this.#parts;
+    progress(`clean run ${number} of 2`);
+    const obstacles = await awaitAll(jobs.map((job) => job.runClean()));
+    const at = obstacles.findIndex((one) => one !== null);
+    this.#result.cleanRuns = (jobs[at] ?? jobs[0]!).cleanRuns;
+    if (at === -1) return true;
+    this.#result.evidenceAt = jobs[at]!.parts.cluster.name;
+    this.#result.doubts.add(obstacles[at]!);
+    return false;
+  }
+
+  async #work(setting: TrialSetting): Promise<void> {
+    const { options, progress, markAccepted } = this.#parts;
+    const result = this.#result;
+    const { targets, commits } = result.plan!;
+    while (
+      this.#taken < targets.length &&
+      !this.#hasFailed &&
+      !(options['leave-up'] && result.evidenceAt !== null)
+    ) {
+      const target = targets[this.#taken++]!;
+      const name = nameRun({ target, statement: target.commit.statement }, commits);
+      progress(
+        `trap ${this.#taken} of ${targets.length}, ${result.runs.filter(isNewFinding).length} found; ${name}`,
       );
-    if (cluster.life() !== life)
-      return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';
-    if (commits.length === 0)
-      return blame(
-        'replab saw no commit of the program',
-        `Does it connect to ${cluster.kind.engine.variables.url}? Commands of replab count only with --as-app.`,
-      );
-    if (verify !== undefined && verify.exit !== 0)
-      return blame(`--verify ${describeEnd(verify)}`, 'It has to accept the data of a clean run.');
-    return null;
+      try {
+        const runs = (await new TrapTrial(setting, target).run()).map(markAccepted);
+        result.runs.push(...runs);
+        if (runs.some(isNewFinding)) result.evidenceAt ??= setting.job.parts.cluster.name;
+      } catch (error) {
+        this.#hasFailed = true;
+        throw error;
+      }
+    }
   }
 
   #plan(): Plan {
-    const { options } = this.#parts;
-    const { doubts, warnings } = this.#result;
-    const [first, second] = [this.#clean[0]!.commits, this.#clean[1]!.commits];
+    const { jobs, options } = this.#parts;
+    const result = this.#result;
+    const { doubts, warnings } = result;
+    const [one, other] = [jobs[0]!.clean[0]!, jobs[0]!.clean[1]!];
+    const [first, second] = [one.commits, other.commits];
     const plan = planSweep(first, second, options, options.seed);
-    this.#result.plan = plan;
-    this.#noteOrder(first, second.length);
+    result.orderVaries = differsInOrder(one, other, second.length);
+    result.schemaChanges = listPositions(other, 'schema').map(({ commit }) => commit.statement);
+    result.rolledBack = listPositions(other, 'rollback').map(({ commit }) => commit.statement);
+    if (other.unlisted > 0)
+      doubts.add(
+        `The sweep covers the first ${second.length} commits, and not the other ${other.unlisted}. Use a shorter scenario.`,
+      );
     if (first.length !== second.length)
       warnings.push(
         `The first clean run made ${count(first.length, 'commit')}, and the second ${second.length}. The sweep follows the second.`,
@@ -118,65 +114,27 @@ export class Sweeper {
     return plan;
   }
 
-  async #runTrapped(target: Target): Promise<TrappedRun> {
-    const { cluster, options } = this.#parts;
-    await cluster.request('reset', {});
-    const fault = await cluster.request('fault', { fault: { kind: 'trap', ...target.trap } });
-    const run = await this.#runListed(
-      options.timeout ?? deriveLimitMs(this.#clean.map(({ program }) => program)),
-    );
-    // The proxy gives the state of a trap, so no new probe is needed.
-    const trap = (await cluster.recentSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
-    const { statement, tables } = trap?.fired ?? target.commit;
-    this.#noteOrder(
-      run.commits,
-      this.#clean[1]!.commits.findIndex((one) => one === target.commit),
-    );
-    return { target, statement, tables, program: run.program, ...(await this.#judgeRun(target, run, trap)) };
-  }
-
-  async #judgeRun(target: Target, run: ListedRun, trap: TrapView | undefined): Promise<RunJudgement> {
-    const { judge, options } = this.#parts;
-    const { program, commits } = run;
-    const end = `the program ${describeEnd(program)}`;
-    if (trap === undefined)
-      return { verdict: 'unknown', details: ['the program ended the trap with `heal` or `reset`'] };
-    if (trap.fired === null)
-      return {
-        verdict: program.exit === 0 ? 'missed' : 'unknown',
-        details: [
-          `${end} and had made ${count(trap.passed, 'such commit')}; the trap waited for number ${target.trap.nth}`,
-        ],
-      };
-    if (program.exit === null) return { verdict: 'hung', details: [end] };
-    if (program.exit === 0) return await judge.judge(target, run);
-    // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
-    // clean run, such as a job that it would have deleted. So the data count only if the commit was repeated too.
-    const times = countMatches(target.trap.match, commits);
-    const isRepeated = this.#clean.every((clean) => times > countMatches(target.trap.match, clean.commits));
-    const judged = isRepeated && options.verify === null ? await judge.judge(target, run) : null;
-    return judged?.verdict === 'twice'
-      ? { ...judged, details: [end, ...judged.details] }
-      : { verdict: 'failed', details: [end] };
-  }
-
-  async #runListed(limitMs: number | null): Promise<ListedRun> {
-    const { cluster, command, setting } = this.#parts;
-    const { doubts } = this.#result;
-    await cluster.request('commits-start', {});
-    const program = await runCaptured(command, setting, limitMs);
-    const { commits, unlisted, unread } = await cluster.request('commits-stop', {});
-    for (const { reason } of unread) doubts.add(`replab may have missed commits, because ${reason}.`);
-    if (unlisted > 0 && this.#clean.length === 1)
-      doubts.add(
-        `The sweep covers the first ${commits.length} commits, and not the other ${unlisted}. Use a shorter scenario.`,
+  /** Adds what the jobs did not see. */
+  #addLimits(settings: readonly TrialSetting[]): void {
+    const result = this.#result;
+    const all = settings.flatMap(({ job }) => job.parts.judge.clean ?? []);
+    result.leftOut = [
+      ...new Map(all.flatMap(({ leftOut }) => leftOut.map((one) => [one.name, one] as const))).values(),
+    ];
+    for (const doubt of all.flatMap(({ doubts }) => doubts)) result.doubts.add(doubt);
+    if (all.some(({ isBlind }) => isBlind) && !result.hasSeenData)
+      result.doubts.add('The clean run leaves no change in the data that replab compares.');
+    const [unmatched = [], ...others] = all.map((clean) => clean.listUnmatched());
+    result.warnings.push(...unmatched.filter((sentence) => others.every((some) => some.includes(sentence))));
+    if (settings.some(({ recovery }) => recovery.isImpossible))
+      result.warnings.push(
+        'replab cannot check whether the program recovers, because it also fails on the data of a clean run.',
       );
-    return { program, commits, unlisted, unread };
   }
+}
 
-  /** Compares the first `length` commits of a run with those of the plan. */
-  #noteOrder(commits: readonly Commit[], length: number): void {
-    const planned = this.#clean[1]!.commits.slice(0, length);
-    this.#result.orderVaries ||= planned.some(({ pattern }, at) => commits[at]?.pattern !== pattern);
-  }
+/** Unlike `Promise.all`, this throws only when all have ended, so that no program or cluster outlives its caller. */
+export async function awaitAll<T>(work: readonly Promise<T>[]): Promise<readonly T[]> {
+  await Promise.allSettled(work);
+  return Promise.all(work);
 }

@@ -1,0 +1,95 @@
+import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
+import type { ProgramHost } from '../host.ts';
+import type { SweepOptions } from './options.ts';
+import { sweptEffects } from './plan.ts';
+import {
+  halfwayLabel,
+  hasOnlyFailures,
+  labelRun,
+  verdicts,
+  type SweepResult,
+  type TrappedRun,
+} from './result.ts';
+
+export interface Acceptance {
+  readonly file: string;
+  /** `--accept` has updated the file. */
+  readonly isSaved: boolean;
+  /** The entries that no longer occur. */
+  readonly gone: readonly AcceptedResult[];
+}
+
+/** These say nothing about the program that a team could accept. */
+const withoutEntry = new Set<string>(['passed', 'missed', 'unknown']);
+
+/** Holds the results of a sweep against the file of accepted results. */
+export class SweepAcceptor {
+  readonly #file: AcceptedResults;
+  readonly #hide: (text: string) => string;
+
+  constructor(file: AcceptedResults, hidePasswords: (text: string) => string) {
+    this.#file = file;
+    this.#hide = hidePasswords;
+  }
+
+  mark(run: TrappedRun): TrappedRun {
+    const entry = this.#file.find(this.#toEntry(run));
+    return entry === undefined ? run : { ...run, accepted: { reason: entry.reason } };
+  }
+
+  /** Call this after the last run. */
+  review({ runs, plan }: SweepResult, { only, match }: SweepOptions): Acceptance {
+    const judged = runs.filter(({ verdict }) => verdict !== 'missed' && verdict !== 'unknown');
+    const isComplete = plan?.targets.every((target) => judged.some((run) => run.target === target)) === true;
+    const present = judged.map((run) => this.#toEntry(run));
+    // With --only N, the result may still occur at another commit of the statement.
+    const wasTried = ({ statement, trap }: AcceptedResult): boolean =>
+      isComplete &&
+      only.every(({ commit }) => commit === null) &&
+      present.some((one) => one.statement === statement && one.trap === trap);
+    const gone = this.#file.listGone(present, wasTried, isComplete && only.length === 0 && match === null);
+    return { file: this.#file.path, isSaved: false, gone };
+  }
+
+  save(result: SweepResult, review: Acceptance): Acceptance {
+    this.#file.save(
+      listAcceptable(result.runs).map((run) => this.#toEntry(run)),
+      review.gone,
+    );
+    result.runs = result.runs.map((run) => this.mark(run));
+    return { ...review, isSaved: true };
+  }
+
+  #toEntry(run: TrappedRun): AcceptedResult {
+    const { target, places } = run;
+    return {
+      statement: this.#hide(target.name),
+      trap: target.trap.effect,
+      result: labelRun(run),
+      ...(places && { places: places.map(this.#hide) }),
+    };
+  }
+}
+
+export function openSweepAccepted(
+  host: ProgramHost,
+  command: readonly string[],
+  options: SweepOptions,
+): Promise<AcceptedResults> {
+  const labels = Object.entries(verdicts).flatMap(([verdict, { label }]) =>
+    withoutEntry.has(verdict) ? [] : label,
+  );
+  return openAccepted(host, 'sweep', command, options, {
+    results: [...labels, halfwayLabel],
+    traps: sweptEffects,
+  });
+}
+
+/** The new results that would keep a strict sweep from exit 0. */
+export function listAcceptable(runs: readonly TrappedRun[]): readonly TrappedRun[] {
+  const needsAll = hasOnlyFailures(runs);
+  return runs.filter(
+    ({ verdict, halfway, accepted }) =>
+      !accepted && !withoutEntry.has(verdict) && (verdict !== 'failed' || halfway === true || needsAll),
+  );
+}

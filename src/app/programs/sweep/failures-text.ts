@@ -1,0 +1,51 @@
+/** A program without a retry fails alike at each commit. Its failures get half a screen, so that they bury no finding. */
+import { shortenToCells } from '../../../lib/cells.ts';
+import { fold } from '../../../lib/fold.ts';
+import { count } from '../../../lib/text.ts';
+import { shortenStatement } from '../../../model/trap-words.ts';
+import type { CapturedRun } from './captured-run.ts';
+import { excerptOutput, nameFailure } from './output.ts';
+import type { TrappedRun } from './result.ts';
+import { describeOrigin } from './run-text.ts';
+
+const mostLines = 10;
+const mostErrors = 3;
+
+/** Each different error follows the commits at which it came. */
+export function describeFailures(
+  runs: readonly TrappedRun[],
+  clean: CapturedRun,
+  cells: number,
+): readonly string[] {
+  const halfway = runs.filter((run) => run.halfway).length;
+  const exits = [...new Set(runs.map(({ program }) => program.exit))].join(' or ');
+  const groups = [...Map.groupBy(runs, ({ program }) => nameFailure(program, clean)).values()].slice(
+    0,
+    mostErrors,
+  );
+  const room = Math.floor(mostLines / groups.length);
+  let unlisted = runs.length;
+  const lines = groups.flatMap((equal) => {
+    const output = excerptOutput(equal[0]!.program, groups.length === 1 ? 2 : 1, clean.output);
+    const commits = [...Map.groupBy(equal, ({ target }) => target.number).values()].slice(
+      0,
+      room - output.length,
+    );
+    const full = commits
+      .flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)])
+      .flatMap((line) => fold(line, cells));
+    unlisted -= commits.flat().length;
+    const places = full.length + output.length <= room ? full : commits.map(nameCommit);
+    return [...places.map((line) => shortenToCells(line, cells)), ...output];
+  });
+  return [
+    `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}`,
+    ...lines,
+    ...(unlisted === 0 ? [] : [`and ${count(unlisted, 'more run')}; --json and --junit list all`]),
+  ];
+}
+
+function nameCommit(runs: readonly TrappedRun[]): string {
+  const traps = runs.map(({ target, halfway }) => target.trap.effect + (halfway === true ? '*' : ''));
+  return `commit ${runs[0]!.target.number}, ${traps.join(', ')}: ${shortenStatement(runs[0]!.statement)}`;
+}

@@ -1,0 +1,125 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { count } from '../../../lib/text.ts';
+import type { TrapManner, TrapView } from '../../../model/commit.ts';
+import { mayChangeData } from '../../../model/statement-kind.ts';
+import { LookPlan } from '../../../verify/traces/look-plan.ts';
+import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
+import { deriveLimitMs, describeEnd, type ProgramSetting } from './captured-run.ts';
+import type { Judge } from './judges.ts';
+import type { SweepOptions } from './options.ts';
+import type { Target } from './plan.ts';
+import type { CleanRun } from './result.ts';
+import { runTraced, type WatchedRun } from './runner.ts';
+
+interface JobParts {
+  readonly cluster: ClusterConnection;
+  readonly command: readonly string[];
+  readonly options: SweepOptions;
+  readonly setting: ProgramSetting;
+  readonly judge: Judge;
+  noteRun(run: WatchedRun): void;
+}
+
+export interface SprungTrap {
+  readonly run: WatchedRun;
+  /** Undefined: the program has ended the trap. */
+  readonly trap: TrapView | undefined;
+  readonly site: TrapSite | null;
+}
+
+/** The runs on one cluster. Each job has its own clean runs, because `--setup` may give each cluster other ids and times. */
+export class SweepJob {
+  readonly parts: JobParts;
+  readonly clean: WatchedRun[] = [];
+  readonly cleanRuns: CleanRun[] = [];
+
+  constructor(parts: JobParts) {
+    this.parts = parts;
+  }
+
+  async reset(): Promise<void> {
+    await this.parts.cluster.request('reset', {});
+  }
+
+  /** Runs the program on the present data. */
+  async run(looks?: 'always' | 'after-trap'): Promise<WatchedRun> {
+    const { cluster, command, setting, options, judge, noteRun } = this.parts;
+    const limitMs =
+      options.timeout ??
+      (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
+    const plan = looks && judge.start && new LookPlan(judge.start, looks === 'after-trap');
+    const run = await runTraced(cluster, command, setting, limitMs, plan);
+    noteRun(run);
+    return run;
+  }
+
+  async runTrapped(rule: Target['trap'] & TrapManner): Promise<SprungTrap> {
+    const { cluster } = this.parts;
+    await this.reset();
+    const fault = await cluster.request('fault', { fault: { kind: 'trap', ...rule } });
+    const run = await this.run('after-trap');
+    // The proxy gives the state of a trap, so no new probe is needed.
+    const trap = (await cluster.recentSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
+    return {
+      run,
+      trap,
+      site: locateTrap(run, [this.clean[0]!, this.clean[1]!], rule.effect === 'lose-reply'),
+    };
+  }
+
+  /** Says why the sweep cannot go on; null if it can. */
+  async runClean(): Promise<string | null> {
+    const { cluster, options, judge } = this.parts;
+    const isFirst = this.clean.length === 0;
+    if (!isFirst) await this.reset();
+    const life = cluster.life();
+    const run = await this.run('always');
+    const { program, commits } = run;
+    const { verify } = program.exit === 0 ? await judge.learn(run) : {};
+    this.clean.push(run);
+    this.cleanRuns.push({ program, commits: commits.length, ...(verify && { verify }) });
+    const blame = (what: string, advice: string): string =>
+      isFirst
+        ? `${what} in the clean run. ${advice}`
+        : `${what} in the second clean run, unlike in the first. Does it keep state outside the database?`;
+    const engineHint =
+      options.engine === null
+        ? ' If it needs PostgreSQL or a full Redis, add `--engine postgres` or `--engine redis`.'
+        : '';
+    const jobsHint =
+      options.jobs > 1
+        ? ' With --jobs, its copies must not share a port or a file; REPLAB_JOB has the number of each.'
+        : '';
+    if (program.exit !== 0)
+      return (
+        blame(
+          `The program ${describeEnd(program)}`,
+          `It has to pass under \`replab run\` first.${engineHint}`,
+        ) + jobsHint
+      );
+    if (cluster.life() !== life)
+      return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';
+    if (commits.length === 0)
+      return blame(
+        'replab saw no commit of the program',
+        describeIdleRun(run, cluster.kind.engine.variables.url),
+      );
+    if (verify !== undefined && verify.exit !== 0)
+      return blame(`--verify ${describeEnd(verify)}`, 'It has to accept the data of a clean run.');
+    return null;
+  }
+}
+
+function describeIdleRun(run: WatchedRun, variable: string): string {
+  const sent = listSent(run);
+  const advice = 'A trap needs a commit, so let the test commit, and delete its data afterwards.';
+  const schemaChanges = listPositions(run, 'schema').length;
+  if (listPositions(run, 'rollback').length > 0) return `It rolled back all its writes. ${advice}`;
+  if (schemaChanges > 0)
+    return `It made ${count(schemaChanges, 'change')} of the schema, which a sweep does not try.`;
+  if (sent.some((one) => mayChangeData(one) && one.kind !== 'call'))
+    return `Its writes were rolled back, failed or changed nothing. ${advice}`;
+  return sent.length > 0
+    ? 'It connected, but only read.'
+    : `Does it connect to ${variable}? Commands of replab count only with --as-app.`;
+}

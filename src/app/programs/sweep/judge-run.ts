@@ -1,0 +1,142 @@
+/** Applies the rules to one run with a trap. README.md has their order and their reasons. */
+import { count } from '../../../lib/text.ts';
+import { shortenStatement } from '../../../model/trap-words.ts';
+import { judgeErasedWrites } from '../../../verify/traces/erased-writes.ts';
+import {
+  findExactRepeat,
+  findUsualRead,
+  hasSwappedWorkers,
+  measureExtent,
+} from '../../../verify/traces/failure-signs.ts';
+import { findUseSurplus, type TrapSite } from '../../../verify/traces/traced-run.ts';
+import { describeEnd } from './captured-run.ts';
+import type { SprungTrap, SweepJob } from './job.ts';
+import type { JudgedData } from './judges.ts';
+import { nameFailure } from './output.ts';
+import { countMatches, type Target } from './plan.ts';
+import { isFinding, pickGravest, type RunJudgement } from './result.ts';
+import type { WatchedRun } from './runner.ts';
+
+/** The run that lost the reply to the same commit. The program saw the same error there, but the write existed. */
+export interface LostReply {
+  /** See `nameFailure`. Null after exit 0. */
+  readonly failure: string | null;
+  readonly hasFollowedUp: boolean;
+}
+
+/** The evidence that takes further runs. */
+export interface FurtherRuns {
+  recover(run: WatchedRun, left: JudgedData): Promise<RunJudgement | null>;
+  loseReply(): Promise<LostReply | null>;
+  /** A comparison before an erasure has seen data of the program. */
+  noteSeen(): void;
+}
+
+export async function judgeTrappedRun(
+  job: SweepJob,
+  target: Target,
+  { run, trap, site }: SprungTrap,
+  further: FurtherRuns,
+): Promise<RunJudgement> {
+  const { judge, options } = job.parts;
+  const { effect, match, nth } = target.trap;
+  const end = `the program ${describeEnd(run.program)}`;
+  const hasSucceeded = run.program.exit === 0;
+  if (trap === undefined)
+    return { verdict: 'unknown', details: ['the program ended the trap with `heal` or `reset`'] };
+  if (trap.fired === null)
+    return {
+      verdict: hasSucceeded ? 'missed' : 'unknown',
+      details: [
+        `${end} and had made ${count(trap.passed, 'such commit')}; the trap waited for number ${nth}`,
+      ],
+    };
+  if (run.program.exit === null) return { verdict: 'hung', details: [end] };
+  if (site === null) return { verdict: 'unknown', details: ['the run has more commits than replab lists'] };
+  const left = await judge.judge(effect, run);
+  const erased = judgeErasedWrites(site, {
+    effect,
+    hasSucceeded,
+    ignore: options.ignore,
+    start: judge.start,
+    end: left.end,
+  });
+  if (erased.some(({ verdict }) => verdict !== 'erased')) further.noteSeen();
+  const signs = erased.flatMap(({ verdict, ...rest }): RunJudgement[] =>
+    // If the clean run leaves no data, the comparison at the end cannot outweigh a doubt.
+    verdict === 'equal'
+      ? []
+      : [{ verdict, ...rest, ...(judge.clean?.isBlind === true && { isDoubt: false }) }],
+  );
+  if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
+  // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
+  // clean run, such as a job that it would have deleted. So the data count only if the commit was repeated too.
+  const isRepeated = job.clean.every(
+    ({ commits }) => countMatches(match, run.commits) > countMatches(match, commits),
+  );
+  const repeat =
+    erased.length === 0 && left.judgement.verdict !== 'passed' ? findExactRepeat(site) : undefined;
+  if (isRepeated && left.judgement.verdict === 'twice') signs.push(left.judgement);
+  else if (repeat !== undefined)
+    signs.push({
+      verdict: 'repeated',
+      details: [`this committed more often than in the clean runs: ${shortenStatement(repeat.statement)}`],
+    });
+  const judged = signs.some(isFinding)
+    ? signs
+    : [...signs, ...(await judgeFailure(job, target, run, site, left, further))];
+  const gravest = allowForSwap(pickGravest(judged), site);
+  return { ...gravest, details: [end, ...gravest.details] };
+}
+
+async function judgeFailure(
+  job: SweepJob,
+  target: Target,
+  run: WatchedRun,
+  site: TrapSite,
+  left: JudgedData,
+  further: FurtherRuns,
+): Promise<readonly RunJudgement[]> {
+  const { hasWritten, hasAllCommits, hidesData } = measureExtent(site);
+  const isRight = left.judgement.verdict === 'passed';
+  const isDone = hasAllCommits && (isRight || left.end === undefined);
+  const isUndone =
+    !hasWritten || (!hidesData && left.end !== undefined && job.parts.judge.clean!.isUntouched(left.end));
+  const failed: RunJudgement = { verdict: 'failed', details: [], halfway: !isDone && !isUndone };
+  const recovery = isDone || isUndone ? null : await further.recover(run, left);
+  if (recovery !== null && isFinding(recovery)) return [recovery];
+  const mayHaveIgnored = target.trap.effect === 'lose-request' && findUseSurplus(site) < 0;
+  const failure = nameFailure(run.program, job.clean[0]!.program);
+  const ignored = mayHaveIgnored ? findIgnoredError(site, failure, await further.loseReply()) : null;
+  return [ignored, recovery, failed].filter((one) => one !== null);
+}
+
+/** A program cannot tell a lost request from a lost reply. If it fails only after the first, a later check has failed. */
+function findIgnoredError(site: TrapSite, failure: string, twin: LostReply | null): RunJudgement | null {
+  if (twin?.failure === null && !twin.hasFollowedUp)
+    return {
+      verdict: 'swallowed',
+      details: [
+        'the write is absent; after the same error with lose-reply, the program went on unchanged and reported success',
+      ],
+    };
+  const read = findUsualRead(site);
+  if (read === null) return null;
+  return {
+    verdict: 'swallowed',
+    details: [
+      `the write is absent, and the program went on as in a clean run, with: ${shortenStatement(read, 60)}`,
+    ],
+    // The read may look the write up, and a program that fails alike in both runs reports the error itself.
+    isDoubt: twin === null || twin.hasFollowedUp || twin.failure === failure,
+  };
+}
+
+function allowForSwap(judged: RunJudgement, site: TrapSite): RunJudgement {
+  if ((judged.verdict !== 'twice' && judged.verdict !== 'absent') || !hasSwappedWorkers(site)) return judged;
+  return {
+    ...judged,
+    verdict: 'differs',
+    details: ['the run wrote to another schema or database than the clean runs', ...judged.details],
+  };
+}

@@ -1,0 +1,61 @@
+/** Picks the lines of a program's output that tell what went wrong. */
+import { shortenToCells } from '../../../lib/cells.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import type { CapturedRun } from './captured-run.ts';
+
+/** Blank lines, and the frames of JavaScript, Java, Ruby, Python and PHP. */
+const stackLine = /^[\s^~]*$|^\s+(?:at \S|from \S+:\d|File ".*", line \d)|^Traceback |^#\d+ /;
+/** A test runner also prints the code around an error. */
+const codeLine = /^[\s>]*(?:\d+ ?\||(?:except|raise|throw|rescue|catch|const)\b)/;
+/** The surest first. */
+const errorForms = [
+  /(?:error|exception|fatal|panic)(?: \[\w+\])?:|\([\w:]+(?:Error|Exception)\)|^E {3}/i,
+  /error|exception|ECONN|\b(?:lost|closed|reset|broke|broken|EOF)\b/i,
+];
+
+function listLines(output: string): readonly string[] {
+  return output.split(/[\r\n]+/).filter((line) => !stackLine.test(line));
+}
+
+/** The indexes of the lines that look most like an error, or else of all that the clean run lacks. */
+function findErrorLines(lines: readonly string[], cleanOutput: string): readonly number[] {
+  const usual = new Set(listLines(cleanOutput).map(maskValues));
+  const novel = [...lines.keys()].filter(
+    (at) => !usual.has(maskValues(lines[at]!)) && !codeLine.test(lines[at]!),
+  );
+  return (
+    errorForms.map((form) => novel.filter((at) => form.test(lines[at]!))).find(({ length }) => length > 0) ??
+    novel
+  );
+}
+
+/** Times, ports and ids differ between equal failures. */
+function maskValues(line: string): string {
+  return line.replaceAll(/[\w.-]+/g, (word) => (/\d/.test(word) ? '0' : word));
+}
+
+/** Equal for runs that have failed in the same way. */
+export function nameFailure({ exit, output, afterTrap = output }: CapturedRun, clean: CapturedRun): string {
+  const lines = listLines(afterTrap);
+  // Some libraries put the statement before their message.
+  const line = lines[findErrorLines(lines, clean.output)[0] ?? -1]?.split(' - ').at(-1) ?? '';
+  return `${exit} ${maskValues(line)}`;
+}
+
+/** The first error since the trap, the last one, and then the lines from the trap on. Without a trap, the last lines. */
+export function excerptOutput(
+  { output, afterTrap }: Pick<CapturedRun, 'output' | 'afterTrap'>,
+  most: number,
+  cleanOutput = '',
+): readonly string[] {
+  const lines = [...new Set(listLines(afterTrap ?? output))];
+  const errors = findErrorLines(lines, cleanOutput);
+  const rest = afterTrap === undefined ? [...lines.keys()].toReversed() : lines.keys();
+  const kept = [...new Set([...errors.slice(0, 1), ...errors.slice(-1), ...rest])]
+    .slice(0, most)
+    .toSorted((a, b) => a - b);
+  return kept.map((at, index) => {
+    const gap = at > (kept[index - 1] ?? -1) + 1 ? '… ' : '';
+    return `| ${gap}${shortenToCells(escapeControls(lines[at]!.replaceAll('\t', '  ')), 200)}`;
+  });
+}

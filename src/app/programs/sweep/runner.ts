@@ -1,0 +1,55 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import type { TraceStep } from '../../../model/trace.ts';
+import type { LookPlan } from '../../../verify/traces/look-plan.ts';
+import type { TracedRun } from '../../../verify/traces/traced-run.ts';
+import { runCaptured, type CapturedRun, type ProgramSetting } from './captured-run.ts';
+
+const lookMs = 10_000;
+
+export interface WatchedRun extends TracedRun {
+  readonly program: CapturedRun;
+}
+
+/** Runs a program on the present data of a cluster, under a trace. */
+export async function runTraced(
+  cluster: ClusterConnection,
+  command: readonly string[],
+  setting: ProgramSetting,
+  limitMs: number | null,
+  plan?: LookPlan,
+): Promise<WatchedRun> {
+  await cluster.request('trace', { isOn: true });
+  const trap = new AbortController();
+  const lost = new AbortController();
+  const following = followTrace(cluster, setting.signal, () => trap.abort(), plan);
+  // Without a reader of the trace, the program would wait for ever.
+  following.catch((error: unknown) => lost.abort(error));
+  const signal = AbortSignal.any([setting.signal, lost.signal]);
+  const program = await runCaptured(command, { ...setting, signal }, limitMs, trap.signal);
+  await cluster.request('trace', { isOn: false });
+  return { program, ...(await following) };
+}
+
+async function followTrace(
+  cluster: ClusterConnection,
+  signal: AbortSignal,
+  onTrap: () => void,
+  plan: LookPlan | undefined,
+): Promise<TracedRun> {
+  const pages: (readonly TraceStep[])[] = [];
+  for (;;) {
+    const { steps, end } = await cluster.request('trace-next', {});
+    pages.push(steps);
+    if (steps.some(({ type }) => type === 'trap')) onTrap();
+    if (end !== undefined) {
+      const all = pages.flat();
+      const commits = all.flatMap((step) => (step.type === 'commit' ? [step.commit] : []));
+      return { steps: all, commits, looks: plan?.looks ?? [], ...end };
+    }
+    const only = plan?.follow(steps);
+    // Another worker may drop its database during the look. The rules then treat the data as unseen.
+    const data = only && (await readDataset(cluster, { withinMs: lookMs, signal }, only).catch(() => null));
+    if (data) plan!.add(data);
+  }
+}

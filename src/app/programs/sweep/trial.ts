@@ -1,0 +1,157 @@
+import type { TrapEnding } from '../../../model/commit.ts';
+import { listStatementComments } from '../../../model/statement-comments.ts';
+import { hasFollowedUp } from '../../../verify/traces/failure-signs.ts';
+import type { SprungTrap, SweepJob } from './job.ts';
+import { judgeTrappedRun, type FurtherRuns, type LostReply } from './judge-run.ts';
+import { nameFailure } from './output.ts';
+import type { Target } from './plan.ts';
+import type { RecoveryCheck } from './recovery-check.ts';
+import {
+  isFinding,
+  labelRun,
+  pickGravest,
+  type RunJudgement,
+  type SweepResult,
+  type TrappedRun,
+  type TrapVariant,
+} from './result.ts';
+import type { WatchedRun } from './runner.ts';
+
+/** The parts of a sweep that a trial uses. */
+export interface TrialSetting {
+  readonly job: SweepJob;
+  readonly recovery: RecoveryCheck;
+  readonly result: SweepResult;
+  /** By commit and ending. All jobs share them. */
+  readonly lostReplies: Map<string, LostReply | null>;
+}
+
+/** Tries one trap in each of its variants. Those with the same outcome make one result. */
+export class TrapTrial {
+  readonly #setting: TrialSetting;
+  readonly #target: Target;
+  /** Both endings mostly leave the same commits, and then share their reruns. A finding is not kept, as it has to come again. */
+  readonly #recoveries = new Map<string, RunJudgement | null>();
+
+  constructor(setting: TrialSetting, target: Target) {
+    this.#setting = setting;
+    this.#target = target;
+  }
+
+  async run(): Promise<readonly TrappedRun[]> {
+    const first = await this.#try({ ending: 'close', pipeline: false });
+    if (first.verdict === 'missed') return [first];
+    const others = (await this.#tryOthers())
+      .filter(({ verdict }) => verdict !== 'missed')
+      .map(softenNewDoubt);
+    const results: TrappedRun[] = [];
+    for (const equal of Map.groupBy([first, ...others], labelRun).values()) {
+      const places = [...new Set(equal.flatMap((one) => one.places ?? []))];
+      const run = {
+        ...pickGravest(equal),
+        variants: equal.flatMap(({ variants }) => variants),
+        ...(places.length > 0 && { places }),
+      };
+      // A second variant with the same finding is a repeat. But --leave-up needs the data of the finding.
+      const isSure = !isFinding(run) || (equal.length > 1 && !this.#setting.job.parts.options['leave-up']);
+      results.push(isSure ? run : await this.#repeat(run));
+    }
+    return results;
+  }
+
+  async #tryOthers(): Promise<readonly TrappedRun[]> {
+    const reset = { ending: 'reset', pipeline: false } as const;
+    const { number, trap } = this.#target;
+    if (trap.effect === 'lose-request') return [await this.#try(reset)];
+    // Only a trap with --pipeline shows whether there is a pipeline. If there is none, it has acted as the plain one.
+    const sprung = await this.#spring({ ending: 'reset', pipeline: true });
+    const pipeline = sprung.run.steps.find((step) => step.type === 'pipeline');
+    if (pipeline === undefined) return [await this.#judge(sprung, reset)];
+    const isTriedEarlier =
+      !pipeline.isFirst &&
+      this.#setting.job.parts.options.match === null &&
+      this.#setting.result.plan!.targets.some(
+        (one) => one.number === number - 1 && one.trap.effect === trap.effect,
+      );
+    if (isTriedEarlier) return [await this.#try(reset)];
+    const whole = await this.#judge(sprung, { ending: 'reset', pipeline: true });
+    return [await this.#try(reset), await this.#try({ ending: 'close', pipeline: true }), whole];
+  }
+
+  async #repeat(run: TrappedRun): Promise<TrappedRun> {
+    const again = await this.#try(run.variants[0]!);
+    if (again.verdict === run.verdict) return run;
+    return {
+      ...run,
+      verdict: 'unsteady',
+      details: [`the run gave "${labelRun(run)}", but its repeat gave "${labelRun(again)}"`, ...run.details],
+    };
+  }
+
+  async #try(variant: TrapVariant): Promise<TrappedRun> {
+    return this.#judge(await this.#spring(variant), variant);
+  }
+
+  #spring(variant: TrapVariant): Promise<SprungTrap> {
+    return this.#setting.job.runTrapped({ ...this.#target.trap, ...variant });
+  }
+
+  async #judge(sprung: SprungTrap, variant: TrapVariant): Promise<TrappedRun> {
+    const { job, result, lostReplies } = this.#setting;
+    const target = this.#target;
+    const { run, trap, site } = sprung;
+    const hit = site?.trapped.commit ?? target.commit;
+    const { statement, tables } = trap?.fired ?? hit;
+    result.orderVaries ||= differsInOrder(run, job.clean[1]!, target.index);
+    if (target.trap.effect === 'lose-reply' && !variant.pipeline)
+      lostReplies.set(`${target.number} ${variant.ending}`, this.#summarize(sprung));
+    const judged = await judgeTrappedRun(job, target, sprung, this.#offerRuns(variant.ending));
+    return {
+      target,
+      statement,
+      tables,
+      parameters: statement === hit.statement ? (hit.parameters ?? []) : [],
+      callers:
+        tables.length === 0 && hit.database === undefined
+          ? []
+          : [...new Set(hit.statements.flatMap(listStatementComments))],
+      variants: [variant],
+      program: run.program,
+      ...judged,
+    };
+  }
+
+  #offerRuns(ending: TrapEnding): FurtherRuns {
+    const { job, recovery, result, lostReplies } = this.#setting;
+    const { number, trap } = this.#target;
+    return {
+      recover: async (run, left) => {
+        const key = run.commits.map(({ pattern }) => pattern).join('\n');
+        const judged = this.#recoveries.has(key)
+          ? this.#recoveries.get(key)!
+          : await recovery.judge(this.#target, run, left);
+        if (judged === null || !isFinding(judged)) this.#recoveries.set(key, judged);
+        return judged;
+      },
+      loseReply: async () =>
+        lostReplies.get(`${number} ${ending}`) ??
+        this.#summarize(await job.runTrapped({ ...trap, effect: 'lose-reply', ending })),
+      noteSeen: () => void (result.hasSeenData = true),
+    };
+  }
+
+  #summarize({ run: { program }, site }: SprungTrap): LostReply | null {
+    const failure = program.exit === 0 ? null : nameFailure(program, this.#setting.job.clean[0]!.program);
+    return site && { failure, hasFollowedUp: hasFollowedUp(site) };
+  }
+}
+
+/** Scripts for 0.2.0 expect exit 0 from a sweep that passes with the first variant, unless another shows a bug. */
+function softenNewDoubt(run: TrappedRun): TrappedRun {
+  return run.verdict === 'differs' || run.verdict === 'unknown' ? { isDoubt: true, ...run } : run;
+}
+
+/** Compares the first `length` commits of two runs. */
+export function differsInOrder(run: WatchedRun, clean: WatchedRun, length: number): boolean {
+  return clean.commits.slice(0, length).some(({ pattern }, at) => run.commits[at]?.pattern !== pattern);
+}
