@@ -7,12 +7,25 @@ export interface ReadGroup {
   readonly statement: string;
   /** `statement` with `*` in place of its values. */
   readonly pattern: string;
+  /** The pattern without comments, as the file of accepted results has it. A long one is cut, and ends with a hash. */
+  readonly acceptAs: string;
   readonly times: number;
   readonly nodes: readonly NodeId[];
   /** For the first of these reads: the difference, the error, or the reason why there is no verdict. */
   readonly detail: string;
   /** The program's writes to the tables of the read that the replica lacked. The most frequent is first, then the likeliest. */
   readonly missed: readonly UnseenWrite[];
+  /** If their `times` add up to less than the group's, the list had no room for the others. */
+  readonly callers: readonly ReadCaller[];
+}
+
+/** The reads of a group that have the same comments. */
+export interface ReadCaller {
+  /** Empty if they have none. */
+  readonly comment: string;
+  readonly times: number;
+  /** The first different sets of values for `$1` and so on, as literals. */
+  readonly parameters: readonly (readonly string[])[];
 }
 
 export interface UnseenWrite extends Pick<Commit, 'statement' | 'tables'> {
@@ -32,7 +45,11 @@ export interface ReadReport {
   /** Reads that failed at a replica, and succeeded at the leader. */
   readonly failed: readonly ReadGroup[];
   readonly unjudged: readonly ReadGroup[];
-  /** Reads that would be in one of the three lists without `--allow`. */
+  /** Reads of a table that an open transaction of the program had written. */
+  readonly uncommitted: readonly ReadGroup[];
+  /** Reads that would be in one of these four lists, but that the program then repeated at the leader. */
+  readonly recovered: readonly ReadGroup[];
+  /** Reads that would be in one of the other lists without `--allow`. */
   readonly allowed: readonly ReadGroup[];
   /** The number of further reads, for which their list had no room. */
   readonly unlisted: number;

@@ -22,6 +22,7 @@ const summaries: Readonly<Record<string, string>> = {
   traps: 'lose a commit of your application, or the reply to it',
   sweeps: 'break each commit of your program, and compare the data',
   'stale-reads': 'name the reads of your application that miss its own writes',
+  accepting: 'keep known results in a file, so that only new ones fail',
   workloads: 'many clients at once, and checks of what they saw',
   sessions: 'users who see their own writes',
   regions: 'nodes and clients that are far apart',

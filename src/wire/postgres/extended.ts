@@ -28,6 +28,7 @@ export function* passPgSync(exchange: PgExchange, message: Uint8Array): PgSteps 
   const isOpen = yield* exchange.drain();
   // The server would ignore this Sync, and the client sends another one after the rows.
   if (session.requests.isCopying) return;
+  if (isOpen) yield* exchange.probe.leader.askForWrites();
   const commit = isOpen && session.status === 'I' ? yield* askForPgCommit(exchange) : null;
   yield* exchange.commit(commit === 'failed' ? null : commit, () => exchange.finish(exchange.send(message)));
 }

@@ -4,24 +4,29 @@ import { decodePgText, pgHeaderBytes, readPgInt } from './messages.ts';
 const mostParameters = 20;
 const mostBytes = 200;
 
-/** The first values of a Bind, as literals for people to read. The message may be cut. */
-export function readPgParameters(bind: Uint8Array, encoding: string): readonly string[] {
+/** The values of a Bind. The message may be cut, and then a value may have fewer bytes than its `length`. */
+export function* splitPgBind(
+  bind: Uint8Array,
+): Generator<{ readonly bytes: Uint8Array; readonly length: number; readonly isBinary: boolean } | null> {
   const readShort = (at: number): number => (bind[at]! << 8) | bind[at + 1]!;
   const formatsAt = bind.indexOf(0, bind.indexOf(0, pgHeaderBytes) + 1) + 1;
   const formats = readShort(formatsAt);
   let at = formatsAt + 2 * formats + 4;
-  const count = Math.min(readShort(at - 2), mostParameters);
-  const values: string[] = [];
-  while (values.length < count && at + 4 <= bind.length) {
+  for (let i = 0, count = readShort(at - 2); i < count && at + 4 <= bind.length; i += 1) {
     const length = readPgInt(bind, at);
-    const bytes = bind.subarray(at + 4, at + 4 + Math.min(length, mostBytes));
-    const isBinary = formats > 0 && readShort(formatsAt + 2 + (formats === 1 ? 0 : 2 * values.length)) === 1;
-    values.push(
-      length < 0 ? 'null' : formatParameter(bytes, isBinary, encoding) + (bytes.length < length ? '…' : ''),
-    );
+    const isBinary = formats > 0 && readShort(formatsAt + 2 + (formats === 1 ? 0 : 2 * i)) === 1;
+    yield length < 0 ? null : { bytes: bind.subarray(at + 4, at + 4 + length), length, isBinary };
     at += 4 + Math.max(length, 0);
   }
-  return values;
+}
+
+/** The first values of a Bind, as literals for people to read. */
+export function readPgParameters(bind: Uint8Array, encoding: string): readonly string[] {
+  return [...splitPgBind(bind)].slice(0, mostParameters).map((value) => {
+    if (value === null) return 'null';
+    const bytes = value.bytes.subarray(0, mostBytes);
+    return formatParameter(bytes, value.isBinary, encoding) + (bytes.length < value.length ? '…' : '');
+  });
 }
 
 /** A Bind does not have the types, so a binary value that is no text appears as its bytes. */

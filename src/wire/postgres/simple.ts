@@ -42,6 +42,7 @@ export function* passPgQuery(exchange: PgExchange, message: Uint8Array): PgSteps
     exchange.replies.hold('results');
     if (!(yield* runStretch(exchange, stretch, cut))) break;
   }
+  if (yield* exchange.probe.leader.askForWrites()) yield* exchange.finish(exchange.sendSync());
   showReady(exchange);
 }
 
@@ -81,6 +82,7 @@ function needsLook({ session, probe }: PgExchange, statements: readonly PgStatem
   const { status, transaction, wasStandby } = session;
   const working = statements.filter(({ kind }) => /^(?:data|procedure|commit-prepared)$/.test(kind));
   if (probe.isOn && statements.some((one) => probe.watches(one, statements.length > 1))) return true;
+  if (status !== 'I' && probe.isAtLeader && statements.some((one) => probe.leader.isNews(one))) return true;
   if (status !== 'I' && !statements.some(endsTransaction)) return false;
   if (transaction?.touchesData) return true;
   return working.some((one) => !wasStandby || one.kind !== 'data' || mayPgWrite(one));

@@ -8,13 +8,17 @@ export interface PgWording {
   readonly pattern: string;
 }
 
-const maxLength = 4000;
 const quoted = /^(?:e?'|\$[^\d$]?[^$]*\$)/i;
 /** In the body of a `DO`, a connection string or a URL. */
 const innerPassword = /(password(?:\s*=|(?=\s*e?['$\\]))|:\/\/[^\s:/@]*:(?=[^\s/@]*@))[^]*/i;
 
 /** `isCut`: the statement is longer than `sql`. */
-export function wordPgStatement(sql: string, hasEscapes: boolean, isCut: boolean): PgWording {
+export function wordPgStatement(
+  sql: string,
+  hasEscapes: boolean,
+  isCut: boolean,
+  maxLength = 4000,
+): PgWording {
   let [text, pattern, previous] = ['', '', ''];
   let isSecret = false;
   for (const token of splitPgTokens(sql, hasEscapes)) {

@@ -9,6 +9,7 @@ interface Entry {
 
 /** The program's commits, in the order of their acknowledgements. */
 export class CommitLedger {
+  resets = 0;
   readonly #room: number;
   readonly #inFlight = new Set<Entry>();
   #entries: Entry[] = [];
@@ -38,6 +39,7 @@ export class CommitLedger {
 
   /** After a reset, the writes are gone, and the server may use their ids again. */
   forget(): void {
+    this.resets += 1;
     this.#undone = this.#first = this.acknowledged;
     this.#entries = [];
     this.#inFlight.clear();

@@ -3,12 +3,10 @@ import type { ReadReport } from '../../model/read-report.ts';
 import { matchesStatement } from '../../model/statement-pattern.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { CommitLedger, mayHaveWritten } from './ledger.ts';
-import { ReadGroups, type ReadFinding } from './read-groups.ts';
-import type { ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
+import { ReadFindings, type OpenFinding } from './findings.ts';
+import type { OpenTransaction, ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
 
-interface Verdict extends Pick<ReadFinding, 'detail' | 'missed'> {
-  readonly list: 'stale' | 'failed' | 'unjudged';
-}
+type Verdict = Pick<OpenFinding, 'list' | 'detail' | 'missed'>;
 
 /**
  * Judges the reads at replicas. A read is stale if its replica lacked an acknowledged write of the program to one of its
@@ -20,12 +18,8 @@ export class ReadCheck {
   readonly #repeat: (read: SuspectRead) => Promise<Repeated>;
   readonly #unused: Set<string>;
   readonly #repeating = new Set<Promise<void>>();
-  readonly #lists = {
-    stale: new ReadGroups(),
-    failed: new ReadGroups(),
-    unjudged: new ReadGroups(),
-    allowed: new ReadGroups(),
-  };
+  readonly #findings: ReadFindings;
+  readonly #transactions = new Set<OpenTransaction>();
   #reads = 0;
   #readsWhileLate = 0;
 
@@ -36,6 +30,7 @@ export class ReadCheck {
     ledger = new CommitLedger(),
   ) {
     this.ledger = ledger;
+    this.#findings = new ReadFindings(ledger);
     this.#allow = allow;
     this.#repeat = repeat;
     this.#unused = new Set(allow);
@@ -45,6 +40,14 @@ export class ReadCheck {
   watchAt(node: NodeId, wake: (resume: () => void) => void): ReadWatch {
     return {
       countAcknowledged: () => this.ledger.acknowledged,
+      countFindings: () => this.#findings.count,
+      noteLeaderRead: (read) => this.#findings.recover(read),
+      noteTransaction: (transaction) => {
+        for (const one of this.#transactions.add(transaction))
+          if (one.written === null) this.#transactions.delete(one);
+      },
+      listUncommitted: (database) =>
+        [...this.#transactions].flatMap(({ written }) => (written?.database === database ? [written] : [])),
       isLate: (moment) => this.ledger.listLacking(moment).next().done !== true,
       judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume)) !== undefined,
     };
@@ -58,15 +61,32 @@ export class ReadCheck {
     const lacking = moment === null ? [null] : [...this.ledger.listLacking(moment)];
     this.#reads += 1;
     if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
-    if (error === null && (this.ledger.acknowledged === 0 || keepWriters(lacking, tables).length === 0))
-      return null;
+    const { resets } = this.ledger;
     const note = (repeated: Repeated): void => {
-      const verdict = this.#decide(read, lacking, repeated);
-      if (verdict !== null)
-        this.#lists[allowing.length > 0 ? 'allowed' : verdict.list].add({ ...verdict, name, node });
+      const verdict = this.#decide(read, lacking, repeated) ?? findUncommitted(read);
+      if (verdict === null) return;
+      this.#findings.add({
+        ...name.findOrigin(),
+        statement: name.statement,
+        pattern: name.pattern,
+        id: name.identify(),
+        list: allowing.length > 0 ? 'allowed' : verdict.list,
+        detail: verdict.detail,
+        missed: Array.from(
+          Map.groupBy(verdict.missed, ({ pattern }) => pattern).values(),
+          ([newest]) => newest!,
+        ),
+        tables: repeated.kind === 'differs' ? repeated.tables : tables,
+        rows: read.rows,
+        node,
+        moment,
+        resets,
+      });
     };
-    if (typeof repeat === 'string') {
-      note({ kind: 'unknown', reason: repeat });
+    const isSuspect =
+      error !== null || (this.ledger.acknowledged > 0 && keepWriters(lacking, tables).length > 0);
+    if (!isSuspect || typeof repeat === 'string') {
+      note(isSuspect ? { kind: 'unknown', reason: repeat as string } : { kind: 'same' });
       return null;
     }
     const done: Promise<void> = this.#repeat(repeat)
@@ -78,16 +98,11 @@ export class ReadCheck {
 
   async report(): Promise<Omit<ReadReport, 'unread'>> {
     await Promise.all(this.#repeating);
-    const { stale, failed, unjudged, allowed } = this.#lists;
     return {
       commits: this.ledger.acknowledged,
       reads: this.#reads,
       readsWhileLate: this.#readsWhileLate,
-      stale: stale.list(),
-      failed: failed.list(),
-      unjudged: unjudged.list(),
-      allowed: allowed.list(),
-      unlisted: stale.unlisted + failed.unlisted + unjudged.unlisted + allowed.unlisted,
+      ...this.#findings.report(),
       unusedPatterns: [...this.#unused],
     };
   }
@@ -113,6 +128,15 @@ export class ReadCheck {
     const fits = ({ statement }: Commit): number => Number(statement.toLowerCase().startsWith(cause));
     return { list: 'stale', detail, missed: missed.toSorted((a, b) => fits(b) - fits(a)) };
   }
+}
+
+/** No other session can see these writes, so a repeat cannot tell whether they change the rows of the read. */
+function findUncommitted({ uncommitted, tables }: ReplicaRead): Verdict | null {
+  const missed = uncommitted
+    .filter((one) => mayHaveWritten(one, tables))
+    .map((one) => nameWriteTo(one, tables ?? []));
+  const detail = 'an open transaction of the program had written to its tables';
+  return missed.length === 0 ? null : { list: 'uncommitted', detail, missed };
 }
 
 function keepWriters(

@@ -1,4 +1,5 @@
 import type { Commit } from '../../model/commit.ts';
+import type { ReadGroup } from '../../model/read-report.ts';
 
 /** A larger answer is not compared. */
 export const mostAnswerBytes = 4 << 20;
@@ -23,6 +24,31 @@ export interface ReadMoment {
 export interface ReadName extends Pick<Commit, 'statement' | 'pattern'> {
   /** `statement` before it was cut. */
   readonly text: string;
+  /** The same number for reads of one database, statement and values, whatever their comments. Null if it is unknown. */
+  identify(): number | null;
+  findOrigin(): ReadOrigin;
+}
+
+export interface ReadOrigin extends Pick<ReadGroup, 'acceptAs'> {
+  readonly comment: string;
+  readonly parameters: readonly string[];
+}
+
+export interface OpenTransaction {
+  /** Its writes so far. Null if it has none, or has ended. */
+  readonly written: Commit | null;
+}
+
+/** A read of the program that has succeeded at the leader. */
+export interface LeaderRead extends Pick<ReadName, 'identify'> {
+  /** A digest of its answer. */
+  readonly rows: number;
+  /** `ReadWatch.countFindings` when the program sent it. */
+  readonly sentAt: number;
+  /** The same count at the last write of its session. */
+  readonly wroteAt: number;
+  /** The writes of its own transaction. */
+  readonly written: Commit | 'unknown' | null;
 }
 
 /** All that the leader needs to repeat a read. */
@@ -65,12 +91,22 @@ export interface ReplicaRead {
   readonly repeat: SuspectRead | string;
   /** A clause that says why other rows at the leader would prove nothing. */
   readonly doubt: string | null;
+  /** As `LeaderRead.rows`; null without an answer. */
+  readonly rows: number | null;
+  /** The writes of the program's transactions that were open when it came. */
+  readonly uncommitted: readonly Commit[];
 }
 
 /** The check for stale reads, as a conversation sees it. */
 export interface ReadWatch {
   /** The number of commits that clients have heard of so far. */
   countAcknowledged(): number;
+  /** The number of findings so far. It is the clock that orders findings and requests at the leader. */
+  countFindings(): number;
+  noteLeaderRead(read: LeaderRead): void;
+  /** Call this whenever its writes have changed. */
+  noteTransaction(transaction: OpenTransaction): void;
+  listUncommitted(database: string): readonly Commit[];
   /** Whether the replica lacked a commit of the program. If not, the tables of a read do not matter. */
   isLate(moment: ReadMoment): boolean;
   /** True: the leader repeats the read. The client must then wait until `resume`, or its next write could change the rows. */

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ReadGroup, ReadReport } from '../../../src/model/read-report.ts';
+import type { ReviewedReads } from '../../../src/app/programs/run/accept-reads.ts';
+import type { ReadGroup } from '../../../src/model/read-report.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
@@ -99,7 +100,7 @@ async function play(client: pg.Client, statements: readonly string[]): Promise<u
 }
 
 /** The command only waits, and the test takes the part of the program. */
-async function startRun() {
+async function startRun(accepted = '', ...flags: string[]) {
   const [own, dir] = [shell(), tempDir()];
   const [file, page] = [join(dir, 'replab.yaml'), join(dir, 'run.html')];
   writeFileSync(join(dir, 'schema.sql'), schema);
@@ -107,18 +108,33 @@ async function startRun() {
     file,
     'engine: postgres\nnodes: 2\ninit: schema.sql\nlag: 1h\ncheck: stale-reads\nallow: [FROM feed, typo]',
   );
+  const acceptedFile = join(dir, 'replab.accepted.yaml');
+  writeFileSync(acceptedFile, accepted);
   const script = 'trap "exit 0" USR1; sleep 900 & echo $DATABASE_URL $REPLICA_URL; wait';
-  const run = own.start(['run', '--json', '--file', file, '--report', page, '--', 'sh', '-c', script]);
+  const run = own.start([
+    'run',
+    '--json',
+    '--file',
+    file,
+    '--report',
+    page,
+    ...flags,
+    '--',
+    'sh',
+    '-c',
+    script,
+  ]);
   await until('the URLs', () => run.seen.stdout.includes('\n'), { deadlineMs: 90_000, show: () => run.seen });
   const urls = run.seen.stdout.trim().split(' ');
   return {
     own,
+    password: new URL(urls[0]!).password,
     connectBoth: () => Promise.all([connect(urls[0]!), connect(urls[1]!)]),
     async end() {
       run.child.kill('SIGUSR1');
       const { exit, stdout } = await run.ended;
-      const json = JSON.parse(stdout.trim().split('\n').at(-1)!) as { staleReads: ReadReport };
-      return { exit, json, page: readFileSync(page, 'utf8') };
+      const json = JSON.parse(stdout.trim().split('\n').at(-1)!) as { staleReads: ReviewedReads };
+      return { exit, json, page: readFileSync(page, 'utf8'), accepted: readFileSync(acceptedFile, 'utf8') };
     },
   };
 }
@@ -208,6 +224,66 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
         staleReads: { unusedPatterns: ['typo'], unread: [] },
       });
       expect(page).toContain('select item from orders');
+    },
+  );
+
+  test(
+    'tells repeats at the leader and open transactions from stale reads, and accepts the rest',
+    { timeout: 120_000 },
+    async () => {
+      const read = (name: string) => `select balance ${name} from users where id <= $1`;
+      const { own, password, connectBoth, end } = await startRun(
+        `version: 1\nstale-reads:\n- {statement: ${read('fixed')}, result: stale}`,
+        '--accept',
+      );
+      const [[leader, replica], [frozen]] = [await connectBoth(), await connectBoth()];
+      const ask = async (name: string, ...clients: pg.Client[]) => {
+        for (const client of clients) await client.query({ name, text: read(name), values: [1] });
+      };
+      await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+      await frozen.query('begin isolation level repeatable read; table quiet');
+      await leader.query(pay, [10]);
+      await ask('fixed', replica);
+      await leader.query('/* again */ SELECT balance fixed from users where id<=1');
+      await ask('twice', replica, replica, leader);
+      await ask('early', leader, replica);
+      await ask('frozen', replica, frozen);
+      await replica.query(`${read('other')} /*a ${password}*/`, [1]);
+      await replica.query(`-- b\n${read('other')}`, [2]);
+      await leader.query(read('other'), [3]);
+      await ask('written', replica);
+      await leader.query('begin');
+      await leader.query(pay, [10]);
+      await ask('written', leader);
+      await leader.query('savepoint s');
+      await leader.query('select sneak()');
+      await replica.query('begin; table quiet; table orders; commit');
+      await leader.query('rollback to s');
+      await replica.query('table quiet');
+      await leader.query('commit');
+      await ask('written', leader);
+      await ask('undone', replica);
+      await own.ok('reset');
+      await own.ok('sql', 'update users set balance = 0');
+      await ask('undone', (await connectBoth())[0]);
+
+      const { exit, json, page, accepted } = await end();
+      const stale = (name: string) => ({ acceptAs: read(name), result: 'stale', times: 1 });
+      const callers = [
+        { comment: '/*a …*/', parameters: [["'1'"]] },
+        { comment: '-- b', parameters: [["'2'"]] },
+      ];
+      expect(json.staleReads).toMatchObject({
+        recovered: [{ statement: read('fixed') }, { statement: read('twice'), times: 1 }],
+        accepted: [
+          ...['twice', 'early', 'frozen'].map(stale),
+          { callers },
+          ...['written', 'undone'].map(stale),
+          { statement: 'table quiet', result: 'uncommitted', times: 1 },
+        ],
+        acceptedFile: { added: 7, gone: [{ statement: read('fixed') }] },
+      });
+      expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 7, false]);
     },
   );
 

@@ -46,8 +46,22 @@ test('a full ledger says what it does not know, until a reset', () => {
 async function checkOneRead(repeated: Repeated, meanwhile?: (ledger: CommitLedger) => unknown) {
   const check = new ReadCheck([], () => Promise.resolve(repeated));
   check.ledger.begin(write(1))(true);
-  const name = { statement: 'read 1', pattern: 'read *', text: 'read 1' };
-  const read = { name, moment: now(check.ledger, 1), tables: ['t'], error: null, doubt: null };
+  const name = {
+    statement: 'read 1',
+    pattern: 'read *',
+    text: 'read 1',
+    identify: () => 1,
+    findOrigin: () => ({ acceptAs: 'read *', comment: '', parameters: [] }),
+  };
+  const read = {
+    name,
+    moment: now(check.ledger, 1),
+    tables: ['t'],
+    error: null,
+    doubt: null,
+    rows: 0,
+    uncommitted: [],
+  };
   check.watchAt('n2', () => {}).judge({ ...read, repeat: {} as SuspectRead }, () => {});
   meanwhile?.(check.ledger);
   return { ...(await check.report()), unread: [] };
@@ -67,6 +81,7 @@ test('the report names the read and the write, without control characters', asyn
     String.raw`               once at n2: other \u001b[2J rows`,
     '    missed     write 1',
     "If a statement may read old rows, accept it with `--allow 'read *'`.",
+    '--accept keeps all these results in a file: see `replab help accepting`.',
   ]);
 });
 
@@ -82,9 +97,14 @@ test('the check passes only if it knows that no read was stale', async () => {
     await checkOneRead(differs, (ledger) => ledger.begin(write(2))),
     await checkOneRead({ kind: 'unknown', reason: 'no leader' }),
     { ...right, reads: 0, unread: [{ reason: 'a client speaks TLS', connections: 1 }] },
+    {
+      ...right,
+      accepted: (await checkOneRead(differs)).stale.map((one) => ({ ...one, result: 'stale', reason: '' })),
+      unlisted: 1,
+    },
     null,
   ];
-  expect([right, ...open].map((report) => judgeReadReport(report).exit)).toEqual([0, 2, 2, 2, 2]);
+  expect([right, ...open].map((report) => judgeReadReport(report).exit)).toEqual([0, 2, 2, 2, 2, 2]);
   for (const empty of [{ reads: 0 }, { commits: 0 }])
     expect(judgeReadReport({ ...right, ...empty })).toMatchObject({ exit: 0, tone: 'caution' });
 });

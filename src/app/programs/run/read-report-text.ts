@@ -2,18 +2,19 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { fold, foldWords } from '../../../lib/fold.ts';
 import { quoteLiterally } from '../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
-import { cutOutMiddle, type ReadGroup, type ReadReport } from '../../../model/read-report.ts';
+import { cutOutMiddle, type ReadGroup } from '../../../model/read-report.ts';
 import { shortenLists } from '../../../model/trap-words.ts';
 import type { Style } from '../../../lib/style.ts';
+import type { ReviewedReads } from './accept-reads.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;
 /** `--json` has more. */
-const most = { groups: 20, writes: 3, characters: 300 };
+const most = { groups: 20, writes: 3, callers: 20, characters: 300 };
 
 /** The findings of `--check stale-reads`, in the columns of the summary. */
 export function describeReads(
-  report: ReadReport | null,
+  report: ReviewedReads | null,
   hadFaults: boolean,
   style: Style,
 ): readonly string[] {
@@ -21,7 +22,7 @@ export function describeReads(
   return [`replab: ${style[tone](text)}`, ...(report === null ? [] : listFindings(report, hadFaults, style))];
 }
 
-function listFindings(report: ReadReport, hadFaults: boolean, style: Style): readonly string[] {
+function listFindings(report: ReviewedReads, hadFaults: boolean, style: Style): readonly string[] {
   const row = (label: string, text: string, tone: keyof Style = 'dim'): readonly string[] =>
     foldWords(escapeControls(cutOutMiddle(text, most.characters)).split(' '), 80 - labelWidth, 0).map(
       (line, i) => style[tone](`  ${i === 0 ? label : ''}`.padEnd(labelWidth)) + line,
@@ -29,10 +30,11 @@ function listFindings(report: ReadReport, hadFaults: boolean, style: Style): rea
   const list = (label: string, groups: readonly ReadGroup[], tone: keyof Style): readonly string[] => [
     ...groups
       .slice(0, most.groups)
-      .flatMap(({ statement, times, nodes, detail, missed }) => [
+      .flatMap(({ statement, times, nodes, detail, missed, callers }) => [
         ...row(label, shortenLists(statement), tone),
-        ...row('', `${times === 1 ? 'once' : `${times} times`} at ${joinWithAnd(nodes)}: ${detail}`),
-        ...(tone === 'bad' ? listMissed(missed) : []).flatMap((text, i) =>
+        ...row('', `${countTimes(times)} at ${joinWithAnd(nodes)}: ${detail}`),
+        ...listCallers(callers, times).flatMap(([name, text]) => row(`  ${name}`, text)),
+        ...(tone === 'bad' || groups === report.uncommitted ? listMissed(missed) : []).flatMap((text, i) =>
           row(i === 0 ? '  missed' : '  or', text),
         ),
       ]),
@@ -44,7 +46,15 @@ function listFindings(report: ReadReport, hadFaults: boolean, style: Style): rea
     ...list('stale', report.stale, 'bad'),
     ...list('failed', report.failed, 'bad'),
     ...list('not judged', report.unjudged, 'caution'),
+    ...list('uncommitted', report.uncommitted, 'caution'),
+    ...list('recovered', report.recovered, 'dim'),
     ...list('allowed', report.allowed, 'dim'),
+    ...(report.accepted ?? []).flatMap(({ acceptAs, result, reason }) =>
+      row('accepted', `${acceptAs} (${result}${reason && `: ${reason}`})`),
+    ),
+    ...(report.acceptedFile?.gone ?? []).flatMap(({ statement, result }) =>
+      row('gone', `${statement} (${result})`, 'caution'),
+    ),
     ...report.unread.flatMap(({ reason, connections }) =>
       row('not read', `${reason} (${count(connections, 'connection')})`, 'caution'),
     ),
@@ -52,17 +62,48 @@ function listFindings(report: ReadReport, hadFaults: boolean, style: Style): rea
   ];
 }
 
+function countTimes(times: number): string {
+  return times === 1 ? 'once' : `${times} times`;
+}
+
+function listCallers(callers: ReadGroup['callers'], reads: number): readonly (readonly [string, string])[] {
+  const shown = callers.slice(0, most.callers);
+  const rows: [string, string][] = [];
+  for (const { comment, times, parameters } of shown) {
+    if (comment !== '' || callers.length > 1)
+      rows.push(['caller', `${comment || 'no comment'}, ${countTimes(times)}`]);
+    const sets = parameters.map((values) => values.map((value, i) => `$${i + 1} = ${value}`).join(', '));
+    if (sets.length > 0) rows.push(['with', sets.join('; ')]);
+  }
+  const rest = shown.reduce((left, { times }) => left - times, reads);
+  return rest === 0 ? rows : [...rows, ['caller', `others, ${countTimes(rest)}: see --json`]];
+}
+
+/** Empty if the file of accepted results needs no word. */
+export function describeAcceptedFile(file: ReviewedReads['acceptedFile']): readonly string[] {
+  if (file === undefined) return [];
+  const { path, added, gone } = file;
+  if (added !== null)
+    return [`--accept added ${count(added, 'result')} to ${path}, and removed ${gone.length}.`];
+  return gone.length === 0
+    ? []
+    : [`A result that is "gone" no longer occurs. --accept removes it from ${path}.`];
+}
+
 function listMissed(missed: ReadGroup['missed']): readonly string[] {
   const more = missed.length > most.writes ? ['another write: see --json'] : [];
   return [...missed.slice(0, most.writes).map(({ statement }) => shortenLists(statement)), ...more];
 }
 
-function listHints(report: ReadReport, hadFaults: boolean): readonly string[] {
+function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[] {
   const { stale, unjudged, reads, readsWhileLate, commits, unlisted, unusedPatterns } = report;
   const [first] = [...stale, ...unjudged];
   const example =
     first !== undefined && first.pattern.length <= 65 ? quoteLiterally(first.pattern) : 'PATTERN';
   return [
+    report.uncommitted.length > 0 &&
+      'If a read needs an uncommitted write, send it through the connection of that transaction. The write may also belong to another request, or to other rows.',
+    ...describeAcceptedFile(report.acceptedFile),
     unlisted > 0 && `The lists had no room for ${count(unlisted, 'more read')}.`,
     ...unusedPatterns.map((one) => `No read at a replica matched \`--allow ${quoteLiterally(one)}\`.`),
     reads === 0 &&
@@ -71,7 +112,9 @@ function listHints(report: ReadReport, hadFaults: boolean): readonly string[] {
       reads > 0 &&
       commits > 0 &&
       readsWhileLate === 0 &&
+      report.uncommitted.length === 0 &&
       'No replica was late during a read, so this proves little. Add `--lag 1s`.',
     first !== undefined && `If a statement may read old rows, accept it with \`--allow ${example}\`.`,
+    first !== undefined && '--accept keeps all these results in a file: see `replab help accepting`.',
   ].filter((hint) => hint !== false);
 }

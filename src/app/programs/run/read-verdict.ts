@@ -1,6 +1,7 @@
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
-import { count } from '../../../lib/text.ts';
-import type { ReadGroup, ReadReport } from '../../../model/read-report.ts';
+import { count, joinWithAnd } from '../../../lib/text.ts';
+import type { ReadGroup } from '../../../model/read-report.ts';
+import type { ReviewedReads } from './accept-reads.ts';
 
 export interface ReadVerdict {
   readonly exit: ExitCode;
@@ -9,9 +10,20 @@ export interface ReadVerdict {
 }
 
 /** `report` is null if the cluster could not give it. */
-export function judgeReadReport(report: ReadReport | null): ReadVerdict {
+export function judgeReadReport(report: ReviewedReads | null): ReadVerdict {
   if (report === null) return leaveUndecided('the check has no result');
-  const { stale, failed, unjudged, allowed, reads, commits, unread } = report;
+  const {
+    stale,
+    failed,
+    unjudged,
+    uncommitted,
+    recovered,
+    allowed,
+    accepted = [],
+    reads,
+    commits,
+    unread,
+  } = report;
   const among = `${count(reads, 'read')} at replicas`;
   const found = [
     ...(stale.length > 0 ? [`${sumReads(stale)} stale`] : []),
@@ -21,11 +33,20 @@ export function judgeReadReport(report: ReadReport | null): ReadVerdict {
     return { exit: exitCodes.violated, tone: 'bad', text: `${found.join(' and ')} of ${among}` };
   if (unread.length > 0) return leaveUndecided('replab could not read all traffic');
   if (unjudged.length > 0) return leaveUndecided(`${sumReads(unjudged)} of ${among} may be stale`);
-  if (reads === 0 || commits === 0) {
+  if (accepted.length > 0 && report.unlisted > 0)
+    return leaveUndecided('replab could not list all statements');
+  if (uncommitted.length > 0) {
+    const text = `warning: ${sumReads(uncommitted)} of ${among} could not see a write of an open transaction`;
+    return { exit: exitCodes.ok, tone: 'caution', text };
+  }
+  const excused = Object.entries({ recovered, allowed, accepted }).flatMap(([word, groups]) =>
+    groups.length > 0 ? [`${sumReads(groups)} ${word}`] : [],
+  );
+  if (excused.length === 0 && (reads === 0 || commits === 0)) {
     const why = reads === 0 ? 'no read went to a replica' : 'the program committed no write';
     return { exit: exitCodes.ok, tone: 'caution', text: `the check had nothing to judge: ${why}` };
   }
-  const rest = allowed.length > 0 ? `, apart from ${sumReads(allowed)} allowed` : '';
+  const rest = excused.length > 0 ? `, apart from ${joinWithAnd(excused)}` : '';
   return { exit: exitCodes.ok, tone: 'good', text: `no stale read among ${among}${rest}` };
 }
 

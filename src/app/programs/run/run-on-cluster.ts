@@ -16,13 +16,15 @@ import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ReadReport } from '../../../model/read-report.ts';
+import { hideInJson } from '../../../lib/url-password.ts';
+import type { AcceptedResults, AcceptOptions } from '../accepted.ts';
+import { acceptReads, openAcceptedReads, type ReviewedReads } from './accept-reads.ts';
 import type { ProgramCluster, ProgramHost, HostedOptions, ProgramResult } from '../host.ts';
-import { describeReads } from './read-report-text.ts';
+import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
 import { startCheck, type CheckOptions } from './start-check.ts';
 
-type RunValues = HostedOptions & CheckOptions;
+type RunValues = HostedOptions & CheckOptions & AcceptOptions;
 
 interface Ended {
   readonly exit: number;
@@ -33,11 +35,11 @@ interface Ended {
 interface Review {
   readonly summary: ProgramSummary | null;
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
-  readonly staleReads?: ReadReport | null;
+  readonly staleReads?: ReviewedReads | null;
   readonly report: string | null;
   /** Sentences about the parts that are missing. */
   readonly problems: readonly string[];
-  /** The error of `--report`. */
+  /** The error of `--report` or `--accept`. */
   readonly unwritten: ReplabError | null;
 }
 
@@ -47,6 +49,7 @@ export async function runOnNewCluster(
   options: RunValues,
 ): Promise<ProgramResult> {
   const { cluster } = host;
+  const known = options.check === 'stale-reads' ? await openAcceptedReads(host, command, options) : null;
   const started = await host.start(cluster);
   try {
     const { before, ...ended } = await runUntilEnd(host, started, command, options);
@@ -55,7 +58,13 @@ export async function runOnNewCluster(
       title: `${basename(command[0]!)} on ${started.title}`,
       verdict: judgeEnd(ended),
     };
-    const { unwritten, ...review } = await reviewRun(host, started, before, options, heading);
+    const { unwritten, ...review } = await reviewRun(
+      host,
+      started,
+      { ...ended, before, known },
+      options,
+      heading,
+    );
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
     const checked = verdict?.exit ?? exitCodes.ok;
     const exit = chooseExit(ended, checked, unwritten);
@@ -84,6 +93,7 @@ export async function runOnNewCluster(
         unwritten === null &&
         exit === null &&
         !leftUp &&
+        describeAcceptedFile(review.staleReads?.acceptedFile).length === 0 &&
         verdict?.tone !== 'caution'
           ? ''
           : describeEnd(started, json, style),
@@ -138,8 +148,13 @@ async function runUntilEnd(
 async function reviewRun(
   host: ProgramHost,
   started: ProgramCluster,
-  before: Snapshot,
-  { report: file, check }: RunValues,
+  {
+    before,
+    known,
+    exit,
+    timedOut,
+  }: Ended & { readonly before: Snapshot; readonly known: AcceptedResults | null },
+  { report: file, accept }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
   const problems: string[] = [];
@@ -157,15 +172,21 @@ async function reviewRun(
       addProblem('replab cannot say what the program went through.', error);
       return null;
     });
-  const stopCheck = (): Promise<ReadReport | null> =>
-    started
-      .use((cluster) => cluster.request('reads-stop', {}))
-      .catch((error: unknown) => {
-        addProblem('replab cannot say which reads were stale.', error);
-        return null;
-      });
-  const found = { summary, problems, ...(check === 'stale-reads' && { staleReads: await stopCheck() }) };
-  if (file === null) return { ...found, report: null, unwritten: null };
+  let unwritten: ReplabError | null = null;
+  const stopCheck = async (accepted: AcceptedResults): Promise<ReviewedReads | null> => {
+    const reads = await started
+      .use(async (cluster) => hideInJson(await cluster.request('reads-stop', {}), started.hidePasswords))
+      .catch((error: unknown) => void addProblem('replab cannot say which reads were stale.', error));
+    if (reads === undefined) return null;
+    try {
+      return acceptReads(reads, accepted, exit === 0, accept && !timedOut && exit <= 128);
+    } catch (error) {
+      unwritten = addProblem(`replab did not write ${accepted.path}.`, error);
+      return acceptReads(reads, accepted, exit === 0, false);
+    }
+  };
+  const found = { summary, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
+  if (file === null) return { ...found, report: null, unwritten };
   try {
     const lines = describeFindings(found, plain, true);
     await started.writePage(file, {
@@ -173,13 +194,16 @@ async function reviewRun(
       ...(found.staleReads !== undefined && { verdict: addReadVerdict(heading.verdict!, found.staleReads) }),
       ...(lines.length > 0 && { summary: lines.join('\n') }),
     });
-    return { ...found, report: resolve(file), unwritten: null };
+    return { ...found, report: resolve(file), unwritten };
   } catch (error) {
     return { ...found, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
   }
 }
 
-function addReadVerdict(end: NonNullable<PageRun['verdict']>, reads: ReadReport | null): PageRun['verdict'] {
+function addReadVerdict(
+  end: NonNullable<PageRun['verdict']>,
+  reads: ReviewedReads | null,
+): PageRun['verdict'] {
   const { text, tone } = judgeReadReport(reads);
   return {
     text: end.tone === 'good' ? text : `${end.text}; ${text}`,

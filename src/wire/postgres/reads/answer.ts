@@ -66,3 +66,18 @@ function showInteger(value: string): string {
 function showText(value: string): string {
   return shortenToCells(decodePgText(writeLatin1(value.slice(0, 400))), 40) || "''";
 }
+
+/** Gets the replies in pieces, and makes a digest of the rows of each answer. Their order does not count. */
+export class PgRowDigest {
+  /** The digest of the last answer that has ended. */
+  last = 0;
+  #sum = 0;
+  #row = 0;
+
+  add(type: string, bytes: Uint8Array, isEnd: boolean): void {
+    if (type === 'D' || type === 'd') {
+      for (const byte of bytes) this.#row = Math.imul(this.#row ^ (this.#row >>> 15) ^ byte, 0x9e_37_79_b1);
+      if (isEnd) [this.#sum, this.#row] = [(this.#sum + this.#row) >>> 0, 0];
+    } else if (isEnd && 'CsE'.includes(type)) [this.last, this.#sum] = [this.#sum, 0];
+  }
+}

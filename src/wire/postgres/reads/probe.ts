@@ -1,3 +1,4 @@
+import type { Commit } from '../../../model/commit.ts';
 import { readLatin1 } from '../../latin1.ts';
 import {
   answerTooLong,
@@ -12,6 +13,9 @@ import { pgHeaderBytes, readPgField, readPgName } from '../messages.ts';
 import type { PgNamed } from '../names.ts';
 import type { PgRequest } from '../requests.ts';
 import { PgSql, type PgStatement } from '../statements.ts';
+import { PgRowDigest } from './answer.ts';
+import { PgLeaderProbe } from './leader.ts';
+import { namePgRead } from './naming.ts';
 import {
   askForPgCustomSettings,
   namePgReadTables,
@@ -25,7 +29,6 @@ import {
   buildPgRepeat,
   findPgDoubt,
   findPgRepeatObstacle,
-  namePgRead,
   readsNoPgTable,
   usesPgCursor,
 } from './repeatable.ts';
@@ -36,6 +39,10 @@ interface OpenRead {
   readonly statement: PgStatement;
   readonly facts: PgStandbyFacts;
   readonly moment: ReadMoment;
+  /** The writes of the program's open transactions when the read came. */
+  readonly uncommitted: readonly Commit[];
+  /** Its transaction also holds the locks of earlier statements. */
+  readonly sharesLocks: boolean;
   /** Its portal has already given rows. */
   hasRun: boolean;
 }
@@ -49,7 +56,9 @@ const mostCursors = 1000;
 
 /** Looks at each read of a session at a standby while the check for stale reads is on. README.md has the rules. */
 export class PgReadProbe {
+  readonly leader: PgLeaderProbe;
   readonly #exchange: PgExchange;
+  readonly #rows = new PgRowDigest();
   readonly #portals = new WeakMap<PgNamed, OpenRead>();
   /** Their DECLARE stands for each FETCH. */
   readonly #cursors = new Set<string>();
@@ -62,6 +71,14 @@ export class PgReadProbe {
 
   constructor(exchange: PgExchange) {
     this.#exchange = exchange;
+    this.leader = new PgLeaderProbe(exchange);
+  }
+
+  /** False while the check is off. */
+  get isAtLeader(): boolean {
+    const { host, session } = this.#exchange;
+    const role = session.reported.get('in_hot_standby');
+    return host.reads !== undefined && (role === undefined ? this.#last === null : role === 'off');
   }
 
   /** Version 13 does not report its role, so the first question finds it out. */
@@ -72,9 +89,10 @@ export class PgReadProbe {
 
   /** Call this before each message of the client. True: give it to `passParseOrBind`. */
   takes(type: string): boolean {
-    const { isOn } = this;
-    if (isOn) this.#exchange.replies.listener ??= this.#noteReply.bind(this);
-    return isOn && (type === 'P' || type === 'B');
+    if (this.#exchange.host.reads === undefined) return false;
+    this.leader.noteMessage();
+    this.#exchange.replies.listener ??= this.#noteReply.bind(this);
+    return this.isOn && (type === 'P' || type === 'B');
   }
 
   /** Whether the statement is a read that works the same between hidden questions. Neighbours in a Query form a block. */
@@ -119,28 +137,34 @@ export class PgReadProbe {
     return true;
   }
 
-  /** Gets the replies to the client's requests. A read that has passed without questions must not count as right. */
+  /** Gets the replies to the client's requests. */
   #noteReply(request: PgRequest, type: string, bytes: Uint8Array, isEnd: boolean): void {
+    this.#rows.add(type, bytes, isEnd);
     if (this.#answer !== null) {
       if (this.#answer.length <= mostAnswerBytes) this.#answer.add(bytes);
       return;
     }
-    const { host, session } = this.#exchange;
-    if (
-      !isEnd ||
-      (type !== 'C' && type !== 's') ||
-      !(session.wasStandby || this.#last !== null) ||
-      !this.isOn
-    )
-      return;
+    if (!isEnd || (type !== 'C' && type !== 's')) return;
     const statement = request.sql?.statements[request.index];
+    if (!this.isAtLeader) this.#noteUnasked(statement, request);
+    else if (statement !== undefined)
+      this.leader.noteRun(statement, request, this.#isRead(statement) ? this.#rows.last : null);
+  }
+
+  /** A read that has passed without questions must not count as right. */
+  #noteUnasked(statement: PgStatement | undefined, request: PgRequest): void {
+    const { host, session } = this.#exchange;
+    if (!this.isOn) return;
     if (statement === undefined) return host.noteUnread('a client reads a cursor that has no statement');
     const isPrepared = statement.words[0] === 'prepare' && request.sql!.message[0] === 'Q'.charCodeAt(0);
     if (!this.#isRead(statement) && !(isPrepared && request.type === 'E')) return;
-    const name = namePgRead(statement, session.lexing.encoding);
+    const name = namePgRead(statement, request, session);
     const repeat = findPgRepeatObstacle(statement) ?? 'replab could not ask about it in its transaction';
     const tables = readsNoPgTable(statement, name) ? [] : null;
-    host.reads?.judge({ name, moment: null, tables, error: null, repeat, doubt: null }, () => {});
+    host.reads?.judge(
+      { name, moment: null, tables, error: null, repeat, doubt: null, rows: null, uncommitted: [] },
+      () => {},
+    );
   }
 
   #isRead({ words, wording, bytes }: PgStatement): boolean {
@@ -159,6 +183,7 @@ export class PgReadProbe {
     const watch = host.reads;
     if (watch === undefined || session.status === 'E') return null;
     const acknowledged = watch.countAcknowledged();
+    const uncommitted = watch.listUncommitted(session.database);
     const rows = yield* this.#ask(pgStandbyQuestion, way);
     const facts = rows && readPgStandbyFacts(rows);
     this.#isOff ||= rows !== null && facts === null;
@@ -171,7 +196,8 @@ export class PgReadProbe {
       : { acknowledged, database: session.database, replay: facts.replay };
     if (this.#cursors.size >= mostCursors) this.#cursors.clear();
     if (statement.words[0] === 'declare') this.#cursors.add((statement.words[1] ?? '').toLowerCase());
-    return (this.#last = { watch, statement, facts, moment, hasRun: false });
+    const sharesLocks = session.transaction !== null;
+    return (this.#last = { watch, statement, facts, moment, uncommitted, sharesLocks, hasRun: false });
   }
 
   /** Sends a request of the read, and holds the end of its answer until the verdict. */
@@ -202,14 +228,14 @@ export class PgReadProbe {
     const { watch, statement, facts, moment, hasRun } = read;
     const { session } = this.#exchange;
     const errorCode = request.error && readPgField(request.error, 'C');
-    const isLate = watch.isLate(moment);
+    const isLate = watch.isLate(moment) || read.uncommitted.length > 0;
     const counts =
       errorCode === null
         ? 'QE'.includes(request.type)
         : schemaErrors.test(errorCode) || (isLate && dataErrors.test(errorCode));
     if (!counts) return null;
     read.hasRun = true;
-    const name = namePgRead(statement, session.lexing.encoding);
+    const name = namePgRead(statement, request, session);
     let tables: readonly string[] | null = readsNoPgTable(statement, name) ? [] : null;
     let { settings } = facts;
     let texts = [name.text];
@@ -240,6 +266,10 @@ export class PgReadProbe {
           ? messages
           : { database: moment.database, settings, text: name.text, request: messages, answer, errorCode },
       doubt: findPgDoubt(texts),
+      rows: errorCode === null ? this.#rows.last : null,
+      uncommitted: read.uncommitted.filter(
+        (commit) => (tables !== null && !read.sharesLocks) || namesTableOf(commit, texts),
+      ),
     };
   }
 
@@ -267,4 +297,10 @@ export class PgReadProbe {
     }
     return null;
   }
+}
+
+function namesTableOf({ tables }: Commit, texts: readonly string[]): boolean {
+  const split = (text: string): readonly string[] => text.toLowerCase().split(/[^\p{L}\w$]+/u);
+  const words = new Set(texts.flatMap(split));
+  return tables.some((table) => words.has(split(table).at(-1)!));
 }

@@ -1,7 +1,7 @@
 /** Decides from its text whether the leader can repeat a read, and builds the messages for that. */
 import type { ReadName } from '../../reads/read.ts';
 import { PgBuffer } from '../buffers.ts';
-import { buildPgMessage, decodePgText, pgHeaderBytes, readPgInt } from '../messages.ts';
+import { buildPgMessage, pgHeaderBytes, readPgInt } from '../messages.ts';
 import type { PgRequest } from '../requests.ts';
 import type { PgStatement } from '../statements.ts';
 import { mayPgWrite } from '../transaction.ts';
@@ -19,10 +19,6 @@ const obstacles: Readonly<Record<string, string>> = {
 const ofServer =
   /\b(?:pg_is_in_recovery|pg_last_\w+|inet_(?:server|client)_port|pg_backend_pid|pg_postmaster_start_time|pg_stat_\w+)\b/i;
 const byChance = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btablesample\b/i;
-
-export function namePgRead({ wording, bytes }: PgStatement, encoding: string): ReadName {
-  return { statement: wording.text, pattern: wording.pattern, text: decodePgText(bytes, encoding) };
-}
 
 /** Such as `select pg_sleep(1)`. The locks cannot tell, because a transaction keeps those of its earlier statements. */
 export function readsNoPgTable(statement: PgStatement, { text }: ReadName): boolean {
@@ -51,8 +47,7 @@ export function buildPgRepeat(
   { type, sql, bind }: PgRequest,
   limit: Uint8Array | undefined,
 ): Uint8Array | string {
-  if ([sql!.message, bind].some((one) => one !== null && readPgInt(one, 1) + 1 !== one.length))
-    return 'it is too long';
+  if ([sql!.message, bind].some(isPgMessageCut)) return 'it is too long';
   const messages = new PgBuffer();
   messages.add(
     type === 'Q'
@@ -64,6 +59,10 @@ export function buildPgRepeat(
   messages.add(buildPgMessage('D', 'P'));
   if (type !== 'B') messages.add(buildPgMessage('E', '', limit ?? 4));
   return messages.take();
+}
+
+export function isPgMessageCut(message: Uint8Array | null): boolean {
+  return message !== null && readPgInt(message, 1) + 1 !== message.length;
 }
 
 function skipNames(message: Uint8Array, names: number): Uint8Array {

@@ -1,0 +1,67 @@
+import type { ReadReport } from '../../model/read-report.ts';
+import { mayHaveWritten, type CommitLedger } from './ledger.ts';
+import { ReadGroups, type ReadFinding } from './read-groups.ts';
+import type { LeaderRead, ReplicaRead } from './read.ts';
+
+const lists = ['stale', 'failed', 'unjudged', 'uncommitted', 'recovered', 'allowed'] as const;
+type List = (typeof lists)[number];
+
+export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | 'tables' | 'rows'> {
+  list: List;
+  /** See `ReadName.identify`. */
+  readonly id: number | null;
+  /** `CommitLedger.resets` at the read. */
+  readonly resets: number;
+}
+
+const mostOpen = 5000;
+const afterAll = { next: Infinity, open: [] };
+
+/** Keeps the latest findings open, because a repeat at the leader can still recover their reads. */
+export class ReadFindings {
+  count = 0;
+  readonly #ledger: CommitLedger;
+  readonly #open: OpenFinding[] = [];
+  readonly #groups = new Map(lists.map((list) => [list, new ReadGroups()]));
+
+  constructor(ledger: CommitLedger) {
+    this.#ledger = ledger;
+  }
+
+  add(finding: OpenFinding): void {
+    this.count += 1;
+    if (this.#open.push(finding) > mostOpen) this.#close(1);
+  }
+
+  /** One repeat recovers one read: the latest. */
+  recover(repeat: LeaderRead): void {
+    const id = this.#open.length === 0 ? null : repeat.identify();
+    if (id === null) return;
+    const closed = this.count - this.#open.length;
+    const at = this.#open.findLastIndex(
+      (one, i) => one.id === id && one.list !== 'recovered' && closed + i < repeat.sentAt,
+    );
+    const finding = this.#open[at];
+    if (finding === undefined || finding.list === 'allowed') return;
+    const { list, moment, tables, rows, resets } = finding;
+    // An old snapshot, or an old leader, gives the stale rows again.
+    if (moment === null || resets !== this.#ledger.resets || (rows === repeat.rows && list !== 'unjudged'))
+      return;
+    const written = repeat.wroteAt > closed + at ? repeat.written : null;
+    if (written === 'unknown' || (written !== null && mayHaveWritten(written, tables))) return;
+    if (!this.#ledger.hasLaterWrite(moment, tables, afterAll)) finding.list = 'recovered';
+  }
+
+  report(): Pick<ReadReport, List | 'unlisted'> {
+    this.#close(Infinity);
+    const all = [...this.#groups];
+    return {
+      ...(Object.fromEntries(all.map(([list, groups]) => [list, groups.list()])) as Pick<ReadReport, List>),
+      unlisted: all.reduce((sum, [, { unlisted }]) => sum + unlisted, 0),
+    };
+  }
+
+  #close(count: number): void {
+    for (const finding of this.#open.splice(0, count)) this.#groups.get(finding.list)!.add(finding);
+  }
+}
