@@ -156,4 +156,4 @@ function nameWriteTo(commit: Commit, tables: readonly string[]): Commit {
   return { ...commit, statement: statement ?? commit.statement };
 }
 
-const writeTarget = /\b(?:into|update|delete\s+from)\s+(?:"?\w+"?\.)?"?(\w+)/gi;
+const writeTarget = /\b(?:into|copy|update|delete\s+from)\s+(?:"?\w+"?\.)?"?(\w+)/gi;

@@ -36,7 +36,7 @@ export function judgeReadReport(report: ReviewedReads | null): ReadVerdict {
   if (accepted.length > 0 && report.unlisted > 0)
     return leaveUndecided('replab could not list all statements');
   if (uncommitted.length > 0) {
-    const text = `warning: ${sumReads(uncommitted)} of ${among} could not see a write of an open transaction`;
+    const text = `warning: ${sumReads(uncommitted)} of ${among} may have missed an uncommitted write`;
     return { exit: exitCodes.ok, tone: 'caution', text };
   }
   const excused = Object.entries({ recovered, allowed, accepted }).flatMap(([word, groups]) =>
