@@ -14,6 +14,8 @@ test('without a leader a load is checked against what n, w and r promise, also w
   const own = await cluster('--mode', 'leaderless', '--nodes', '3', '--n', '3', '--w', '2', '--r', '2');
   const words = ['register', '--rate', 'max', '--keys', '3'];
   const whole = await own.json('load', ...words, '--ops', '200');
+  // A count of operations does not say why one has failed.
+  expect(whole).toHaveProperty('errors', []);
   expect(whole).toMatchObject({ ok: 200, staleReads: 0, lostWrites: 0, readsAt: {}, doubt: null });
   expect(whole).toMatchObject({ finals: ['n1', 'n2', 'n3'] });
   const { verdict, claims } = await own.json<Checked>('check', 'l1');

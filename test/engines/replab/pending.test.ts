@@ -1,3 +1,4 @@
+import { setImmediate as immediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Pending } from '../../../src/engines/replab/pending.ts';
 
@@ -17,6 +18,18 @@ describe('questions to a node', () => {
     expect([pending.size, pending.oldest === null]).toEqual([1, false]);
     pending.settle(id, 'late');
     expect([pending.size, pending.oldest]).toEqual([0, null]);
+  });
+
+  test('an answer counts if it came while this process stood still past the deadline', async () => {
+    const pending = new Pending<string>();
+    const { port1, port2 } = new MessageChannel();
+    // From here, the event loop runs its timers before it reads input.
+    await immediate();
+    const { id, answer } = pending.open(1);
+    port1.once('message', (text: string) => pending.settle(id, text));
+    port2.postMessage('in time');
+    for (const end = performance.now() + 5; performance.now() < end;);
+    expect(await answer.finally(() => port1.close())).toBe('in time');
   });
 
   test('the oldest is the first that is still open', () => {
