@@ -95,6 +95,11 @@ export const leaderlessOptions: readonly OptionSpec[] = [
     ['home', 'any'],
     'which node sends a write to the replicas: one of them, or with lww the node that was asked',
   ),
+  wordOption(
+    'bundles',
+    ['on', 'off'],
+    'whether a busy node sends several messages as one, so that a fault hits all or none',
+  ),
   {
     name: 'write-timeout',
     placeholder: 'DURATION',

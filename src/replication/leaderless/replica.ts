@@ -90,7 +90,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   }
 
   bundle(effects: readonly Effect[]): readonly Effect[] {
-    return bundleMessages(effects);
+    return this.#core.settings.bundles ? bundleMessages(effects) : effects;
   }
 
   status(): LeaderlessStatus {

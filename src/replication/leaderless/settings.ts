@@ -31,6 +31,7 @@ export interface LeaderlessSettings {
   /** A number is the age in ms at which tombstones go without a check. */
   readonly tombstones: 'safe' | 'keep' | number;
   readonly coordinator: 'home' | 'any';
+  readonly bundles: boolean;
   readonly writeTimeoutMs: number;
   readonly electionTimeoutMs: number;
 }
@@ -57,6 +58,7 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
     hintTtlMs: parseDuration(text('hint-ttl'))!,
     tombstones: parseDuration(text('tombstones')) ?? (text('tombstones') as 'safe' | 'keep'),
     coordinator: text('coordinator') as 'home' | 'any',
+    bundles: text('bundles') === 'on',
     writeTimeoutMs: parseDuration(text('write-timeout'))!,
     electionTimeoutMs: parseDuration(text('election-timeout'))!,
   };

@@ -6,6 +6,8 @@ import { leaderlessNotes } from '../../../src/replication/leaderless/message-not
 import type { LeaderlessMessage, MessageOf } from '../../../src/replication/leaderless/message.ts';
 import type { KeyVersions } from '../../../src/replication/leaderless/siblings.ts';
 import type { Message } from '../../../src/replication/protocol.ts';
+import { Pump } from './pump.ts';
+import { put } from './requests.ts';
 
 const life = { disk: 2, boot: 1, startedAt: 0.5 };
 const version = { actor: 1, counter: 7, wall: 1.5, value: 'v' };
@@ -62,6 +64,17 @@ test.for<readonly [string, LeaderlessMessage]>([
 test('a bundle has one receiver, more than four messages, and a limited size', () => {
   expect(sizesOf(send([...fetches, ...fetches.slice(1)], 2))).toEqual([5, 1, 1, 1, 1]);
   expect(sizesOf(send(Array.from({ length: 14 }, () => storeOf(2000))))).toEqual([8, 6]);
+});
+
+test.for([
+  ['on', 5],
+  ['off', 1],
+] as const)('with bundles=%s, a node repeats five writes in messages of %i', ([bundles, size]) => {
+  const pump = new Pump(2, { bundles });
+  pump.copies = ({ message }) => (message.class === 'store' ? 0 : 1);
+  for (const { key } of stores) pump.ask('n1', { ...put(key, 'v'), client: 'ann' });
+  pump.pass(700);
+  expect(Math.max(...sizesOf(pump.sent.map(({ message }) => message)))).toBe(size);
 });
 
 test('the recording links a bundle to the operations of all its messages', () => {

@@ -18,6 +18,8 @@ const settings = {
   mode: 'leaderless',
   versions: 'lww',
   coordinator: 'any',
+  // The model draws a delay for each message. The pairs of a bundle would share one, and count as many samples.
+  bundles: 'off',
   'read-repair': 'off',
   'write-timeout': '100s',
   'election-timeout': '1m',
