@@ -54,13 +54,17 @@ export function locateRepeats(
   const extra = new Set(
     cancelEqual([all, clean?.commits ?? []], ({ pattern }) => pattern)[0].map(({ pattern }) => pattern),
   );
-  const repeated = all.filter(({ pattern }) => extra.has(pattern));
-  const known = new Set(data.tables.map(({ name }) => name));
-  const hasPartition = repeated.some(({ tables, database }) =>
-    tables.some((name) => !known.has(name) && !known.has(`${database}.${name}`)),
+  const usual = new Set(clean?.commits.map(({ pattern }) => pattern));
+  const repeated = all.filter(({ pattern }) => extra.has(pattern) && usual.has(pattern));
+  const known = data.tables.map(({ name }) => name);
+  const partitions = repeated.flatMap(({ tables, database }) =>
+    tables.filter((name) => !known.includes(name) && !known.includes(`${database}.${name}`)),
   );
   const places = new WrittenPlaces(repeated);
-  return ({ one }) => hasPartition || places.mayHave(one.item.owner);
+  // A dataset has the rows of a partition under its parent, with whose name that of the partition mostly begins.
+  const mayBeParent = (owner: string): boolean =>
+    partitions.some((name) => name.startsWith(owner) || !known.some((one) => name.startsWith(one)));
+  return ({ one: { item } }) => places.mayHave(item.owner) || mayBeParent(item.owner);
 }
 
 interface CommitEvidence {
