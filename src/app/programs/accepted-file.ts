@@ -135,16 +135,10 @@ export class AcceptedFile {
     if (!isMap(node)) throw this.#refuse(node, 'Expected an entry that begins with `- statement:`.');
     const { textOf } = this.#yaml;
     const get = (field: string): unknown => node.get(field, true) ?? null;
-    const fields = [
-      'statement',
-      ...(traps.length > 0 ? ['trap'] : []),
-      'result',
-      'places',
-      'command',
-      'reason',
-    ];
+    const required = ['statement', ...(traps.length > 0 ? ['trap'] : []), 'result'];
+    const fields = [...required, 'places', 'command', 'reason'];
     for (const { key } of node.items) this.#readWord(key, 'field', fields);
-    const missing = ['statement', 'result'].find((field) => isBlank(get(field)));
+    const missing = required.find((field) => isBlank(get(field)));
     if (missing !== undefined) throw this.#refuse(node, `This entry has no ${missing}.`);
     const places = get('places');
     return {

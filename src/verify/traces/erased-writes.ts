@@ -119,7 +119,7 @@ function judgeStatement(site: TrapSite, facts: RunFacts): ErasedWrite | null {
     return { verdict: 'erased', details: [...details, ...(compared?.differences ?? [])], isDoubt };
   }
   const { verdict, differences, places } = compared;
-  const details = [`the data differed before this removed them: ${eraser}`, ...differences];
+  const details = [`replab compared the data just before: ${eraser}`, ...differences];
   if ((verdict === 'twice' && repeats && !isWork) || (verdict === 'absent' && lacks))
     return { verdict, details, places };
   return repeats || facts.hasSucceeded ? { verdict: 'erased', details, places, isDoubt } : null;

@@ -1,7 +1,7 @@
 import type { Commit } from '../../model/commit.ts';
 import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
-import { readPgParameters } from './parameters.ts';
+import { mayBindSecret, readPgParameters } from './parameters.ts';
 import type { PgSql, PgStatement } from './statements.ts';
 import type { PgWording } from './wording.ts';
 
@@ -146,9 +146,8 @@ export class PgTransaction {
     return `${writingTag.test(tag)} ${keepsValues ? text : text.replace(nameOrValue, '$1$2\0')}`;
   }
 
-  /** A wording hides the passwords in a text, so those in parameters must not appear either. */
   #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {
-    return bind === null || this.#tracedIn === null || /password/i.test(pattern)
+    return bind === null || this.#tracedIn === null || mayBindSecret(pattern)
       ? []
       : readPgParameters(bind, this.#tracedIn);
   }

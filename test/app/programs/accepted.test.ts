@@ -47,7 +47,7 @@ const kept = `  # about b
 const rest = 'stale-reads:\n  - {statement: r, result: stale}\n';
 
 test("a change keeps reasons, comments and other commands' entries", async () => {
-  const text = `\uFEFFversion: 1\nsweep:\n${kept}  - {statement: d, result: twice, command: app}\n${rest}`;
+  const text = `\uFEFFversion: 1\nsweep:\n${kept}  - {statement: d, trap: hang, result: twice, command: app}\n${rest}`;
   const file = await open(text.replaceAll('\n', '\r\n'));
   const asked = [twice('b *', 't'), twice('b *', 'u'), twice('b 1'), twice('c')];
   expect(asked.map((one) => file.find(one)?.reason)).toEqual(['known', undefined, undefined, '']);
@@ -67,8 +67,8 @@ test.each([
   ['new: 1\nversion: 2', 'line 2: The file has version 2'],
   ['engine: postgres', 'line 1: A file of accepted results begins with'],
   ['version: 1\nsweeps: []', 'line 2: There is no section "sweeps"'],
-  ['version: 1\nsweep:\n- statement: a', 'line 3: This entry has no result'],
-  ['version: 1\nsweep:\n- statement: a\n  result: ok', 'line 4: There is no result "ok"'],
+  ['version: 1\nsweep:\n- statement: a', 'line 3: This entry has no trap'],
+  ['version: 1\nsweep:\n- statement: a\n  result: ok\n  trap: hang', 'line 4: There is no result "ok"'],
 ])('%j is refused', async (text, message) => {
   await expect(open(text)).rejects.toThrow(message);
 });

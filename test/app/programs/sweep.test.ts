@@ -59,7 +59,7 @@ test.for([
   ['port 81\nmail not sent\npass 1\ntook 2.5', 'mail not sent'],
   ['client.rb:1: Connection lost (Redis::ConnectionError)\n\tfrom client.rb:2:in call', 'Connection lost'],
   [
-    '    except OperationalError:\n>   raise Error("x")\nE   OperationalError: closed',
+    'E               [100%]\n    except OperationalError:\n>   raise Error("x")\nE   OperationalError: closed',
     'OperationalError: closed',
   ],
   ['Error: expected 7\nError: read ECONNRESET', 'ECONNRESET'],
@@ -73,7 +73,7 @@ test.for([
   ['equal but for the time', (at: number) => `2031-01-01T10:00:${at}.123Z Error: lost`, 1],
   ['all different', (at: number) => `Error: lost ${'x'.repeat(at)}`, 3],
 ] as const)('20 honest failures that are %s take half a screen', ([, print, errors]) => {
-  const commits = commitsOf(...Array.from({ length: 10 }, (_, at) => `SET a ${at}`));
+  const commits = commitsOf(...Array.from({ length: 10 }, (_, at) => `SET a ${at} ${'x'.repeat(80)}`));
   const runs = planSweep(commits, commits, { only: [], match: null, sample: 10 }, 1).targets.map(
     (target, at): TrappedRun => ({
       ...target.commit,
@@ -87,7 +87,8 @@ test.for([
     }),
   );
   const lines = describeFailures(runs, { exit: 0, tookMs: 0, output: '' }, 63);
-  expect(lines.length).toBeLessThanOrEqual(12);
+  expect(lines.length).toBeLessThanOrEqual(10);
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(63);
   expect(lines.filter((line) => line.includes('Error: lost'))).toHaveLength(errors);
 });
 

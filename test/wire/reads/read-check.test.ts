@@ -80,6 +80,7 @@ test('the report names the read and the write, without control characters', asyn
     '  stale        read 1',
     String.raw`               once at n2: other \u001b[2J rows`,
     '    missed     write 1',
+    'The usual fix is to read at the leader after a write.',
     "If a statement may read old rows, accept it with `--allow 'read *'`.",
     '--accept keeps all these results in a file: see `replab help accepting`.',
   ]);

@@ -114,6 +114,7 @@ function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[]
       readsWhileLate === 0 &&
       report.uncommitted.length === 0 &&
       'No replica was late during a read, so this proves little. Add `--lag 1s`.',
+    first !== undefined && 'The usual fix is to read at the leader after a write.',
     first !== undefined && `If a statement may read old rows, accept it with \`--allow ${example}\`.`,
     first !== undefined && '--accept keeps all these results in a file: see `replab help accepting`.',
   ].filter((hint) => hint !== false);

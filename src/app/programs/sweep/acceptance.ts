@@ -15,6 +15,7 @@ export interface Acceptance {
   readonly file: string;
   /** `--accept` has updated the file. */
   readonly isSaved: boolean;
+  readonly added: readonly AcceptedResult[];
   /** The entries that no longer occur. */
   readonly gone: readonly AcceptedResult[];
 }
@@ -48,16 +49,14 @@ export class SweepAcceptor {
       only.every(({ commit }) => commit === null) &&
       present.some((one) => one.statement === statement && one.trap === trap);
     const gone = this.#file.listGone(present, wasTried, isComplete && only.length === 0 && match === null);
-    return { file: this.#file.path, isSaved: false, gone };
+    return { file: this.#file.path, isSaved: false, added: [], gone };
   }
 
   save(result: SweepResult, review: Acceptance): Acceptance {
-    this.#file.save(
-      listAcceptable(result.runs).map((run) => this.#toEntry(run)),
-      review.gone,
-    );
+    const added = listAcceptable(result.runs).map((run) => this.#toEntry(run));
+    this.#file.save(added, review.gone);
     result.runs = result.runs.map((run) => this.mark(run));
-    return { ...review, isSaved: true };
+    return { ...review, isSaved: true, added };
   }
 
   #toEntry(run: TrappedRun): AcceptedResult {

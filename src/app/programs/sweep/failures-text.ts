@@ -2,13 +2,14 @@
 import { shortenToCells } from '../../../lib/cells.ts';
 import { fold } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
+import { cutOutMiddle } from '../../../model/read-report.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import type { CapturedRun } from './captured-run.ts';
 import { excerptOutput, nameFailure } from './output.ts';
 import type { TrappedRun } from './result.ts';
 import { describeOrigin } from './run-text.ts';
 
-const mostLines = 10;
+const mostLines = 8;
 const mostErrors = 3;
 
 /** Each different error follows the commits at which it came. */
@@ -26,17 +27,28 @@ export function describeFailures(
   const room = Math.floor(mostLines / groups.length);
   let unlisted = runs.length;
   const lines = groups.flatMap((equal) => {
-    const output = excerptOutput(equal[0]!.program, groups.length === 1 ? 2 : 1, clean.output);
+    const output = excerptOutput(equal[0]!.program, groups.length === 1 ? 2 : 1, clean.output).map((line) =>
+      runs.length > mostLines ? cutOutMiddle(line, cells - 3) : line,
+    );
     const commits = [...Map.groupBy(equal, ({ target }) => target.number).values()].slice(
       0,
       room - output.length,
     );
     const full = commits
-      .flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)])
-      .flatMap((line) => fold(line, cells));
+      .flatMap((some) => [
+        nameCommit(some),
+        ...describeOrigin(some[0]!),
+        ...(some
+          .find((run) => run.halfway)
+          ?.details.slice(1)
+          .map((line) => `* ${line}`) ?? []),
+      ])
+      .flatMap((line) => fold(line, cells - 1));
     unlisted -= commits.flat().length;
-    const places = full.length + output.length <= room ? full : commits.map(nameCommit);
-    return [...places.map((line) => shortenToCells(line, cells)), ...output];
+    const brief = commits.flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)]);
+    const places =
+      [full, brief].find(({ length }) => length + output.length <= room) ?? commits.map(nameCommit);
+    return [...places.map((line) => shortenToCells(line, cells - 1)), ...output];
   });
   return [
     `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}`,

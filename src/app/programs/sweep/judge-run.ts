@@ -102,8 +102,13 @@ async function judgeFailure(
   const isDone = hasAllCommits && (isRight || left.end === undefined);
   const isUndone =
     !hasWritten || (!hidesData && left.end !== undefined && job.parts.judge.clean!.isUntouched(left.end));
-  const failed: RunJudgement = { verdict: 'failed', details: [], halfway: !isDone && !isUndone };
-  const recovery = isDone || isUndone ? null : await further.recover(run, left);
+  const halfway = !isDone && !isUndone;
+  const extent = [
+    `it made ${run.commits.length} of ${count(site.clean[1].run.commits.length, 'commit')}`,
+    ...left.judgement.details.slice(0, 1),
+  ];
+  const failed: RunJudgement = { verdict: 'failed', details: halfway ? [extent.join('; ')] : [], halfway };
+  const recovery = halfway ? await further.recover(run, left) : null;
   if (recovery !== null && isFinding(recovery)) return [recovery];
   const mayHaveIgnored = target.trap.effect === 'lose-request' && findUseSurplus(site) < 0;
   const failure = nameFailure(run.program, job.clean[0]!.program);
@@ -117,7 +122,7 @@ function findIgnoredError(site: TrapSite, failure: string, twin: LostReply | nul
     return {
       verdict: 'swallowed',
       details: [
-        'the write is absent; after the same error with lose-reply, the program went on unchanged and reported success',
+        'the write is absent, but the program went on as if it had worked; with lose-reply, it passes without a retry or a look-up',
       ],
     };
   const read = findUsualRead(site);

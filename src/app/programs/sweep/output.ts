@@ -3,13 +3,13 @@ import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { CapturedRun } from './captured-run.ts';
 
-/** Blank lines, and the frames of JavaScript, Java, Ruby, Python and PHP. */
-const stackLine = /^[\s^~]*$|^\s+(?:at \S|from \S+:\d|File ".*", line \d)|^Traceback |^#\d+ /;
+/** Blank lines, rules, and the frames of JavaScript, Java, Ruby, Python and PHP. */
+const stackLine = /^[\s^~=_⎯-]*$|^\s+(?:at \S|from \S+:\d|File ".*", line \d)|^Traceback |^#\d+ /;
 /** A test runner also prints the code around an error. */
 const codeLine = /^[\s>]*(?:\d+ ?\||(?:except|raise|throw|rescue|catch|const)\b)/;
 /** The surest first. */
 const errorForms = [
-  /(?:error|exception|fatal|panic)(?: \[\w+\])?:|\([\w:]+(?:Error|Exception)\)|^E {3}/i,
+  /(?:error|exception|fatal|panic)(?: \[\w+\])?: *\S|\([\w:]+(?:Error|Exception)\)|^E {3,12}\w/i,
   /error|exception|ECONN|\b(?:lost|closed|reset|broke|broken|EOF)\b/i,
 ];
 

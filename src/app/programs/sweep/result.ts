@@ -10,10 +10,22 @@ export type RunWeight = (typeof weights)[number];
 
 /** The results of a run with a trap, in the order of the report. `doubt` continues a sentence that begins with "2 runs". */
 export const verdicts = {
-  twice: { weight: 'finding', label: 'written twice' },
-  absent: { weight: 'finding', label: 'write absent' },
+  twice: {
+    weight: 'finding',
+    label: 'written twice',
+    fix: 'Give the write a unique key that is the same in each attempt, or do not retry it.',
+  },
+  absent: {
+    weight: 'finding',
+    label: 'write absent',
+    fix: 'Report the error of the write, also that of its COMMIT.',
+  },
   rejected: { weight: 'finding', label: '--verify failed' },
-  stuck: { weight: 'finding', label: 'does not recover' },
+  stuck: {
+    weight: 'finding',
+    label: 'does not recover',
+    fix: 'Commit a step together with its record, or make the step safe to repeat.',
+  },
   swallowed: {
     weight: 'open',
     label: 'error ignored',
@@ -50,7 +62,7 @@ export const verdicts = {
   failed: {
     weight: 'skipped',
     label: 'failed honestly',
-    doubt: 'stopped halfway, with only a part of the commits.',
+    doubt: 'stopped halfway. If the writes belong together, put them into one transaction.',
   },
   passed: { weight: 'passed', label: 'passed' },
 } as const;

@@ -13,6 +13,7 @@ import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { advise } from '../../../lib/advice.ts';
 import { plain } from '../../../lib/style.ts';
+import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
@@ -208,8 +209,7 @@ function hideInReport(
   hide: (text: string) => string,
   again: SweepReport['again'],
 ): SweepReport {
-  const copy = <T>(value: T): T =>
-    JSON.parse(JSON.stringify(value), (_, one: unknown) => (typeof one === 'string' ? hide(one) : one)) as T;
+  const copy = <T>(value: T): T => hideInJson(value, hide);
   const targets = new Map(report.runs.map(({ target }) => [target, copy(target)]));
   const runs = report.runs.map((run) => ({ ...copy(run), target: targets.get(run.target)! }));
   return Object.assign(copy(report), { runs, doubts: new Set(Array.from(report.doubts, hide)), again });

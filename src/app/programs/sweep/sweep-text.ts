@@ -70,19 +70,28 @@ export function describeSweep(
             ],
       ),
       ...row('not tried', describeUntried(report)),
+      ...row(
+        'usual fix',
+        [...new Set(shown.map(({ verdict }) => verdicts[verdict]))].flatMap((one) =>
+          'fix' in one ? one.fix : [],
+        ),
+      ),
       ...row('differences in', describePlaces(shown)),
-      ...row('not compared', describeLeftOut(leftOut)),
+      ...row(
+        'not compared',
+        runs.every(({ verdict }) => verdict === 'failed') ? [] : describeLeftOut(leftOut),
+      ),
       ...row('accepted', describeAcceptance(report)),
       ...row('warning', warnings, style.caution),
       ...row(
         'not decided',
-        [...doubts, ...(mayAccept ? ['If these results are right, --accept records them.'] : [])],
+        [...doubts, ...(mayAccept ? ['If your program may do this, run again with --accept.'] : [])],
         style.caution,
       ),
     ],
     [
       ...(page === null ? [] : [`The page of the sweep is ${page}.`]),
-      `${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report)}`,
+      `${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report, columns === undefined ? '; ' : '\n')}`,
     ],
   ];
   return blocks
@@ -105,12 +114,15 @@ export function describeUntried({ schemaChanges, rolledBack }: SweepResult): rea
 }
 
 function describeAcceptance(report: SweepReport): readonly string[] {
-  const { file, isSaved, gone } = report.acceptance;
+  const { file, isSaved, added, gone } = report.acceptance;
   const { accepted } = countResults(report);
   return [
     ...(accepted === 0
       ? []
-      : [`${count(accepted, 'result')}, by ${file}${isSaved ? '; give each a reason there' : ''}`]),
+      : [`${accepted} of these runs, by ${file}${isSaved ? '; give each a reason there' : ''}`]),
+    ...new Set(
+      added.map(({ result, trap, statement }) => `new: ${result}, ${trap}: ${shortenStatement(statement)}`),
+    ),
     ...gone.map(
       ({ result, trap, statement }) => `no longer occurs: ${result}, ${trap}: ${shortenStatement(statement)}`,
     ),
@@ -141,10 +153,11 @@ export function headSweep(result: SweepResult): {
   if (conclusion === 'violated')
     return { text: count(result.runs.filter(isNewFinding).length, 'finding'), tone: 'bad' };
   if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
-  return { text: result.runs.some(isFinding) ? 'nothing new found' : 'nothing found', tone: 'good' };
+  return { text: result.runs.some(isFinding) ? 'only accepted findings' : 'nothing found', tone: 'good' };
 }
 
-function describeExtent(report: SweepReport): string {
+/** A terminal gets the counts on a line of their own, and a log gets all in its last line. */
+function describeExtent(report: SweepReport, separator: string): string {
   const { title, plan, runs, tookMs } = report;
   if (plan === null) return title;
   const { passed, failed, halfway, accepted, notTried } = countResults(report);
@@ -163,7 +176,7 @@ function describeExtent(report: SweepReport): string {
     `${notTried} not tried`,
   ];
   const traps = (size < plan.targets.length ? `${size} of ` : '') + count(plan.targets.length, 'trap');
-  return `${title}, ${count(plan.commits, 'commit')}, ${traps} in ${formatDuration(tookMs)}; ${counts.join(', ')}${accepted > 0 ? `; ${accepted} accepted` : ''}`;
+  return `${title}, ${count(plan.commits, 'commit')}, ${traps} in ${formatDuration(tookMs)}${separator}${counts.join(', ')}${accepted > 0 ? `; ${accepted} accepted` : ''}`;
 }
 
 function joinEqualRuns(

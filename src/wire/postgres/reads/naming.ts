@@ -3,7 +3,7 @@ import { cutOutMiddle } from '../../../model/read-report.ts';
 import { readLatin1 } from '../../latin1.ts';
 import type { ReadName, ReadOrigin } from '../../reads/read.ts';
 import { decodePgText } from '../messages.ts';
-import { readPgParameters, splitPgBind } from '../parameters.ts';
+import { mayBindSecret, readPgParameters, splitPgBind } from '../parameters.ts';
 import type { PgRequest } from '../requests.ts';
 import type { PgSessionState } from '../session.ts';
 import type { PgLexing, PgStatement } from '../statements.ts';
@@ -59,14 +59,12 @@ function findOrigin(text: string, bind: Uint8Array | null, { encoding, hasEscape
   const bare = tokens.map((token) => (isPgSpace(token) ? ' ' : token)).join('');
   const { pattern } = wordPgStatement(bare, hasEscapes, false, Infinity);
   const comments = tokens.filter((token) => isPgSpace(token) && token.trim() !== '');
-  // An ORM selects the column `password` in each query of its table.
-  const isSecret = /passw|secret|token|crypt/i.test(pattern.replace(/^[^$]*? from /i, ''));
   return {
     acceptAs:
       pattern.length <= longestPattern
         ? pattern
         : `${cutOutMiddle(pattern, longestPattern)} (${formatHash(hash48(pattern))})`,
     comment: wordPgStatement(comments.join('\n'), hasEscapes, false).text,
-    parameters: bind === null || isSecret ? [] : readPgParameters(bind, encoding),
+    parameters: bind === null || mayBindSecret(pattern) ? [] : readPgParameters(bind, encoding),
   };
 }
