@@ -27,7 +27,9 @@ const sqlKinds: readonly (readonly [RegExp, StatementEffect])[] = [
   [/^(?:call|do|execute)\b/, 'call'],
   [/\bdelete from\b.*\b(?:skip locked|insert into|limit\b.*\breturning)\b/, 'take'],
   [/\bdelete from\b|\bthen delete\b/, 'erase'],
-  [/\b(\w+) ?= ?\(?(?:coalesce\()?(?:\w+\.)*\1(?:, ?\S+\))? ?(?:[-+]|\|\|)/, 'add'],
+  // A column gets a value that grows from its old one: `n = n + 1`, and then `n = 1 + n` or `n = array_append(n, 1)`.
+  [/\bset\b.*?\b(\w+) ?= ?(?:\w*\()*(?:\w+\.)*\1(?:, ?\S+\))? ?(?:[-+/]|\* [*$]|\|\|)/, 'add'],
+  [/\bset\b.*?\b(\w+) ?= ?(?:\S+ ?\+ ?|array_append\(|concat\()(?:\w+\.)*\1\b/, 'add'],
   [/\bon conflict\b|\binsert into\b.*\bnot exists\b|^(?:merge|replace|insert or)\b/, 'set'],
   [/\binsert into\b|^copy [^(].* from /, 'add'],
   [/(?<!for |key )\bupdate .*\bset\b/, 'set'],

@@ -33,7 +33,7 @@ export interface WatchedConnection {
   breakOff(ending?: TrapEnding): void;
   /** Lets the current pipeline run without a reply, and then calls `finish`. */
   mutePipeline(finish: () => void): void;
-  /** The server gets no request and the client no break, until the caller calls the result. */
+  /** Holds back the requests and a break. Returns the function that releases them. */
   hold(): () => void;
 }
 

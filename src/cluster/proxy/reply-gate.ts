@@ -11,7 +11,7 @@ const waits = [
 ] as const;
 /** After the trap, the client has this long for each further command. */
 const lastWaitMs = 50;
-/** A connection that many requests share may never be quiet. */
+/** A connection that many requests share may never be quiet. After this time, the gate waits only for the server. */
 const longestMs = 1000;
 const mostBytes = 16 * 2 ** 20;
 
@@ -52,7 +52,7 @@ export class ReplyGate {
     if (this.#kept.push(bytes) === 1) this.#sinceMs = performance.now();
     this.#keptBytes += bytes.length;
     if (isArmed && this.#keptBytes <= mostBytes) this.#wait();
-    else this.open();
+    else this.settle();
   }
 
   noteCommit(): void {
@@ -74,8 +74,8 @@ export class ReplyGate {
     this.#wait();
   }
 
-  /** Ends the wait. */
-  open(): void {
+  /** Passes the replies on, or after the trap lets the connection end. */
+  settle(): void {
     clearTimeout(this.#timer);
     const finish = this.#finish;
     this.#finish = null;
@@ -89,14 +89,14 @@ export class ReplyGate {
     const waited = this.#connection.isInBatch() ? 0 : this.#waited;
     const ms = this.isShut ? lastWaitMs : waits.find(({ count }) => waited < count)?.ms;
     const isLate = performance.now() - this.#sinceMs > longestMs;
-    if (!this.isShut && (isLate || (ms === undefined && !this.#connection.isWorking()))) return this.open();
+    if (!this.isShut && (isLate || (ms === undefined && !this.#connection.isWorking()))) return this.settle();
     this.#timer = setTimeout(
       () => {
         if (this.#connection.isWorking()) return this.#wait();
         this.#waited += 1;
-        this.open();
+        this.settle();
       },
-      isLate ? 0 : ms,
+      isLate && !this.#connection.isWorking() ? 0 : ms,
     );
   }
 }

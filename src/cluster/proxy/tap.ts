@@ -255,7 +255,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     }
     this.#dropConversation();
     this.#flush();
-    this.#gate.open();
+    this.#gate.settle();
   }
 
   /** Bytes may be stuck in the conversation. The connection then has to end, or the client could get a wrong answer. */
@@ -317,7 +317,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   #break(): void {
     this.#state = 'broken';
-    this.#gate.open();
+    this.#gate.settle();
     resetSocket(this.#server);
     this.#listeners.broken?.(this.#ending);
     if (this.#ending === 'close') this.#listeners.end?.();

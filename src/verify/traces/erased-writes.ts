@@ -11,6 +11,7 @@ import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import { listErasures, type Erasure } from './erasures.ts';
+import { findOverwrite } from './overwrites.ts';
 import {
   countUses,
   findSurplus,
@@ -26,12 +27,15 @@ import {
 } from './traced-run.ts';
 
 export interface ErasedWrite {
-  /** `equal`: the data were right, and differed from the start. `erased`: they may have been wrong. */
-  readonly verdict: 'equal' | 'twice' | 'absent' | 'erased';
+  /**
+   * `equal`: the data were right, and differed from the start. `partial`: they differed, but the run has failed.
+   * `erased`: they may have been wrong.
+   */
+  readonly verdict: 'equal' | 'partial' | 'twice' | 'absent' | 'erased';
   readonly details: readonly string[];
   readonly places?: readonly string[] | undefined;
   /** A correct program can cause this too. */
-  readonly isDoubt?: boolean;
+  readonly needsStrict?: boolean;
 }
 
 interface RunFacts {
@@ -60,10 +64,10 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
       trapped: pickUse(site.trapped, commit),
       clean: [pickUse(site.clean[0], commit), pickUse(site.clean[1], commit)],
     }));
-  const ignore = new IgnoreList(facts.ignore);
-  return [site, ...others].flatMap((one) =>
-    isIgnored(one.trapped.commit, ignore) ? [] : (judgeStatement(one, facts) ?? []),
-  );
+  return [site, ...others]
+    .filter((one) => !isCommitIgnored(one.trapped.commit, facts.ignore))
+    .flatMap((one) => [judgeErasure(one, facts), judgeOverwrite(one, facts)])
+    .filter((one) => one !== null);
 }
 
 /** The keys of a statement differ from use to use, so this takes the last one before the trap, or else the next. */
@@ -74,55 +78,80 @@ function pickUse({ run, at }: RunPosition, like: Commit): RunPosition {
   return { run, at, commit: (uses.findLast((one) => one.at <= at) ?? uses[0])?.commit ?? like };
 }
 
-function isIgnored({ tables, writes = [] }: Commit, ignore: IgnoreList): boolean {
+export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readonly string[]): boolean {
+  const ignore = new IgnoreList(ignored);
   const names = tables.length > 0 ? tables : writes.flatMap(({ keys = [] }) => keys);
   return names.length > 0 && names.every((name) => ignore.covers(name, tables.length > 0));
 }
 
-function judgeStatement(site: TrapSite, facts: RunFacts): ErasedWrite | null {
-  const { commit } = site.trapped;
+function judgeOverwrite(site: TrapSite, { hasSucceeded }: RunFacts): ErasedWrite | null {
   const surplus = findUseSurplus(site);
-  const lacks = surplus < 0 && facts.hasSucceeded && !commit.isBlocking;
-  const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
-  const overwritten = facts.hasSucceeded ? findOverwrite(site, surplus, clean[0][0]?.at) : null;
-  if (clean.some(({ length }) => length === 0)) return overwritten;
-  const own = listErasures(site.trapped);
-  const pair = pairErasures(
-    facts.hasSucceeded ? own : [...own, endAsErasure(site.trapped, clean[0][0]!, facts.end)],
-    clean,
-    own.length,
-  );
-  const eraser = shortenStatement((pair?.clean[0] ?? clean[0][0]!).commit.statement, 60);
-  const repeats =
-    (pair === null
-      ? surplus
-      : findSurplus(
-          pair.trapped.uses,
-          pair.clean.map(({ uses }) => uses),
-        )) > 0;
-  // A fixture that finds nothing to delete makes no commit, so the next erasure is that of another test.
-  const compared =
-    pair === null || (lacks && own.length < clean[0].length) ? null : compareBefore(site, pair, facts);
-  if (compared?.verdict === 'equal')
-    return overwritten ?? (compared.isBlind ? null : { verdict: 'equal', details: [] });
-  const isWork = repeats && facts.hasSucceeded && pair !== null && isTakenAsWork(site, pair);
-  const isEvident = lacks
-    ? !commit.isOpaque
-    : repeats && isCumulative(commit) && !isWork && own.length <= clean[0].length;
-  const isDoubt = !isEvident || facts.start === undefined;
+  const later = surplus > 0 || hasSucceeded ? findOverwrite(site, surplus) : undefined;
+  if (later === undefined) return null;
+  const details = [
+    describeSurplus(site.trapped.commit, surplus > 0),
+    `this later write may have hidden the effect: ${shortenStatement(later.statement, 60)}`,
+  ];
+  return { verdict: 'erased', details, needsStrict: true };
+}
+
+function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
+  const counted = countAtErasure(site, facts);
+  if (counted === null) return null;
+  const { pair, repeats, lacks, isWork, isEvident } = counted;
+  const { commit } = site.trapped;
+  const eraser = shortenStatement(counted.eraser.statement, 60);
+  const needsStrict = !isEvident || facts.start === undefined;
+  const compared = pair && compareBefore(site, pair, facts);
   if (compared === null || compared.verdict === 'unknown') {
     if (!lacks && (!repeats || onlyErases(commit))) return null;
     const details = [
-      describeCount(commit, repeats),
+      describeSurplus(commit, repeats),
       `replab did not see its data before this removed them: ${eraser}`,
     ];
-    return { verdict: 'erased', details: [...details, ...(compared?.differences ?? [])], isDoubt };
+    return { verdict: 'erased', details: [...details, ...(compared?.differences ?? [])], needsStrict };
   }
-  const { verdict, differences, places } = compared;
+  const { verdict, differences, places, isBlind } = compared;
+  if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
   const details = [`replab compared the data just before: ${eraser}`, ...differences];
   if ((verdict === 'twice' && repeats && !isWork) || (verdict === 'absent' && lacks))
     return { verdict, details, places };
-  return repeats || facts.hasSucceeded ? { verdict: 'erased', details, places, isDoubt } : null;
+  return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
+}
+
+/** All that the traces tell without the data. */
+interface ErasureCounts {
+  readonly eraser: Commit;
+  /** Null if the run has no erasure that fits one of the clean runs. */
+  readonly pair: ErasureSite | null;
+  /** The statement has committed more often before the erasure. */
+  readonly repeats: boolean;
+  /** It has committed less often in a whole run that reported success. */
+  readonly lacks: boolean;
+  readonly isWork: boolean;
+  /** The counts alone speak for a double or a lost write. */
+  readonly isEvident: boolean;
+}
+
+function countAtErasure(site: TrapSite, { hasSucceeded, end }: RunFacts): ErasureCounts | null {
+  const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
+  if (clean.some(({ length }) => length === 0)) return null;
+  const { commit } = site.trapped;
+  const surplus = findUseSurplus(site);
+  const lacks = surplus < 0 && hasSucceeded && !commit.isBlocking;
+  const own = listErasures(site.trapped);
+  const usual = [
+    ...keepUsualErasures(own, clean[0]),
+    ...(hasSucceeded ? [] : [endAsErasure(site.trapped, clean[0][0]!, end)]),
+  ];
+  // A fixture that finds nothing to delete makes no commit, so the next erasure is that of another test.
+  const pair = lacks && own.length < clean[0].length ? null : pairErasures(usual, clean);
+  const repeats = pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0;
+  const isWork = repeats && hasSucceeded && pair !== null && isTakenAsWork(site, pair);
+  const isEvident = lacks
+    ? !commit.isOpaque
+    : repeats && isCumulative(commit) && !isWork && own.length <= clean[0].length;
+  return { eraser: (pair?.clean[0] ?? clean[0][0]!).commit, pair, repeats, lacks, isWork, isEvident };
 }
 
 /** A test that fails may end the run before its fixture. */
@@ -131,23 +160,21 @@ function endAsErasure(position: RunPosition, { commit }: Erasure, before: Datase
   return { run, at: run.steps.length, commit, uses: countUses(position), lastUseAt: at, before };
 }
 
-/** Chooses the first erasure before which the counts differ, or else the first. `count`: the real ones among `own`. */
+/** Leaves out the erasures with which a program cleans up after the error, or starts over. */
+function keepUsualErasures(own: readonly Erasure[], clean: readonly Erasure[]): readonly Erasure[] {
+  if (own.length <= clean.length) return own;
+  const usual = own.filter(({ commit }) => clean.some((one) => one.commit.pattern === commit.pattern));
+  const hasRepeatedBefore = (usual[0]?.uses ?? 0) > clean[0]!.uses;
+  return hasRepeatedBefore ? usual : usual.slice(-clean.length);
+}
+
+/** Chooses the first erasure before which the counts differ, or else the first. */
 function pairErasures(
   own: readonly Erasure[],
   [first, second]: readonly [readonly Erasure[], readonly Erasure[]],
-  count: number,
 ): ErasureSite | null {
-  // A program that cleans up after the error, or starts over, has erasures of its own.
-  const usual =
-    count > first.length
-      ? own.filter(({ commit }) => first.some((one) => one.commit.pattern === commit.pattern))
-      : own;
-  const restarts =
-    (usual[0]?.uses ?? 0) > first[0]!.uses
-      ? 0
-      : Math.max(0, count - own.length + usual.length - first.length);
-  const pairs = usual
-    .slice(restarts, restarts + Math.min(first.length, second.length))
+  const pairs = own
+    .slice(0, Math.min(first.length, second.length))
     .map((trapped, at): ErasureSite => ({ trapped, clean: [first[at]!, second[at]!] }));
   return (
     pairs.find(({ trapped, clean }) => clean.every(({ uses }) => uses !== trapped.uses)) ?? pairs[0] ?? null
@@ -219,37 +246,6 @@ function isTakenAsWork({ trapped: { commit } }: TrapSite, pair: ErasureSite): bo
   return copies || sendsMore(false) || (elsewhere.length > 0 && sendsMore(true));
 }
 
-/** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab does not stop there. */
-function findOverwrite(
-  { trapped, clean: [{ run, at, commit }] }: TrapSite,
-  surplus: number,
-  until = Infinity,
-): ErasedWrite | null {
-  const mayAdd = isCumulative(commit) || commit.writes?.some(({ kind }) => kind === 'call') === true;
-  if (surplus === 0 || commit.isOpaque || commit.isBlocking || (surplus > 0 && !mayAdd)) return null;
-  // An UPDATE does not hide a second row.
-  const addsRows = commit.writes?.every(
-    ({ kind, pattern }) => kind === 'add' && /^(?:insert|copy) (?!.* on conflict)/i.test(pattern),
-  );
-  const places = new WrittenPlaces([commit]);
-  const later = listPositions(run, 'commit').find(
-    (one) =>
-      one.at > at &&
-      one.at < until &&
-      (surplus < 0 || one.commit.pattern !== commit.pattern) &&
-      one.commit.writes?.some(
-        ({ kind, keys }) =>
-          kind !== 'add' && !(addsRows && kind === 'set') && places.overlaps(one.commit, keys),
-      ),
-  );
-  if (later === undefined) return null;
-  const details = [
-    describeCount(trapped.commit, surplus > 0),
-    `this later write may have hidden the effect: ${shortenStatement(later.commit.statement, 60)}`,
-  ];
-  return { verdict: 'erased', details, isDoubt: true };
-}
-
-function describeCount({ pattern }: Commit, isMore: boolean): string {
+export function describeSurplus({ pattern }: Commit, isMore: boolean): string {
   return `this committed ${isMore ? 'more' : 'less'} often than in the clean runs: ${shortenStatement(pattern, 60)}`;
 }

@@ -72,6 +72,7 @@ export function hasSwappedWorkers(site: TrapSite): boolean {
 export interface RunExtent {
   readonly hasWritten: boolean;
   readonly hasAllCommits: boolean;
+  readonly hasMoreCommits: boolean;
   /** The data at the end say nothing about the moment of the failure. */
   readonly hidesData: boolean;
 }
@@ -87,6 +88,7 @@ export function measureExtent(site: TrapSite): RunExtent {
     hasAllCommits:
       site.clean.some((one) => countAll(run) >= countAll(one.run)) &&
       tallySurplus(site, ({ pattern }) => pattern).every(({ surplus }) => surplus > 0),
+    hasMoreCommits: site.clean.every((one) => countAll(run) > countAll(one.run)),
     hidesData:
       hasSchema ||
       (last !== undefined &&

@@ -49,7 +49,7 @@ export class PgTransaction {
   /** The server has said that it is a commit for traps. */
   isCounted = false;
   readonly #findPrepared: (word: string) => PgWording | undefined;
-  readonly #tracedIn: string | null;
+  readonly #traceEncoding: string | null;
   #deferred: PgRun[] = [];
   #deferredBytes = 0;
   readonly #entries: {
@@ -62,9 +62,9 @@ export class PgTransaction {
   #weight = evidence.none;
   #hasProcedure = false;
 
-  /** `tracedIn`: the encoding of the session, if a trace is on. */
-  constructor(findPrepared: (word: string) => PgWording | undefined, tracedIn: string | null) {
-    this.#tracedIn = tracedIn;
+  /** `traceEncoding`: the encoding of the session, if a trace is on. */
+  constructor(findPrepared: (word: string) => PgWording | undefined, traceEncoding: string | null) {
+    this.#traceEncoding = traceEncoding;
     this.#findPrepared = findPrepared;
   }
 
@@ -104,7 +104,7 @@ export class PgTransaction {
     const main = this.#entries[scores.indexOf(Math.max(...scores))];
     const { text, pattern } = main?.wording ?? unknown;
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
-    if (this.#tracedIn === null) return texts;
+    if (this.#traceEncoding === null) return texts;
     const patterns = new Set(this.#entries.map(({ wording }) => wording.pattern));
     return {
       ...texts,
@@ -147,9 +147,9 @@ export class PgTransaction {
   }
 
   #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {
-    return bind === null || this.#tracedIn === null || mayBindSecret(pattern)
+    return bind === null || this.#traceEncoding === null || mayBindSecret(pattern)
       ? []
-      : readPgParameters(bind, this.#tracedIn);
+      : readPgParameters(bind, this.#traceEncoding);
   }
 
   #list(wording: PgWording, weight: number, bind: Uint8Array | null = null): void {

@@ -69,6 +69,11 @@ function play(script: string) {
 export function playTrap(clean: string, trapped: string, { hasLooks = true } = {}) {
   const run = { ...play(trapped), ...(!hasLooks && { looks: [] }) };
   const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
-  const site = locateTrap(run, [play(clean), play(clean)], effect === 'lose-reply')!;
-  return { site, facts: { effect, hasSucceeded: true, ignore: [], start: emptyData, end: run.end } as const };
+  const played = [play(clean), play(clean)] as const;
+  const site = locateTrap(run, played, effect === 'lose-reply')!;
+  return {
+    site,
+    clean: played,
+    facts: { effect, hasSucceeded: true, ignore: [], start: emptyData, end: run.end } as const,
+  };
 }

@@ -10,7 +10,9 @@ import {
 import { playTrap } from './play.ts';
 
 const summarize = (all: readonly ErasedWrite[]) =>
-  all.flatMap(({ verdict, isDoubt }) => (verdict === 'equal' ? [] : isDoubt ? 'doubt' : verdict)).join();
+  all
+    .flatMap(({ verdict, needsStrict }) => (verdict === 'equal' ? [] : needsStrict ? 'doubt' : verdict))
+    .join();
 
 test.for([
   ['a blind retry', 'add t a, wipe t, add t b', 'add t a!, add t a, wipe t, add t b', 'twice'],
@@ -37,6 +39,8 @@ test.for([
     'erased',
   ],
   ['a fixture that sets a row back', 'incr t, set t 0', 'incr t!, incr t, set t 0', 'doubt'],
+  ['a retry that computes a new value', 'set t 1, set t 0', 'set t 1!, set t 2, set t 0', 'doubt'],
+  ['a retry with the same value', 'set t 1, set t 0', 'set t 1!, set t 1, set t 0', ''],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -104,6 +108,9 @@ test('only a table that loses commits to its namesake shows another worker', () 
 test.for([
   ['UPDATE "a" SET "n" = ("a"."n" + *)', 'add'],
   ['insert into a values (*) on conflict (id) do update set n = a.n + *', 'add'],
+  ['update a set n = greatest(n - *, *)', 'add'],
+  ['update a set n = $1 + n', 'add'],
+  ['select * from a, b where a.n = b.n + *', 'read'],
   ['update a set n = m + *', 'set'],
   ['with gone as (delete from a returning id) select count(*) from gone', 'erase'],
   ['prepare wipe as truncate a', 'erase'],

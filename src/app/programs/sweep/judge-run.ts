@@ -1,7 +1,7 @@
-/** Applies the rules to one run with a trap. README.md has their order and their reasons. */
+/** Applies the rules to one run with a trap. Those that read its data come first, because each further run changes them. */
 import { count } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import { judgeErasedWrites } from '../../../verify/traces/erased-writes.ts';
+import { describeSurplus, isCommitIgnored, judgeErasedWrites } from '../../../verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
   findUsualRead,
@@ -63,10 +63,10 @@ export async function judgeTrappedRun(
   });
   if (erased.some(({ verdict }) => verdict !== 'erased')) further.noteSeen();
   const signs = erased.flatMap(({ verdict, ...rest }): RunJudgement[] =>
-    // If the clean run leaves no data, the comparison at the end cannot outweigh a doubt.
-    verdict === 'equal'
+    // If the clean run leaves no data, the comparison at the end cannot speak for the program.
+    verdict === 'equal' || verdict === 'partial'
       ? []
-      : [{ verdict, ...rest, ...(judge.clean?.isBlind === true && { isDoubt: false }) }],
+      : [{ verdict, ...rest, ...(judge.comparison?.isBlind === true && { needsStrict: false }) }],
   );
   if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
   // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
@@ -74,17 +74,22 @@ export async function judgeTrappedRun(
   const isRepeated = job.clean.every(
     ({ commits }) => countMatches(match, run.commits) > countMatches(match, commits),
   );
-  const repeat =
-    erased.length === 0 && left.judgement.verdict !== 'passed' ? findExactRepeat(site) : undefined;
+  const seen = new Set(erased.map(({ verdict }) => verdict));
+  const repeat = seen.size === 1 && seen.has('equal') ? undefined : findExactRepeat(site);
   if (isRepeated && left.judgement.verdict === 'twice') signs.push(left.judgement);
-  else if (repeat !== undefined)
-    signs.push({
-      verdict: 'repeated',
-      details: [`this committed more often than in the clean runs: ${shortenStatement(repeat.statement)}`],
-    });
+  else if (
+    repeat !== undefined &&
+    !isCommitIgnored(repeat, options.ignore) &&
+    (seen.size > 0 || left.judgement.verdict !== 'passed')
+  )
+    signs.push({ verdict: 'repeated', details: [describeSurplus(repeat, true)] });
+  const partial = erased.find(({ verdict }) => verdict === 'partial');
+  const data: JudgedData = partial
+    ? { ...left, judgement: { verdict: 'differs', details: partial.details.slice(1) } }
+    : left;
   const judged = signs.some(isFinding)
     ? signs
-    : [...signs, ...(await judgeFailure(job, target, run, site, left, further))];
+    : [...signs, ...(await judgeFailure(job, target, run, site, data, further))];
   const gravest = allowForSwap(pickGravest(judged), site);
   return { ...gravest, details: [end, ...gravest.details] };
 }
@@ -97,11 +102,12 @@ async function judgeFailure(
   left: JudgedData,
   further: FurtherRuns,
 ): Promise<readonly RunJudgement[]> {
-  const { hasWritten, hasAllCommits, hidesData } = measureExtent(site);
-  const isRight = left.judgement.verdict === 'passed';
-  const isDone = hasAllCommits && (isRight || left.end === undefined);
+  const { hasWritten, hasAllCommits, hasMoreCommits, hidesData } = measureExtent(site);
+  const isDone =
+    hasAllCommits && (left.end === undefined ? !hasMoreCommits : left.judgement.verdict === 'passed');
   const isUndone =
-    !hasWritten || (!hidesData && left.end !== undefined && job.parts.judge.clean!.isUntouched(left.end));
+    !hasWritten ||
+    (!hidesData && left.end !== undefined && job.parts.judge.comparison!.isUntouched(left.end));
   const halfway = !isDone && !isUndone;
   const extent = [
     `it made ${run.commits.length} of ${count(site.clean[1].run.commits.length, 'commit')}`,
@@ -133,7 +139,7 @@ function findIgnoredError(site: TrapSite, failure: string, twin: LostReply | nul
       `the write is absent, and the program went on as in a clean run, with: ${shortenStatement(read, 60)}`,
     ],
     // The read may look the write up, and a program that fails alike in both runs reports the error itself.
-    isDoubt: twin === null || twin.hasFollowedUp || twin.failure === failure,
+    needsStrict: twin === null || twin.hasFollowedUp || twin.failure === failure,
   };
 }
 

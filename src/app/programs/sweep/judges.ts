@@ -18,9 +18,9 @@ import type { RunJudgement } from './result.ts';
 const readMs = 300_000;
 
 export interface Judge {
-  /** Only a comparison has these, and `clean` only after the clean runs. */
+  /** Only a comparer has these, and `comparison` only after the clean runs. */
   readonly start?: Dataset;
-  readonly clean?: CleanRuns | undefined;
+  readonly comparison?: CleanRuns | undefined;
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
   judge(effect: TrapEffect, run: CommitList & { readonly program: CapturedRun }): Promise<JudgedData>;
@@ -44,7 +44,7 @@ export async function createComparer(
   let clean: CleanRuns | undefined;
   return {
     start,
-    get clean() {
+    get comparison() {
       return clean;
     },
     async learn(list) {

@@ -56,7 +56,7 @@ export class RecoveryCheck {
         verdict: 'differs',
         details,
         rerun,
-        isDoubt: data.verdict !== 'twice' && data.verdict !== 'absent',
+        needsStrict: data.verdict !== 'twice' && data.verdict !== 'absent',
       };
     }
     const failure = `two reruns on its data failed too, although a rerun after a clean run succeeds; the last ${describeEnd(rerun)}`;
@@ -69,7 +69,7 @@ export class RecoveryCheck {
         'replab cannot tell a lock that stays from a lease that expires, or from the leftovers of a test',
       ],
       rerun,
-      isDoubt: true,
+      needsStrict: true,
     };
   }
 

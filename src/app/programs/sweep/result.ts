@@ -8,7 +8,13 @@ import { sweptEffects, type Plan, type Target } from './plan.ts';
 const weights = ['finding', 'open', 'warning', 'skipped', 'passed', 'accepted'] as const;
 export type RunWeight = (typeof weights)[number];
 
-/** The results of a run with a trap, in the order of the report. `doubt` continues a sentence that begins with "2 runs". */
+/** `doubt` continues a sentence that begins with "2 runs". An open verdict needs it, because the doubts give exit 2. */
+type VerdictRow = { readonly label: string; readonly fix?: string; readonly doubt?: string } & (
+  | { readonly weight: 'finding' | 'skipped' | 'passed' }
+  | { readonly weight: 'open'; readonly doubt: string }
+);
+
+/** The results of a run with a trap, in the order of the report. */
 export const verdicts = {
   twice: {
     weight: 'finding',
@@ -65,7 +71,7 @@ export const verdicts = {
     doubt: 'stopped halfway. If the writes belong together, put them into one transaction.',
   },
   passed: { weight: 'passed', label: 'passed' },
-} as const;
+} as const satisfies Record<string, VerdictRow>;
 
 export const halfwayLabel = 'stopped halfway';
 
@@ -83,7 +89,7 @@ export interface RunJudgement {
   /** With `failed`: the run has left a part of its work. */
   readonly halfway?: boolean;
   /** An open result without evidence of a bug. It is only a warning, unless the sweep is strict. */
-  readonly isDoubt?: boolean;
+  readonly needsStrict?: boolean;
   readonly accepted?: { readonly reason: string };
 }
 
@@ -131,12 +137,12 @@ export class SweepResult {
 }
 
 export function weighRun(
-  { verdict, halfway, isDoubt, accepted }: RunJudgement,
+  { verdict, halfway, needsStrict, accepted }: RunJudgement,
   isStrict: boolean,
 ): RunWeight {
   if (accepted !== undefined) return 'accepted';
   if (isStrict) return halfway === true ? 'open' : verdicts[verdict].weight;
-  return isDoubt === true ? 'warning' : verdicts[verdict].weight;
+  return needsStrict === true ? 'warning' : verdicts[verdict].weight;
 }
 
 export function labelRun({ verdict, halfway }: RunJudgement): string {

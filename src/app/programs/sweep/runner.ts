@@ -20,13 +20,21 @@ export async function runTraced(
   plan?: LookPlan,
 ): Promise<WatchedRun> {
   await cluster.request('trace', { isOn: true });
-  const trap = new AbortController();
+  const trapFired = new AbortController();
   const lost = new AbortController();
-  const following = followTrace(cluster, setting.signal, () => trap.abort(), plan);
+  const following = followTrace(cluster, setting.signal, () => trapFired.abort(), plan);
   // Without a reader of the trace, the program would wait for ever.
   following.catch((error: unknown) => lost.abort(error));
   const signal = AbortSignal.any([setting.signal, lost.signal]);
-  const program = await runCaptured(command, { ...setting, signal }, limitMs, trap.signal);
+  // With --leave-up, the cluster may outlive a signal, and its trace must then hold no connection.
+  const stop = (): Promise<unknown> =>
+    cluster.request('trace', { isOn: false }, { signal: AbortSignal.timeout(lookMs) });
+  const program = await runCaptured(command, { ...setting, signal }, limitMs, trapFired.signal).catch(
+    async (error: unknown) => {
+      await stop().catch(() => {});
+      throw error;
+    },
+  );
   await cluster.request('trace', { isOn: false });
   return { program, ...(await following) };
 }

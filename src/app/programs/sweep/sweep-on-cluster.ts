@@ -12,6 +12,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { advise } from '../../../lib/advice.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import { plain } from '../../../lib/style.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults } from '../accepted.ts';
@@ -26,7 +27,7 @@ import type { WatchedRun } from './runner.ts';
 import { listSweepFields } from './sweep-json.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';
-import { awaitAll, Sweeper } from './sweeper.ts';
+import { Sweeper } from './sweeper.ts';
 
 interface StartedSweep {
   readonly host: ProgramHost;

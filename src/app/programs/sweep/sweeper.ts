@@ -1,3 +1,4 @@
+import { awaitAll } from '../../../lib/await-all.ts';
 import { count } from '../../../lib/text.ts';
 import { listPositions } from '../../../verify/traces/traced-run.ts';
 import type { SweepJob } from './job.ts';
@@ -117,7 +118,7 @@ export class Sweeper {
   /** Adds what the jobs did not see. */
   #addLimits(settings: readonly TrialSetting[]): void {
     const result = this.#result;
-    const all = settings.flatMap(({ job }) => job.parts.judge.clean ?? []);
+    const all = settings.flatMap(({ job }) => job.parts.judge.comparison ?? []);
     result.leftOut = [
       ...new Map(all.flatMap(({ leftOut }) => leftOut.map((one) => [one.name, one] as const))).values(),
     ];
@@ -131,10 +132,4 @@ export class Sweeper {
         'replab cannot check whether the program recovers, because it also fails on the data of a clean run.',
       );
   }
-}
-
-/** Unlike `Promise.all`, this throws only when all have ended, so that no program or cluster outlives its caller. */
-export async function awaitAll<T>(work: readonly Promise<T>[]): Promise<readonly T[]> {
-  await Promise.allSettled(work);
-  return Promise.all(work);
 }

@@ -41,9 +41,7 @@ export class TrapTrial {
   async run(): Promise<readonly TrappedRun[]> {
     const first = await this.#try({ ending: 'close', pipeline: false });
     if (first.verdict === 'missed') return [first];
-    const others = (await this.#tryOthers())
-      .filter(({ verdict }) => verdict !== 'missed')
-      .map(softenNewDoubt);
+    const others = (await this.#tryOthers()).map(softenNewDoubt);
     const results: TrappedRun[] = [];
     for (const equal of Map.groupBy([first, ...others], labelRun).values()) {
       const places = [...new Set(equal.flatMap((one) => one.places ?? []))];
@@ -148,7 +146,9 @@ export class TrapTrial {
 
 /** Scripts for 0.2.0 expect exit 0 from a sweep that passes with the first variant, unless another shows a bug. */
 function softenNewDoubt(run: TrappedRun): TrappedRun {
-  return run.verdict === 'differs' || run.verdict === 'unknown' ? { isDoubt: true, ...run } : run;
+  return run.verdict === 'differs' || run.verdict === 'unknown'
+    ? { ...run, needsStrict: run.needsStrict ?? true }
+    : run;
 }
 
 /** Compares the first `length` commits of two runs. */

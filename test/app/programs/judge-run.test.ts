@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { judgeTrappedRun } from '../../../src/app/programs/sweep/judge-run.ts';
+import { labelRun } from '../../../src/app/programs/sweep/result.ts';
+import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
+import { playTrap } from '../../verify/traces/play.ts';
+
+/** Judges a run that has ended with exit 1. Without `compares`, replab reads no data, as with --verify. */
+async function judgeFailed(cleanScript: string, script: string, compares: boolean) {
+  const {
+    site,
+    clean: played,
+    facts: { start, end, effect },
+  } = playTrap(cleanScript, script);
+  const clean = played.map((run) => ({ ...run, program: { exit: 0, output: '' } }));
+  const run = { ...site.trapped.run, program: { exit: 1, output: '' } };
+  const comparison = new CleanRuns({
+    start,
+    ends: [played[0].end, played[1].end],
+    commits: clean,
+    ignore: [],
+  });
+  const verdict = compares
+    ? comparison.compare(end, effect, run).verdict.replace('equal', 'passed')
+    : 'unknown';
+  const judge = {
+    ...(compares && { start, comparison }),
+    judge: async () => ({ ...(compares && { end }), judgement: { verdict, details: [] } }),
+  };
+  const judged = await judgeTrappedRun(
+    { clean, parts: { judge, options: { ignore: [] } } } as never,
+    { trap: { effect, match: site.trapped.commit.pattern } } as never,
+    { run, site, trap: { fired: {} } } as never,
+    { recover: async () => null, loseReply: async () => null, noteSeen() {} },
+  );
+  return labelRun(judged);
+}
+
+test.for([
+  ['add t a, add u a', 'add t a?', true, 'failed honestly'],
+  ['add t a, add u a', 'add t a, add u a!', true, 'failed honestly'],
+  ['add t a, add u a', 'add t a, add u a?, del t', true, 'failed honestly'],
+  ['add t a, add u a, wipe t, wipe u', 'add t a, add u a?, wipe t, wipe u', true, 'stopped halfway'],
+  ['add t a, add t b, wipe t', 'add t a!, add t a, wipe t', true, 'committed twice'],
+  ['add t a, add t b, wipe t', 'add t a!, add t c, wipe t', true, 'stopped halfway'],
+  ['incr t, get t, set t 0', 'incr t!, incr t, get t, set t 0', true, 'committed twice'],
+  ['add t a, get t', 'add t a!, add t b, get t', false, 'stopped halfway'],
+] as const)(
+  'instead of `%s`, a failed `%s` (compared: %s) has %s',
+  async ([clean, script, compares, label]) => {
+    expect(await judgeFailed(clean, script, compares)).toBe(label);
+  },
+);
