@@ -37,11 +37,15 @@ export class PgSessionState {
   lexing: PgLexing = { encoding: 'UTF8', hasEscapes: false };
   /** Null until a statement has run in it. */
   transaction: PgTransaction | null = null;
+  /** The text with which the client has last chosen its `search_path`. Only the probe of reads follows it. */
+  searchPath: string;
   readonly #host: Pick<ConversationHost, 'trace'>;
 
   constructor(startup: ReadonlyMap<string, string>, host: Pick<ConversationHost, 'trace'>) {
     this.#host = host;
     this.startup = startup;
+    this.searchPath =
+      startup.get('search_path') ?? /search_path=(\S+)/.exec(startup.get('options') ?? '')?.[1] ?? '';
     // The login ends with ReadyForQuery, as a Sync does.
     this.requests.add(new PgRequest('S', 'whole'));
   }

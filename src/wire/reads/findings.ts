@@ -12,6 +12,8 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
   readonly id: number | null;
   /** `CommitLedger.resets` at the read. */
   readonly resets: number;
+  /** `CommitLedger.acknowledged` when the program got the answer. */
+  readonly acknowledged: number;
 }
 
 const mostOpen = 5000;
@@ -49,7 +51,15 @@ export class ReadFindings {
       return;
     const written = repeat.wroteAt > closed + at ? repeat.written : null;
     if (written === 'unknown' || (written !== null && mayHaveWritten(written, tables))) return;
-    if (!this.#ledger.hasLaterWrite(moment, tables, afterAll)) finding.list = 'recovered';
+    if (this.#ledger.hasLaterWrite(moment, tables, afterAll)) return;
+    if (this.#ledger.acknowledged === finding.acknowledged) finding.list = 'recovered';
+    else if (list === 'stale' || list === 'failed')
+      this.#open[at] = {
+        ...finding,
+        id: null,
+        list: 'unjudged',
+        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a commit before that`,
+      };
   }
 
   report(): Pick<ReadReport, List | 'unlisted'> {

@@ -81,6 +81,7 @@ export class ReadCheck {
         node,
         moment,
         resets,
+        acknowledged: this.ledger.acknowledged,
       });
     };
     const isSuspect =

@@ -248,6 +248,12 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       await ask('twice', replica, replica, leader);
       await ask('early', leader, replica);
       await ask('frozen', replica, frozen);
+      const [tenant] = await connectBoth();
+      await tenant.query('set search_path = other, public');
+      await ask('tenant', replica, tenant);
+      await ask('used', replica);
+      await leader.query('create table invoices (n int); insert into invoices values (100)');
+      await ask('used', leader);
       await replica.query(`${read('other')} /*a ${password}*/`, [1]);
       await replica.query(`-- b\n${read('other')}`, [2]);
       await leader.query(read('other'), [3]);
@@ -276,14 +282,15 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       expect(json.staleReads).toMatchObject({
         recovered: [{ statement: read('fixed') }, { statement: read('twice'), times: 1 }],
         accepted: [
-          ...['twice', 'early', 'frozen'].map(stale),
+          ...['twice', 'early', 'frozen', 'tenant'].map(stale),
           { callers },
           ...['written', 'undone'].map(stale),
+          { acceptAs: read('used'), result: 'not judged' },
           { statement: 'table quiet', result: 'uncommitted', times: 1 },
         ],
-        acceptedFile: { added: 7, gone: [{ statement: read('fixed') }] },
+        acceptedFile: { added: 9, gone: [{ statement: read('fixed') }] },
       });
-      expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 7, false]);
+      expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 9, false]);
     },
   );
 

@@ -50,7 +50,7 @@ export function identifyPgRead(
       if (/^\d/.test(token)) return `'${token}'`;
       return /^\w+$/.test(token) ? token.toLowerCase() : token;
     });
-  return hash48([session.database, ...words].join(' '));
+  return hash48([session.database, session.searchPath, ...words].join(' '));
 }
 
 /** This reads the whole text, because the conditions and the comment of an ORM's query may come after a wording's end. */

@@ -52,6 +52,8 @@ const reading = /^(?:select|with|values|table|\(|execute|declare|fetch|call)$/;
 const schemaErrors = /^(?:42P01|42703|42883|42704|3F000|42501)$/;
 /** Old rows can cause these, as with `SELECT INTO STRICT` or a division by a count. */
 const dataErrors = /^(?:21|22|P0)/;
+const setsSearchPath =
+  /(?:^set (?:\w+ )?(?:search_path(?: ?=| to)|schema)|set_config\('search_path',)([^/]*)/i;
 const mostCursors = 1000;
 
 /** Looks at each read of a session at a standby while the check for stale reads is on. README.md has the rules. */
@@ -146,6 +148,8 @@ export class PgReadProbe {
     }
     if (!isEnd || (type !== 'C' && type !== 's')) return;
     const statement = request.sql?.statements[request.index];
+    const path = setsSearchPath.exec(statement?.wording.text ?? '')?.[1];
+    if (path !== undefined) this.#exchange.session.searchPath = path.replaceAll(/['" ]/g, '');
     if (!this.isAtLeader) this.#noteUnasked(statement, request);
     else if (statement !== undefined)
       this.leader.noteRun(statement, request, this.#isRead(statement) ? this.#rows.last : null);
