@@ -84,6 +84,13 @@ describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'],
 
     test.for([
       ['FLUSHDB', 'retry rpush a x; r flushdb', '1:lose-reply twice', 1],
+      ['an optional cache', 'r set a 1; r set c 1 ex 300 || true; r del c', '2:lose-request erased', 0],
+      [
+        'a lease that keeps its time',
+        '[ "$(r hget job state)" != done ] || exit 0; [ -z "$(r hget job at)" ]; r hset job at $(date +%s); r hset job state done',
+        '2:lose-request blocked',
+        2,
+      ],
       ['DEL', 'retry incr a; r del b a', '1:lose-reply twice', 1],
       ['a correct retry before FLUSHDB', 'retry sadd a x; r flushdb', '1:lose-reply passed', 0],
       ['an assertion', 'r set a 1 || true; [ "$(r get a)" = 1 ]', '1:lose-request swallowed', 2],

@@ -5,20 +5,19 @@
  */
 import type { Commit, TrapEffect } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { mayChangeData } from '../../model/statement-kind.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
-import { listErasures, type Erasure } from './erasures.ts';
+import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
+import { findUsualNext } from './failure-signs.ts';
+import { weighOwnWork, type OwnWork } from './own-work.ts';
 import { findOverwrite } from './overwrites.ts';
 import {
   countUses,
-  findSurplus,
   findUseSurplus,
   isCumulative,
   listPositions,
-  listSent,
   nameCommitGroup,
   onlyErases,
   tallySurplus,
@@ -47,11 +46,6 @@ interface RunFacts {
   readonly end?: Dataset | undefined;
 }
 
-interface ErasureSite extends TrapSite {
-  readonly trapped: Erasure;
-  readonly clean: readonly [Erasure, Erasure];
-}
-
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const others = tallySurplus(site, nameCommitGroup)
     .filter(
@@ -66,7 +60,7 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
     }));
   return [site, ...others]
     .filter((one) => !isCommitIgnored(one.trapped.commit, facts.ignore))
-    .flatMap((one) => [judgeErasure(one, facts), judgeOverwrite(one, facts)])
+    .flatMap((one) => [judgeErasure(one, facts) ?? judgeLostDelete(one, facts), judgeOverwrite(one, facts)])
     .filter((one) => one !== null);
 }
 
@@ -84,6 +78,18 @@ export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readon
   return names.length > 0 && names.every((name) => ignore.covers(name, tables.length > 0));
 }
 
+/** A fixture may delete the rows of a lost DELETE. It makes no commit for them in a clean run, so there is no look to compare. */
+function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): ErasedWrite | null {
+  const { commit } = site.trapped;
+  const next = hasSucceeded && effect === 'lose-request' && onlyErases(commit) ? findUsualNext(site) : null;
+  if (next === null || next.pattern === commit.pattern) return null;
+  const details = [
+    `the program did not retry, and went on as in a clean run, with: ${shortenStatement(next.pattern, 60)}`,
+  ];
+  // Only on tables does a commit prove that there was something to delete.
+  return { verdict: 'erased', details, needsStrict: findUseSurplus(site) >= 0 || commit.tables.length === 0 };
+}
+
 function judgeOverwrite(site: TrapSite, { hasSucceeded }: RunFacts): ErasedWrite | null {
   const surplus = findUseSurplus(site);
   const later = surplus > 0 || hasSucceeded ? findOverwrite(site, surplus) : undefined;
@@ -98,7 +104,7 @@ function judgeOverwrite(site: TrapSite, { hasSucceeded }: RunFacts): ErasedWrite
 function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
   const counted = countAtErasure(site, facts);
   if (counted === null) return null;
-  const { pair, repeats, lacks, isWork, isEvident } = counted;
+  const { pair, repeats, lacks, ownWork, isEvident } = counted;
   const { commit } = site.trapped;
   const eraser = shortenStatement(counted.eraser.statement, 60);
   const needsStrict = !isEvident || facts.start === undefined;
@@ -114,7 +120,7 @@ function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
   const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
   const details = [`replab compared the data just before: ${eraser}`, ...differences];
-  if ((verdict === 'twice' && repeats && !isWork) || (verdict === 'absent' && lacks))
+  if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
     return { verdict, details, places };
   return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
 }
@@ -128,7 +134,7 @@ interface ErasureCounts {
   readonly repeats: boolean;
   /** It has committed less often in a whole run that reported success. */
   readonly lacks: boolean;
-  readonly isWork: boolean;
+  readonly ownWork: OwnWork;
   /** The counts alone speak for a double or a lost write. */
   readonly isEvident: boolean;
 }
@@ -146,12 +152,16 @@ function countAtErasure(site: TrapSite, { hasSucceeded, end }: RunFacts): Erasur
   ];
   // A fixture that finds nothing to delete makes no commit, so the next erasure is that of another test.
   const pair = lacks && own.length < clean[0].length ? null : pairErasures(usual, clean);
-  const repeats = pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0;
-  const isWork = repeats && hasSucceeded && pair !== null && isTakenAsWork(site, pair);
-  const isEvident = lacks
-    ? !commit.isOpaque
-    : repeats && isCumulative(commit) && !isWork && own.length <= clean[0].length;
-  return { eraser: (pair?.clean[0] ?? clean[0][0]!).commit, pair, repeats, lacks, isWork, isEvident };
+  // Another request may only have overtaken this one. A failed run lacks later commits, so its total tells nothing.
+  const repeats =
+    (surplus > 0 || !hasSucceeded) &&
+    (pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0);
+  const eraser = (pair?.clean[0] ?? clean[0][0]!).commit;
+  const ownWork = hasSucceeded ? weighOwnWork(commit, eraser, repeats ? pair : null) : 'no';
+  const isEvident =
+    ownWork !== 'likely' &&
+    (lacks ? !commit.isOpaque : repeats && isCumulative(commit) && own.length <= clean[0].length);
+  return { eraser, pair, repeats, lacks, ownWork, isEvident };
 }
 
 /** A test that fails may end the run before its fixture. */
@@ -218,32 +228,6 @@ function compareBefore(
   if (clean.doubts.length > 0)
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
   return { ...clean.compare(found, effect, own), isBlind: clean.isBlind };
-}
-
-/**
- * A queue or a staging table may hold a row twice, if the program that works it off copes with that. Unlike a fixture, such
- * a program copies from the table, writes more for the second row, or deletes it separately after other writes.
- */
-function isTakenAsWork({ trapped: { commit } }: TrapSite, pair: ErasureSite): boolean {
-  const { run, at, lastUseAt } = pair.trapped;
-  const places = new WrittenPlaces([commit]);
-  const elsewhere = listPositions(run, 'commit')
-    .filter((one) => one.at > lastUseAt && one.at <= at)
-    .flatMap((one) => one.commit.writes ?? [])
-    .filter(({ kind }) => kind === 'add' || kind === 'set');
-  const copies =
-    commit.tables.length > 0 &&
-    elsewhere.some(({ pattern }) =>
-      places.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(pattern)?.[0] ?? '' }),
-    );
-  const sendsMore = (erasing: boolean): boolean => {
-    const count = (one: Erasure): number =>
-      listSent(one.run, one.lastUseAt).filter(
-        (sent) => mayChangeData(sent) && (sent.kind === 'erase') === erasing,
-      ).length;
-    return findSurplus(count(pair.trapped), pair.clean.map(count)) > 0;
-  };
-  return copies || sendsMore(false) || (elsewhere.length > 0 && sendsMore(true));
 }
 
 export function describeSurplus({ pattern }: Commit, isMore: boolean): string {

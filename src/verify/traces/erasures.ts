@@ -14,6 +14,12 @@ export interface Erasure extends RunPosition {
   readonly before: Dataset | undefined;
 }
 
+/** The same erasure in a run with a trap and in the clean runs. */
+export interface ErasureSite {
+  readonly trapped: Erasure;
+  readonly clean: readonly [Erasure, Erasure];
+}
+
 /** The erasures of the statement of `commit` after `at`. Those without a write between them count as one. */
 export function listErasures({ run, at: from, commit: own }: RunPosition): readonly Erasure[] {
   const group = nameCommitGroup(own);

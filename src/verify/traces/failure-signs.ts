@@ -28,11 +28,11 @@ export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
   );
 }
 
-/** The read with which the program has gone on after the trap, just as the clean runs do after the commit. */
-export function findUsualRead({ trapped, clean }: TrapSite): string | null {
+/** The statement on the commit's data with which the program has gone on after the trap, just as the clean runs do. */
+export function findUsualNext({ trapped, clean }: TrapSite): TracedStatement | null {
   const [next] = listRelated(trapped);
-  return next?.kind === 'read' && clean.every((one) => listRelated(one)[0]?.pattern === next.pattern)
-    ? next.pattern
+  return next !== undefined && clean.every((one) => listRelated(one)[0]?.pattern === next.pattern)
+    ? next
     : null;
 }
 
@@ -91,6 +91,9 @@ export function measureExtent(site: TrapSite): RunExtent {
     hasMoreCommits: site.clean.every((one) => countAll(run) > countAll(one.run)),
     hidesData:
       hasSchema ||
+      listPositions(run, 'commit').some(
+        (one) => one.at > at && usual.has(one.commit.pattern) && !isCumulative(one.commit),
+      ) ||
       (last !== undefined &&
         listErasures(last).some(
           (one) => one.at > at && (usual.has(one.commit.pattern) || one.commit.tables.length === 0),
@@ -108,16 +111,18 @@ export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: Traced
   );
 }
 
-/** The failed run has left a TTL or a time in a place where the clean run leaves none, so time may free the program. */
+/** The rerun has reached a change of the schema that a finished program skips, so it has not waited for a lease. */
+export function reachesMigration(rerun: TracedRun, control: TracedRun): boolean {
+  const usual = new Set(listSent(control).map(({ pattern }) => pattern));
+  return listSent(rerun).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));
+}
+
+/** The failed run has left a TTL or a time in a row or key that the clean run does not leave so. Time may then free the program. */
 export function leavesDeadline(start: Dataset, clean: Dataset, failed: Dataset): boolean {
   const mask = createTextMask(start.readAtMs, []);
-  const old = listDataItems(start);
-  const listTimed = (data: Dataset): readonly string[] =>
-    cancelEqual([listDataItems(data), old], ({ text }) => text)[0].flatMap(({ owner, fields, expiresAtMs }) =>
-      fields.flatMap(([name, value]) =>
-        expiresAtMs !== undefined || mask(value ?? '').includes(timeMark) ? `${owner}.${name}` : [],
-      ),
-    );
-  const usual = new Set(listTimed(clean));
-  return listTimed(failed).some((place) => !usual.has(place));
+  const [written] = cancelEqual([listDataItems(failed), listDataItems(start)], ({ text }) => text);
+  const [unfinished] = cancelEqual([written, listDataItems(clean)], ({ text }) => mask(text));
+  return unfinished.some(
+    ({ text, expiresAtMs }) => expiresAtMs !== undefined || mask(text).includes(timeMark),
+  );
 }

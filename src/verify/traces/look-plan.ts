@@ -7,7 +7,7 @@ import { erasesFrom } from './erasures.ts';
 import { onlyErases, type DataLook } from './traced-run.ts';
 
 /** The program waits during a look, within its own timeouts, and a clean run keeps all its looks. */
-const most = { looks: 500, looksAfterTrap: 4, itemsOfLook: 100_000, items: 2_000_000 };
+const most = { looks: 500, looksAfterTrap: 4, itemsOfLook: 100_000, items: 500_000 };
 
 /** Follows the trace of a run, and says when to look at its data: before a statement may remove what no look has seen. */
 export class LookPlan {
@@ -37,7 +37,8 @@ export class LookPlan {
 
   add(data: Dataset): void {
     this.looks.push({ at: this.#steps, data });
-    this.#items += countItems(data, () => true);
+    // Redis lists all its keys to find the chosen ones.
+    this.#items += countItems(data, () => true) + this.#start.keys.length;
     this.#unseen = [];
   }
 

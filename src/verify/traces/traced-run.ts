@@ -40,8 +40,8 @@ export function listPositions(
   return run.steps.flatMap((step, at) => (step.type === type ? [{ run, at, commit: step.commit }] : []));
 }
 
-export function listSent({ steps }: TracedRun, from = 0): readonly TracedStatement[] {
-  return steps.slice(from).flatMap((step) => (step.type === 'sent' ? [step.statement] : []));
+export function listSent({ steps }: TracedRun, from = 0, to = steps.length): readonly TracedStatement[] {
+  return steps.slice(from, to).flatMap((step) => (step.type === 'sent' ? [step.statement] : []));
 }
 
 /** How often the run has committed the statement of this position. */

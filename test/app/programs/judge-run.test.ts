@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { judgeTrappedRun } from '../../../src/app/programs/sweep/judge-run.ts';
-import { labelRun } from '../../../src/app/programs/sweep/result.ts';
+import { labelRun, pickGravest } from '../../../src/app/programs/sweep/result.ts';
 import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
 import { playTrap } from '../../verify/traces/play.ts';
 
@@ -36,6 +36,7 @@ async function judgeFailed(cleanScript: string, script: string, compares: boolea
 }
 
 test.for([
+  ['put t a, add u a, del t', 'put t a, add u a?, del t', true, 'stopped halfway'],
   ['add t a, add u a', 'add t a?', true, 'failed honestly'],
   ['add t a, add u a', 'add t a, add u a!', true, 'failed honestly'],
   ['add t a, add u a', 'add t a, add u a?, del t', true, 'failed honestly'],
@@ -50,3 +51,11 @@ test.for([
     expect(await judgeFailed(clean, script, compares)).toBe(label);
   },
 );
+
+test('the gravest sign has the places of all', () => {
+  const signs = [
+    { verdict: 'erased', details: [], places: ['charges'] },
+    { verdict: 'twice', details: [], places: ['audit'] },
+  ] as const;
+  expect(pickGravest(signs)).toMatchObject({ verdict: 'twice', places: ['charges', 'audit'] });
+});

@@ -3,7 +3,7 @@ import { traceSql } from '../../../src/model/statement-kind.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
-  findUsualRead,
+  findUsualNext,
   hasFollowedUp,
   hasSwappedWorkers,
 } from '../../../src/verify/traces/failure-signs.ts';
@@ -41,6 +41,25 @@ test.for([
   ['a fixture that sets a row back', 'incr t, set t 0', 'incr t!, incr t, set t 0', 'doubt'],
   ['a retry that computes a new value', 'set t 1, set t 0', 'set t 1!, set t 2, set t 0', 'doubt'],
   ['a retry with the same value', 'set t 1, set t 0', 'set t 1!, set t 1, set t 0', ''],
+  [
+    'a row-by-row fixture after other writes',
+    'add t a, put u a, get t, del t',
+    'add t a!, add t a, put u a, get t, del t, del t',
+    'twice',
+  ],
+  [
+    'a worker or a test',
+    'add t a, get t, put u a, del t',
+    'add t a!, add t a, get t, put u a, del t',
+    'erased',
+  ],
+  ['a request that overtakes', 'add t a, del t, add t b, del t', 'add t a!, add t b, del t, del t', 'doubt'],
+  [
+    'a fixture that makes up for a lost delete',
+    'add t a, del t, get t, del t',
+    'add t a, del t?, get t, del t',
+    'doubt',
+  ],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -93,7 +112,7 @@ test.for([
   ['add t a?', false, false],
 ] as const)('%s: follows up %s, goes on with the usual read %s', ([trapped, ...expected]) => {
   const { site } = playTrap('add t a, get t', trapped);
-  expect([hasFollowedUp(site), findUsualRead(site) !== null]).toEqual(expected);
+  expect([hasFollowedUp(site), findUsualNext(site) !== null]).toEqual(expected);
 });
 
 test('only a table that loses commits to its namesake shows another worker', () => {

@@ -60,12 +60,13 @@ export class SweepAcceptor {
   }
 
   #toEntry(run: TrappedRun): AcceptedResult {
-    const { target, places } = run;
+    // Many transactions may begin with one statement. The schema is left out, because it may be that of a worker.
+    const { target, places = run.tables.map((name) => name.split('.').at(-1)!) } = run;
     return {
       statement: this.#hide(target.name),
       trap: target.trap.effect,
       result: labelRun(run),
-      ...(places && { places: places.map(this.#hide) }),
+      places: places.map(this.#hide),
     };
   }
 }

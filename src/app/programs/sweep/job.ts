@@ -32,6 +32,8 @@ export class SweepJob {
   readonly parts: JobParts;
   readonly clean: WatchedRun[] = [];
   readonly cleanRuns: CleanRun[] = [];
+  /** False once the program has failed in a clean run in which it had to wait for looks. */
+  mayLook = true;
 
   constructor(parts: JobParts) {
     this.parts = parts;
@@ -47,7 +49,8 @@ export class SweepJob {
     const limitMs =
       options.timeout ??
       (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
-    const plan = looks && judge.start && new LookPlan(judge.start, looks === 'after-trap');
+    const plan =
+      looks && this.mayLook && judge.start ? new LookPlan(judge.start, looks === 'after-trap') : undefined;
     const run = await runTraced(cluster, command, setting, limitMs, plan);
     noteRun(run);
     return run;
@@ -75,6 +78,11 @@ export class SweepJob {
     const life = cluster.life();
     const run = await this.run('always');
     const { program, commits } = run;
+    if (program.exit !== 0 && run.looks.length > 0) {
+      this.mayLook = false;
+      if (isFirst) await this.reset();
+      return this.runClean();
+    }
     const { verify } = program.exit === 0 ? await judge.learn(run) : {};
     this.clean.push(run);
     this.cleanRuns.push({ program, commits: commits.length, ...(verify && { verify }) });

@@ -4,7 +4,7 @@ import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeSurplus, isCommitIgnored, judgeErasedWrites } from '../../../verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
-  findUsualRead,
+  findUsualNext,
   hasSwappedWorkers,
   measureExtent,
 } from '../../../verify/traces/failure-signs.ts';
@@ -128,15 +128,15 @@ function findIgnoredError(site: TrapSite, failure: string, twin: LostReply | nul
     return {
       verdict: 'swallowed',
       details: [
-        'the write is absent, but the program went on as if it had worked; with lose-reply, it passes without a retry or a look-up',
+        'the write is absent, but the program went on as if it had worked; with lose-reply, it passes without a retry or an extra read',
       ],
     };
-  const read = findUsualRead(site);
-  if (read === null) return null;
+  const read = findUsualNext(site);
+  if (read?.kind !== 'read') return null;
   return {
     verdict: 'swallowed',
     details: [
-      `the write is absent, and the program went on as in a clean run, with: ${shortenStatement(read, 60)}`,
+      `the write is absent, and the program went on as in a clean run, with: ${shortenStatement(read.pattern, 60)}`,
     ],
     // The read may look the write up, and a program that fails alike in both runs reports the error itself.
     needsStrict: twin === null || twin.hasFollowedUp || twin.failure === failure,

@@ -1,4 +1,4 @@
-import { stopsAtLock } from '../../../verify/traces/failure-signs.ts';
+import { reachesMigration, stopsAtLock } from '../../../verify/traces/failure-signs.ts';
 import { describeEnd } from './captured-run.ts';
 import type { SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
@@ -60,8 +60,10 @@ export class RecoveryCheck {
       };
     }
     const failure = `two reruns on its data failed too, although a rerun after a clean run succeeds; the last ${describeEnd(rerun)}`;
-    if (isOnce && !stopsAtLock(failed, last, control.run) && left.hasDeadline?.() !== true)
-      return { verdict: 'stuck', details: [failure], rerun };
+    const mayWait =
+      stopsAtLock(failed, last, control.run) ||
+      (!reachesMigration(last, control.run) && left.hasDeadline?.() === true);
+    if (isOnce && !mayWait) return { verdict: 'stuck', details: [failure], rerun };
     return {
       verdict: 'blocked',
       details: [

@@ -157,10 +157,11 @@ export function isNewFinding(run: RunJudgement): boolean {
   return isFinding(run) && run.accepted === undefined;
 }
 
-/** Among equals, the first wins. */
+/** Among equals, the first wins. It gets the places of all, so that an accepted result hides no other. */
 export function pickGravest<T extends RunJudgement>(all: readonly T[]): T {
   const rank = (one: T): number => weights.indexOf(weighRun(one, false));
-  return all.toSorted((a, b) => rank(a) - rank(b))[0]!;
+  const places = [...new Set(all.flatMap((one) => one.places ?? []))];
+  return { ...all.toSorted((a, b) => rank(a) - rank(b))[0]!, ...(places.length > 0 && { places }) };
 }
 
 /** The program or `--verify`, if it has failed without a trap. A program without a commit may say why, too. */

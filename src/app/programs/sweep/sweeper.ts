@@ -127,6 +127,10 @@ export class Sweeper {
       result.doubts.add('The clean run leaves no change in the data that replab compares.');
     const [unmatched = [], ...others] = all.map((clean) => clean.listUnmatched());
     result.warnings.push(...unmatched.filter((sentence) => others.every((some) => some.includes(sentence))));
+    if (settings.some(({ job }) => !job.mayLook))
+      result.warnings.push(
+        'The program failed while replab paused it to read data before an erasure, so replab stopped that. Raise its timeouts.',
+      );
     if (settings.some(({ recovery }) => recovery.isImpossible))
       result.warnings.push(
         'replab cannot check whether the program recovers, because it also fails on the data of a clean run.',

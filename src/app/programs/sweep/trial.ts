@@ -44,12 +44,7 @@ export class TrapTrial {
     const others = (await this.#tryOthers()).map(softenNewDoubt);
     const results: TrappedRun[] = [];
     for (const equal of Map.groupBy([first, ...others], labelRun).values()) {
-      const places = [...new Set(equal.flatMap((one) => one.places ?? []))];
-      const run = {
-        ...pickGravest(equal),
-        variants: equal.flatMap(({ variants }) => variants),
-        ...(places.length > 0 && { places }),
-      };
+      const run = { ...pickGravest(equal), variants: equal.flatMap(({ variants }) => variants) };
       // A second variant with the same finding is a repeat. But --leave-up needs the data of the finding.
       const isSure = !isFinding(run) || (equal.length > 1 && !this.#setting.job.parts.options['leave-up']);
       results.push(isSure ? run : await this.#repeat(run));
