@@ -58,8 +58,8 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
       trapped: pickUse(site.trapped, commit),
       clean: [pickUse(site.clean[0], commit), pickUse(site.clean[1], commit)],
     }));
-  return [site, ...others]
-    .filter((one) => !isCommitIgnored(one.trapped.commit, facts.ignore))
+  const sites = [site, ...others].filter((one) => !isCommitIgnored(one.trapped.commit, facts.ignore));
+  return sites
     .flatMap((one) => [judgeErasure(one, facts) ?? judgeLostDelete(one, facts), judgeOverwrite(one, facts)])
     .filter((one) => one !== null);
 }

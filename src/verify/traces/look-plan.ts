@@ -7,7 +7,7 @@ import { erasesFrom } from './erasures.ts';
 import { onlyErases, type DataLook } from './traced-run.ts';
 
 /** The program waits during a look, within its own timeouts, and a clean run keeps all its looks. */
-const most = { looks: 500, looksAfterTrap: 4, itemsOfLook: 100_000, items: 500_000 };
+const most = { looks: 500, looksAfterTrap: 4, valuesOfLook: 200_000, values: 1_000_000 };
 
 /** Follows the trace of a run, and says when to look at its data: before a statement may remove what no look has seen. */
 export class LookPlan {
@@ -16,7 +16,7 @@ export class LookPlan {
   readonly #written = new WrittenPlaces();
   #unseen: Commit[] = [];
   #steps = 0;
-  #items = 0;
+  #values = 0;
   #allowedLooks: number;
   /** The trapped commit, until its rows are erased. It gets looks beyond the allowed number. */
   #trapped: { readonly pattern: string; readonly places: WrittenPlaces } | null = null;
@@ -30,15 +30,15 @@ export class LookPlan {
   follow(steps: readonly TraceStep[]): DataChoice | null {
     this.#steps += steps.length;
     const isWanted = steps.map((step) => this.#take(step)).includes(true);
-    if (!isWanted || this.looks.length >= most.looks || this.#items > most.items) return null;
+    if (!isWanted || this.looks.length >= most.looks || this.#values > most.values) return null;
     const only: DataChoice = (name) => this.#written.mayHave(name);
-    return countItems(this.#start, only) <= most.itemsOfLook ? only : null;
+    return countValues(this.#start, only) <= most.valuesOfLook ? only : null;
   }
 
   add(data: Dataset): void {
     this.looks.push({ at: this.#steps, data });
     // Redis lists all its keys to find the chosen ones.
-    this.#items += countItems(data, () => true) + this.#start.keys.length;
+    this.#values += countValues(data, () => true) + this.#start.keys.length;
     this.#unseen = [];
   }
 
@@ -78,11 +78,13 @@ function endangers(statement: TracedStatement, commit: Commit): boolean {
   return !isNarrow || new WrittenPlaces([commit]).isNamedIn(statement);
 }
 
-function countItems({ tables, keys }: Dataset, only: DataChoice): number {
+function countValues({ tables, keys }: Dataset, only: DataChoice): number {
   return [...tables, ...keys]
     .filter(({ name }) => only(name))
-    .reduce(
-      (sum, one) => sum + ('rows' in one ? one.rows : 'members' in one ? one.members : one.fields).length,
-      0,
-    );
+    .map((one) =>
+      'rows' in one
+        ? one.rows.length * one.columns.length
+        : ('members' in one ? one.members : one.fields).length,
+    )
+    .reduce((sum, values) => sum + values, 0);
 }

@@ -44,6 +44,18 @@ test('a trap counts all commits that its pattern matches, and finds a random nam
   ]);
 });
 
+test('the places of a commit tell its key from others, and have no number or random name', () => {
+  const run = (token: string) =>
+    ['v1:stats', `session:${token}`].map((key) => ({
+      ...commitsOf('SET *')[0]!,
+      writes: [{ pattern: 'SET *', kind: 'set' as const, keys: [key] }],
+    }));
+  expect(planSweep(run('qx'), run('zk'), wishes, 1).targets.map(({ places }) => places)).toEqual([
+    ['v*:stats'],
+    ['session:*'],
+  ]);
+});
+
 test('a run keeps the end of both streams in their order, and ends at its limit', async () => {
   const setting = { variables: {}, dir: tempDir(), signal: new AbortController().signal };
   const { output } = await runCaptured(

@@ -60,8 +60,8 @@ export class SweepAcceptor {
   }
 
   #toEntry(run: TrappedRun): AcceptedResult {
-    // Many transactions may begin with one statement. The schema is left out, because it may be that of a worker.
-    const { target, places = run.tables.map((name) => name.split('.').at(-1)!) } = run;
+    // Commits on other tables or keys may have the same pattern.
+    const { target, places = target.places } = run;
     return {
       statement: this.#hide(target.name),
       trap: target.trap.effect,

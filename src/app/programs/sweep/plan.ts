@@ -21,6 +21,8 @@ export interface Target {
   readonly commit: Commit;
   /** The pattern of the commit without random names, so that it is the same in each sweep. */
   readonly name: string;
+  /** Its tables or keys, without the parts that may differ between sweeps: schemas, numbers and random names. */
+  readonly places: readonly string[];
   /** Equal for the commits of one statement. */
   readonly group: string;
   readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
@@ -49,6 +51,7 @@ export function planSweep(
 ): Plan {
   const known = new Set(first.map(({ pattern }) => pattern));
   const knownWords = new Set([...known].join(' ').match(/\w+/g));
+  const knownParts = new Set(first.flatMap(listNames).flatMap((name) => name.split(':')));
   // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
   const groupOf = ({ pattern, tables }: Commit): string =>
     known.has(pattern) ? [pattern, ...tables].join('\n') : pattern.split(' ')[0]!;
@@ -74,6 +77,15 @@ export function planSweep(
       .map((effect) => ({
         number,
         index: at,
+        places: [
+          ...new Set(
+            listNames(commit).map((name) =>
+              name.replaceAll(/[^:]+/g, (part) =>
+                knownParts.has(part) ? part.replaceAll(/\d+/g, '*') : '*',
+              ),
+            ),
+          ),
+        ],
         name: known.has(commit.pattern)
           ? commit.pattern
           : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),
@@ -91,6 +103,12 @@ export function planSweep(
 /** Counts as a trap with this pattern does. */
 export function countMatches(pattern: string | null, commits: readonly Commit[]): number {
   return commits.filter((commit) => isMatch(pattern, commit)).length;
+}
+
+/** A fixture deletes its keys in any order, so they name nothing. */
+function listNames({ tables, writes = [] }: Commit): readonly string[] {
+  const keys = writes.flatMap((one) => (one.kind === 'erase' ? [] : (one.keys?.[0] ?? [])));
+  return [...tables.map((name) => name.split('.').at(-1)!), ...keys];
 }
 
 function isMatch(pattern: string | null, commit: Commit): boolean {
