@@ -25,6 +25,8 @@ export interface Commit {
   readonly writes?: readonly TracedStatement[];
   /** Only in a trace: the values for `$1` and so on in `statement`, as literals. */
   readonly parameters?: readonly string[];
+  /** Only in a trace of PostgreSQL: a hash of the values in all its writes, apart from times. */
+  readonly valuesHash?: number;
 }
 
 /** Traffic that passed unchanged because the proxy could not read it. It may have contained commits. */

@@ -9,8 +9,9 @@ import { shortenStatement } from '../../model/trap-words.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
+import { hasSameWrites, isEraserConcurrent } from './concurrency.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
-import { findUsualNext } from './failure-signs.ts';
+import { findUsualNext, hasRetried } from './failure-signs.ts';
 import { weighOwnWork, type OwnWork } from './own-work.ts';
 import { findOverwrite } from './overwrites.ts';
 import {
@@ -82,7 +83,7 @@ export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readon
 function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
   const next = hasSucceeded && effect === 'lose-request' && onlyErases(commit) ? findUsualNext(site) : null;
-  if (next === null || next.pattern === commit.pattern) return null;
+  if (next === null || next.pattern === commit.pattern || hasRetried(site)) return null;
   const details = [
     `the program did not retry, and went on as in a clean run, with: ${shortenStatement(next.pattern, 60)}`,
   ];
@@ -101,15 +102,41 @@ function judgeOverwrite(site: TrapSite, { hasSucceeded }: RunFacts): ErasedWrite
   return { verdict: 'erased', details, needsStrict: true };
 }
 
-function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
-  const counted = countAtErasure(site, facts);
+/** `skipped`: the patterns of erasures before which the runs are not comparable. */
+function judgeErasure(site: TrapSite, facts: RunFacts, skipped: readonly string[] = []): ErasedWrite | null {
+  const counted = countAtErasure(site, facts, skipped);
   if (counted === null) return null;
+  const { eraser } = counted;
+  if (!facts.hasSucceeded || !isEraserConcurrent(site, eraser)) return judgeDataBefore(site, counted, facts);
+  if (hasSameWrites(site))
+    return judgeErasure(site, facts, [...skipped, eraser.pattern]) ?? { verdict: 'equal', details: [] };
+  const { commit } = site.trapped;
+  const repeats = findUseSurplus(site) > 0;
+  const details = [
+    repeats ? describeSurplus(commit, true) : 'the run made other writes than the clean runs',
+    `concurrent requests kept replab from comparing the data before: ${shortenStatement(eraser.statement, 60)}`,
+  ];
+  // A worker that copes with a duplicate makes further commits for it.
+  const isEvident = repeats
+    ? isCumulative(commit) && counted.ownWork !== 'likely' && tallySurplus(site, nameCommitGroup).length === 1
+    : counted.isEvident;
+  return { verdict: 'erased', details, needsStrict: !isEvident || facts.start === undefined };
+}
+
+function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts): ErasedWrite | null {
   const { pair, repeats, lacks, ownWork, isEvident } = counted;
   const { commit } = site.trapped;
   const eraser = shortenStatement(counted.eraser.statement, 60);
   const needsStrict = !isEvident || facts.start === undefined;
   const compared = pair && compareBefore(site, pair, facts);
-  if (compared === null || compared.verdict === 'unknown') {
+  // If the erasure of the lost rows lacks too, equal data are those before the erasure of another request.
+  const isMispaired =
+    lacks &&
+    compared?.verdict === 'equal' &&
+    tallySurplus(site, nameCommitGroup).some(
+      (one) => one.surplus < 0 && one.commit.pattern === counted.eraser.pattern,
+    );
+  if (compared === null || compared.verdict === 'unknown' || isMispaired) {
     if (!lacks && (!repeats || onlyErases(commit))) return null;
     const details = [
       describeSurplus(commit, repeats),
@@ -139,13 +166,17 @@ interface ErasureCounts {
   readonly isEvident: boolean;
 }
 
-function countAtErasure(site: TrapSite, { hasSucceeded, end }: RunFacts): ErasureCounts | null {
-  const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
+function countAtErasure(
+  site: TrapSite,
+  { hasSucceeded, end }: RunFacts,
+  skipped: readonly string[],
+): ErasureCounts | null {
+  const clean = [listErasures(site.clean[0], skipped), listErasures(site.clean[1], skipped)] as const;
   if (clean.some(({ length }) => length === 0)) return null;
   const { commit } = site.trapped;
   const surplus = findUseSurplus(site);
   const lacks = surplus < 0 && hasSucceeded && !commit.isBlocking;
-  const own = listErasures(site.trapped);
+  const own = listErasures(site.trapped, skipped);
   const usual = [
     ...keepUsualErasures(own, clean[0]),
     ...(hasSucceeded ? [] : [endAsErasure(site.trapped, clean[0][0]!, end)]),

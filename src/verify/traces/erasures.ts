@@ -20,8 +20,14 @@ export interface ErasureSite {
   readonly clean: readonly [Erasure, Erasure];
 }
 
-/** The erasures of the statement of `commit` after `at`. Those without a write between them count as one. */
-export function listErasures({ run, at: from, commit: own }: RunPosition): readonly Erasure[] {
+/**
+ * The erasures of the statement of `commit` after `at`. Those without a write between them count as one.
+ * `skipped` has the patterns of those that do not count.
+ */
+export function listErasures(
+  { run, at: from, commit: own }: RunPosition,
+  skipped: readonly string[] = [],
+): readonly Erasure[] {
   const group = nameCommitGroup(own);
   const places = new WrittenPlaces([own]);
   const erasures: Erasure[] = [];
@@ -32,7 +38,7 @@ export function listErasures({ run, at: from, commit: own }: RunPosition): reado
     const isUse = nameCommitGroup(commit) === group;
     if (isUse) [uses, lastUseAt] = [uses + 1, at];
     if (isUse && at > from) places.add(commit);
-    const erases = !isUse && at > from && erasesFrom(step, places);
+    const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, places);
     if (erases && isWritten) {
       // A later look may have come while the erasure ran.
       const before = run.looks.find((look) => look.at > changedAt && look.at <= at)?.data;
@@ -54,4 +60,9 @@ export function erasesFrom(
       ? places.isDroppedBy(pattern)
       : type === 'commit' && places.overlaps(commit, keys);
   });
+}
+
+/** It chooses its rows or keys. */
+export function isNarrowEraser({ writes = [] }: Commit): boolean {
+  return writes.some(({ keys, pattern }) => keys !== undefined || /\bwhere\b/i.test(pattern));
 }

@@ -28,6 +28,14 @@ export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
   );
 }
 
+/** It has sent the statement once more, and not because a read has found the rows, as a fixture would. */
+export function hasRetried({ trapped, clean }: TrapSite): boolean {
+  const isSame = ({ pattern }: TracedStatement): boolean => pattern === trapped.commit.pattern;
+  const count = ({ run }: RunPosition): number => listSent(run).filter(isSame).length;
+  const next = listRelated(trapped).find((sent) => sent.kind === 'read' || isSame(sent));
+  return next?.kind !== 'read' && findSurplus(count(trapped), clean.map(count)) > 0;
+}
+
 /** The statement on the commit's data with which the program has gone on after the trap, just as the clean runs do. */
 export function findUsualNext({ trapped, clean }: TrapSite): TracedStatement | null {
   const [next] = listRelated(trapped);

@@ -18,7 +18,9 @@ export class LookPlan {
   #steps = 0;
   #values = 0;
   #allowedLooks: number;
-  /** The trapped commit, until its rows are erased. It gets looks beyond the allowed number. */
+  /** The patterns of the first erasure beyond the allowed looks, and of all writes since. */
+  readonly #usedUp = new Set<string>();
+  /** It gets looks beyond the allowed number: until its rows are erased, and then before each other kind of erasure. */
   #trapped: { readonly pattern: string; readonly places: WrittenPlaces } | null = null;
 
   constructor(start: Dataset, hasTrap: boolean) {
@@ -46,7 +48,9 @@ export class LookPlan {
     if (step.type === 'sent')
       return (
         mayHideRows(step.statement) &&
-        this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit))
+        this.#unseen.some(
+          (commit) => this.#isFollowed(commit, step.statement) && endangers(step.statement, commit),
+        )
       );
     if (step.type !== 'commit' && step.type !== 'trap') return false;
     const { commit } = step;
@@ -59,14 +63,16 @@ export class LookPlan {
     else if (
       this.#trapped !== null &&
       this.looks.length >= this.#allowedLooks &&
-      erasesFrom(step, this.#trapped.places)
+      (this.#usedUp.size > 0 || erasesFrom(step, this.#trapped.places))
     )
-      this.#trapped = null;
+      for (const { pattern } of commit.writes ?? []) this.#usedUp.add(pattern);
     return false;
   }
 
-  #isFollowed(commit: Commit): boolean {
-    return this.looks.length < this.#allowedLooks || this.#trapped?.places.overlaps(commit) === true;
+  #isFollowed(commit: Commit, sent: TracedStatement): boolean {
+    if (this.looks.length < this.#allowedLooks) return true;
+    const isNew = this.#usedUp.size === 0 || (sent.kind === 'erase' && !this.#usedUp.has(sent.pattern));
+    return isNew && this.#trapped?.places.overlaps(commit) === true;
   }
 }
 

@@ -3,12 +3,13 @@ import type { Commit } from '../../model/commit.ts';
 import type { StatementEffect } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { listErasures } from './erasures.ts';
-import { isCumulative, listPositions, type RunPosition, type TrapSite } from './traced-run.ts';
+import { findExactRetry, isCumulative, listPositions, type TrapSite } from './traced-run.ts';
 
 /** The commit of the clean run that may hide the effect of a statement's surplus or lack. */
-export function findOverwrite({ trapped, clean: [clean] }: TrapSite, surplus: number): Commit | undefined {
+export function findOverwrite(site: TrapSite, surplus: number): Commit | undefined {
+  const [clean] = site.clean;
   const { run, at, commit } = clean;
-  if (surplus === 0 || commit.isBlocking || (surplus > 0 && !mayActAgain(trapped))) return undefined;
+  if (surplus === 0 || commit.isBlocking || (surplus > 0 && !mayActAgain(site))) return undefined;
   const until = listErasures(clean)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
   const places = new WrittenPlaces([commit]);
@@ -26,14 +27,13 @@ export function findOverwrite({ trapped, clean: [clean] }: TrapSite, surplus: nu
 }
 
 /** A plain UPDATE does no harm twice, unless the program has read its own result and computed new values. */
-function mayActAgain({ run, at, commit }: RunPosition): boolean {
-  if (isCumulative(commit) || commit.writes?.some(({ kind }) => kind === 'call')) return true;
-  const repeat = listPositions(run, 'commit').find(
-    (one) => one.at > at && one.commit.pattern === commit.pattern,
+function mayActAgain(site: TrapSite): boolean {
+  const { commit } = site.trapped;
+  return (
+    isCumulative(commit) ||
+    commit.writes?.some(({ kind }) => kind === 'call') ||
+    findExactRetry(site) === undefined
   );
-  const withoutTimes = ({ statement, parameters = [] }: Commit): string =>
-    [statement, ...parameters].join().replaceAll(/\d\d:\d\d:[\d.]+|\d{10}[\d.]*|\/\*.*?\*\//g, '');
-  return repeat !== undefined && withoutTimes(repeat.commit) !== withoutTimes(commit);
 }
 
 function listHidingEffects({ isOpaque, writes = [] }: Commit): readonly StatementEffect[] {

@@ -5,16 +5,15 @@
 import type { Commit } from '../../model/commit.ts';
 import { mayChangeData } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import type { Erasure, ErasureSite } from './erasures.ts';
-import { findSurplus, isCumulative, listSent } from './traced-run.ts';
+import { isNarrowEraser, type Erasure, type ErasureSite } from './erasures.ts';
+import { findSurplus, listSent } from './traced-run.ts';
 
 /** Whether an erasure belongs to the work of the program. */
 export type OwnWork = 'likely' | 'possible' | 'no';
 
 /** `site` is null unless the run has repeated the commit. */
 export function weighOwnWork(commit: Commit, eraser: Commit, site: ErasureSite | null): OwnWork {
-  const isNarrow =
-    eraser.writes?.some(({ keys, pattern }) => keys !== undefined || /\bwhere\b/i.test(pattern)) === true;
+  const isNarrow = isNarrowEraser(eraser);
   if (site === null)
     return isNarrow && /^P?SETEX |^SET .* [EP]X \d/i.test(commit.statement) ? 'likely' : 'no';
   const { run, at, lastUseAt } = site.trapped;
@@ -26,7 +25,7 @@ export function weighOwnWork(commit: Commit, eraser: Commit, site: ErasureSite |
     writes.some(({ pattern }) =>
       places.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(pattern)?.[0] ?? '' }),
     );
-  if (copies || sendsMore(site, 'writes') || (!isCumulative(commit) && isOvertaken(site))) return 'likely';
+  if (copies || sendsMore(site, 'writes')) return 'likely';
   // A worker reads its job, writes the result, and deletes the job. But so may a test with its fixture.
   const readAt = between.findIndex(
     (sent) => (sent.kind === 'read' || /\breturning\b/i.test(sent.pattern)) && places.isNamedIn(sent),
@@ -41,11 +40,4 @@ function sendsMore({ trapped, clean }: ErasureSite, what: 'writes' | 'erasures')
       (sent) => mayChangeData(sent) && (sent.kind === 'erase') === (what === 'erasures'),
     ).length;
   return findSurplus(count(trapped), clean.map(count)) > 0;
-}
-
-/** The erasure is one that a clean run makes at another point, so it belongs to a concurrent request. */
-function isOvertaken({ trapped, clean: [clean] }: ErasureSite): boolean {
-  const isSame = ({ statement, parameters }: Commit): boolean =>
-    statement === trapped.commit.statement && parameters?.join() === trapped.commit.parameters?.join();
-  return !isSame(clean.commit) && clean.run.commits.some(isSame);
 }

@@ -1,3 +1,4 @@
+import { nameValues } from '../../model/commit-values.ts';
 import type { Commit, CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TracedStatement } from '../../model/statement-kind.ts';
@@ -96,6 +97,26 @@ export function tallySurplus(
       ),
     }))
     .filter(({ surplus }) => surplus !== 0);
+}
+
+/** The commit that repeats the values of the trapped one. */
+export function findExactRetry(site: TrapSite): RunPosition | undefined {
+  const { run, at, commit } = site.trapped;
+  const values = nameValues(commit);
+  const isSame = (other: Commit): boolean => other.pattern === commit.pattern && nameValues(other) === values;
+  const later = listPositions(run, 'commit').filter(
+    (one) => one.at > at && one.commit.pattern === commit.pattern,
+  );
+  const retry = later.find((one) => isSame(one.commit));
+  if (retry === undefined || retry === later[0]) return retry;
+  // Concurrent requests may come between the two. But a later test may also write these values again.
+  const isExtra = site.clean.every(
+    (one) => one.run.commits.filter(isSame).length < run.commits.filter(isSame).length,
+  );
+  const replacesOther = tallySurplus(site, nameValues).some(
+    (one) => one.surplus < 0 && one.commit.pattern === commit.pattern,
+  );
+  return isExtra && !replacesOther ? retry : undefined;
 }
 
 /** A repeat of such a commit writes twice, as far as its text tells. One that deletes first may only replace its rows. */

@@ -1,3 +1,5 @@
+import { hash48 } from '../../lib/hash.ts';
+import { dropTimes } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
@@ -61,6 +63,7 @@ export class PgTransaction {
   readonly #known = new Set<string>();
   #weight = evidence.none;
   #hasProcedure = false;
+  #valuesHash = 0;
 
   /** `traceEncoding`: the encoding of the session, if a trace is on. */
   constructor(findPrepared: (word: string) => PgWording | undefined, traceEncoding: string | null) {
@@ -70,6 +73,7 @@ export class PgTransaction {
 
   add(run: PgRun): void {
     this.hasTruncated ||= run.tag === 'TRUNCATE TABLE';
+    if (this.#traceEncoding !== null && writingTag.test(run.tag)) this.#hashValues(run, this.#traceEncoding);
     this.#deferred.push(run);
     this.#deferredBytes += (run.sql?.message.length ?? 0) + (run.bind?.length ?? 0);
     if (this.#deferred.length > limits.deferredRuns || this.#deferredBytes > limits.deferredBytes)
@@ -93,7 +97,7 @@ export class PgTransaction {
 
   describe(
     tables: readonly string[],
-  ): Pick<Commit, 'statement' | 'pattern' | 'statements' | 'writes' | 'parameters'> {
+  ): Pick<Commit, 'statement' | 'pattern' | 'statements' | 'writes' | 'parameters' | 'valuesHash'> {
     this.readTexts();
     // A write that names none of the tables may have gone to a temporary one, or back to a savepoint.
     const names = tables.map((table) => table.slice(table.indexOf('.') + 1).toLowerCase());
@@ -110,6 +114,7 @@ export class PgTransaction {
       ...texts,
       writes: Array.from(patterns, traceSql).filter(mayChangeData),
       parameters: main?.parameters ?? [],
+      valuesHash: this.#valuesHash,
     };
   }
 
@@ -144,6 +149,12 @@ export class PgTransaction {
     const text = readLatin1(sql.bytes);
     const keepsValues = this.#entries.length < limits.texts || needsTokenizer.test(text);
     return `${writingTag.test(tag)} ${keepsValues ? text : text.replace(nameOrValue, '$1$2\0')}`;
+  }
+
+  #hashValues({ sql, index, bind }: PgRun, encoding: string): void {
+    const parameters = bind === null ? [] : readPgParameters(bind, encoding);
+    const text = [sql?.statements[index]?.wording.text, ...parameters].join();
+    this.#valuesHash = hash48(dropTimes(text), this.#valuesHash);
   }
 
   #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {

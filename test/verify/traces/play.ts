@@ -17,6 +17,8 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   set: ['update T set v = *', (_, value) => [value]],
   wipe: ['truncate T', () => []],
   del: ['delete from T where id = *', (rows) => rows.slice(1)],
+  once: ['insert into T values (*) on conflict do nothing', (rows, value) => [...new Set([...rows, value])]],
+  drop: ['delete from T where v = *', (rows, value) => rows.filter((one) => one !== value)],
   call: ['select clean_up()', () => []],
   get: ['select v from T', (rows) => rows],
 };
@@ -56,7 +58,8 @@ function play(script: string) {
     };
     const rows = tables.get(table) ?? [];
     note({ type: 'sent', statement: sent });
-    if (verb !== 'get' && !line.endsWith('?') && (verb !== 'del' || rows.length > 0)) {
+    const isIdle = /get|del|drop|once/.test(verb) && apply(rows, value).length === rows.length;
+    if (!isIdle && !line.endsWith('?')) {
       tables.set(table, apply(rows, value));
       commits.push(commit);
       note({ type: 'commit', commit });
@@ -66,10 +69,10 @@ function play(script: string) {
   return { steps, commits, looks: plan.looks, unlisted: 0, unread: [], end: toData(tables) };
 }
 
-export function playTrap(clean: string, trapped: string, { hasLooks = true } = {}) {
+export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {
   const run = { ...play(trapped), ...(!hasLooks && { looks: [] }) };
   const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
-  const played = [play(clean), play(clean)] as const;
+  const played = [play(clean), play(secondClean)] as const;
   const site = locateTrap(run, played, effect === 'lose-reply')!;
   return {
     site,

@@ -53,7 +53,20 @@ test.for([
     'add t a!, add t a, get t, put u a, del t',
     'erased',
   ],
-  ['a request that overtakes', 'add t a, del t, add t b, del t', 'add t a!, add t b, del t, del t', 'doubt'],
+  ['a request that overtakes', 'add t a, del t, add t b, del t', 'add t a!, add t b, del t, del t', ''],
+  ['an upsert that overtakes a retry', 'put t a, put t b', 'put t a!, put t b, put t a', ''],
+  [
+    'a new value that comes back to the old one',
+    'set t 9, set t 10, set t 0',
+    'set t 9!, set t 8, set t 9, set t 0',
+    'doubt',
+  ],
+  [
+    'a late retry that shows only before the fixture',
+    'once t a, once t b, drop t b, set t c, wipe t',
+    'once t a?, once t b, drop t b, set t c, once t a, wipe t',
+    'doubt',
+  ],
   [
     'a fixture that makes up for a lost delete',
     'add t a, del t, get t, del t',
@@ -138,4 +151,37 @@ test.for([
   ['select count(*) from a for update', 'read'],
 ])('%s is a statement of the kind %s', ([pattern, kind]) => {
   expect(traceSql(pattern!).kind).toBe(kind);
+});
+
+/** Each order in which the steps of the workers can come. */
+function interleave(workers: readonly (readonly string[])[]): string[] {
+  const busy = workers.filter(({ length }) => length > 0);
+  if (busy.length === 1) return [busy[0]!.join(', ')];
+  return busy.flatMap(([step, ...rest], at) =>
+    interleave(busy.with(at, rest)).map((later) => `${step}, ${later}`),
+  );
+}
+
+test.for([
+  ['once t a!, once t a, drop t a', ['']],
+  ['once t a?, once t a, drop t a', ['']],
+  ['once t a, drop t a!, drop t a', ['']],
+  ['once t a, drop t a?, drop t a', ['']],
+  ['put t a?, put t a, drop t a', ['']],
+  ['put t a!, put t a, drop t a', ['', 'doubt']],
+  ['add t a!, add t a, drop t a', ['erased', 'twice']],
+  ['put t a?, drop t a', ['absent', 'erased']],
+  ['add t a?, drop t a', ['absent', 'erased']],
+] as const)('in each order of concurrent workers, %s gives only %j', ([trapped, allowed]) => {
+  const work = (row: string) => [`${trapped.split(' ')[0]} t ${row}`, `drop t ${row}`];
+  const other = [...work('b'), ...work('c')];
+  const orders = interleave([work('a'), other]);
+  for (const [at, clean] of orders.entries())
+    for (const script of interleave([trapped.split(', '), other])) {
+      const secondClean = at % 3 === 2 ? orders.at(at - 4)! : clean;
+      const { site, facts } = playTrap(clean, script, { secondClean });
+      expect(allowed, [clean, secondClean, script].join('\n')).toContain(
+        summarize(judgeErasedWrites(site, facts)).split(',')[0],
+      );
+    }
 });

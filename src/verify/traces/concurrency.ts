@@ -1,0 +1,93 @@
+/**
+ * Concurrent requests that delete their own rows are at another point in each run. The data before such a delete then differ
+ * without a bug, and may be equal in spite of one. Only the commits themselves can speak for such a run.
+ */
+import { nameValues } from '../../model/commit-values.ts';
+import type { Commit } from '../../model/commit.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
+import { isNarrowEraser } from './erasures.ts';
+import {
+  findExactRetry,
+  findUseSurplus,
+  listPositions,
+  nameCommitGroup,
+  tallySurplus,
+  type RunPosition,
+  type TrapSite,
+} from './traced-run.ts';
+
+/** Whether writes and the commits of `eraser` overtake each other. */
+export function isEraserConcurrent(site: TrapSite, eraser: Commit): boolean {
+  if (!isNarrowEraser(eraser)) return false;
+  const repeat = findUseSurplus(site) > 0 ? findExactRetry(site) : undefined;
+  const clean = site.clean.map(listNeighbours);
+  const own = listNeighbours(site.trapped);
+  if ([own, ...clean].some((all) => isOvertakenWhileHeld(all, eraser))) return true;
+  // Either of the two attempts may be the one that a delete has overtaken.
+  const attempts = repeat === undefined ? [-1] : [site.trapped.at - 1, repeat.at];
+  return (
+    differInPhases(clean, eraser) ||
+    attempts.some((left) => differInPhases([own.filter(({ at }) => at !== left), clean[0]!], eraser))
+  );
+}
+
+/** The run has made each write to these places as often as a clean run, and its retry has changed no value. */
+export function hasSameWrites(site: TrapSite): boolean {
+  const { run, at, commit } = site.trapped;
+  const places = new WrittenPlaces([commit]);
+  const hasOtherCounts = tallySurplus(site, nameCommitGroup).some(
+    (one) => places.overlaps(one.commit) && nameCommitGroup(one.commit) !== nameCommitGroup(commit),
+  );
+  if (hasOtherCounts) return false;
+  const surplus = findUseSurplus(site);
+  if (surplus === 0)
+    return listPositions(run, 'commit').some(
+      (one) => one.at >= at - 1 && nameValues(one.commit) === nameValues(commit),
+    );
+  // Redis counts a repeated SADD as a commit. In SQL, a trigger could make any repeat act twice.
+  const isIdempotent = commit.writes?.every(({ kind, keys }) => kind === 'set' && keys !== undefined);
+  return surplus === 1 && isIdempotent === true && findExactRetry(site) !== undefined;
+}
+
+/** The commits of the whole run on the places of this one. */
+function listNeighbours({ run, commit }: RunPosition): readonly RunPosition[] {
+  const places = new WrittenPlaces([commit]);
+  return listPositions(run, 'commit').filter((one) => places.overlaps(one.commit));
+}
+
+function isOvertakenWhileHeld(all: readonly RunPosition[], { pattern }: Commit): boolean {
+  return all.some(
+    ({ run, at, commit }, index) =>
+      index > 0 &&
+      commit.pattern === pattern &&
+      !run.steps.slice(all[index - 1]!.at, at).some(({ type }) => type === 'sent'),
+  );
+}
+
+/** Two runs have the same commits, but not between the same commits of `eraser`. */
+function differInPhases(runs: readonly (readonly RunPosition[])[], eraser: Commit): boolean {
+  const [first, second] = runs.map((all) => {
+    let phase = 0;
+    const phased = all.map(({ commit }) => ({
+      commit,
+      phase: commit.pattern === eraser.pattern ? phase++ : phase,
+    }));
+    return Map.groupBy(phased, ({ commit }) => commit.pattern);
+  });
+  const pairs = [...new Set([...first!.keys(), ...second!.keys()])].map((pattern) =>
+    [first!, second!].map((groups) => groups.get(pattern) ?? []),
+  );
+  return (
+    pairs.every((pair) => agree(pair, () => '')) &&
+    pairs.some((pair) => {
+      // New ids and random values cannot tell which commit is which.
+      const name = agree(pair, ({ commit }) => nameValues(commit)) ? nameValues : () => '';
+      return !agree(pair, ({ commit, phase }) => `${phase} ${name(commit)}`);
+    })
+  );
+}
+
+/** Whether the lists have the same items, in any order. */
+function agree<T>(lists: readonly (readonly T[])[], name: (item: T) => string): boolean {
+  return new Set(lists.map((list) => JSON.stringify(list.map(name).toSorted()))).size === 1;
+}
