@@ -12,8 +12,8 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
   readonly id: number | null;
   /** `CommitLedger.resets` at the read. */
   readonly resets: number;
-  /** `CommitLedger.acknowledged` when the program got the answer. */
-  readonly acknowledged: number;
+  /** `ReadFindings.writes` when the program got the answer. */
+  readonly writes: number;
 }
 
 const mostOpen = 5000;
@@ -22,12 +22,19 @@ const afterAll = { next: Infinity, open: [] };
 /** Keeps the latest findings open, because a repeat at the leader can still recover their reads. */
 export class ReadFindings {
   count = 0;
+  /** How often an open transaction has reported new writes. */
+  openWrites = 0;
   readonly #ledger: CommitLedger;
   readonly #open: OpenFinding[] = [];
   readonly #groups = new Map(lists.map((list) => [list, new ReadGroups()]));
 
   constructor(ledger: CommitLedger) {
     this.#ledger = ledger;
+  }
+
+  /** It grows with each write that may use the answer of a read. */
+  get writes(): number {
+    return this.#ledger.acknowledged + this.openWrites;
   }
 
   add(finding: OpenFinding): void {
@@ -52,13 +59,13 @@ export class ReadFindings {
     const written = repeat.wroteAt > closed + at ? repeat.written : null;
     if (written === 'unknown' || (written !== null && mayHaveWritten(written, tables))) return;
     if (this.#ledger.hasLaterWrite(moment, tables, afterAll)) return;
-    if (this.#ledger.acknowledged === finding.acknowledged) finding.list = 'recovered';
+    if (this.writes === finding.writes && written === null) finding.list = 'recovered';
     else if (list === 'stale' || list === 'failed')
       this.#open[at] = {
         ...finding,
         id: null,
         list: 'unjudged',
-        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a commit before that`,
+        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a write before that`,
       };
   }
 

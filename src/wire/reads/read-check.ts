@@ -43,6 +43,7 @@ export class ReadCheck {
       countFindings: () => this.#findings.count,
       noteLeaderRead: (read) => this.#findings.recover(read),
       noteTransaction: (transaction) => {
+        if (transaction.written !== null) this.#findings.openWrites += 1;
         for (const one of this.#transactions.add(transaction))
           if (one.written === null) this.#transactions.delete(one);
       },
@@ -81,7 +82,7 @@ export class ReadCheck {
         node,
         moment,
         resets,
-        acknowledged: this.ledger.acknowledged,
+        writes: this.#findings.writes,
       });
     };
     const isSuspect =
