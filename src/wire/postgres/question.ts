@@ -1,5 +1,6 @@
 import { escapeControls } from '../../lib/controls.ts';
 import type { Commit } from '../../model/commit.ts';
+import { traceSql } from '../../model/statement-kind.ts';
 import type { PgExchange, PgSteps } from './exchange.ts';
 import { isPgCancel } from './messages.ts';
 import type { PgStatement } from './statements.ts';
@@ -67,7 +68,7 @@ export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | '
 }
 
 /** A statement that commits where the proxy cannot ask: a procedure, or `COMMIT PREPARED`. */
-export function describeOpaquePgCommit({ session }: PgExchange, { wording }: PgStatement): Commit {
+export function describeOpaquePgCommit({ session, host }: PgExchange, { wording }: PgStatement): Commit {
   const { text, pattern } = wording;
   return {
     statement: text,
@@ -76,6 +77,7 @@ export function describeOpaquePgCommit({ session }: PgExchange, { wording }: PgS
     tables: [],
     database: session.database,
     isOpaque: true,
+    ...(host.trace && { writes: [traceSql(pattern)] }),
   };
 }
 
