@@ -52,3 +52,15 @@ function classifyQuery(text: string): StatementEffect {
 export function mayChangeData({ kind }: TracedStatement): boolean {
   return kind !== 'read' && kind !== 'other';
 }
+
+/** An UPDATE computes a column from its old value, or picks the next row that fits. A repeat may then act again. */
+export function usesOldValue({ pattern, keys }: TracedStatement): boolean {
+  const text = pattern
+    .toLowerCase()
+    .replaceAll('"', '')
+    .replaceAll(/\bexcluded\.\w+/g, '*');
+  const [, rest] = /\bupdate\b.*?\bset\b(.*)/.exec(text) ?? [];
+  if (keys !== undefined || rest === undefined) return false;
+  const assignments = rest.replace(/\breturning\b.*/, '').replace(/(.*)\bwhere\b.*/, '$1');
+  return /\blimit\b/.test(rest) || /(?:^|,) ?(\w+) ?=.*\b\1\b/.test(assignments);
+}

@@ -59,6 +59,24 @@ export class WrittenPlaces {
   }
 }
 
+/** A commit for each table or key, with the writes that name it. If none does, as with a trigger, any may have written there. */
+export function splitByPlace(commit: Commit): readonly Commit[] {
+  const { tables, writes = [] } = commit;
+  const names = listPlaces(commit);
+  if (names === undefined) return [commit];
+  return Array.from(new Set(names), (name) => {
+    if (tables.length === 0)
+      return {
+        ...commit,
+        writes: writes.flatMap((one) => (one.keys!.includes(name) ? { ...one, keys: [name] } : [])),
+      };
+    const part = { ...commit, tables: [name] };
+    const place = new WrittenPlaces([part]);
+    const named = writes.filter((one) => one.kind === 'call' || place.isNamedIn(one));
+    return named.length === 0 ? part : { ...part, writes: named };
+  });
+}
+
 /** In lower case, and without quotes. */
 export function listSqlWords(text: string): ReadonlySet<string> {
   return new Set(text.toLowerCase().match(/[\p{L}\d_$]+/gu));

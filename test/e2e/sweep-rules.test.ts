@@ -29,7 +29,10 @@ describe.skipIf(
 )('on PostgreSQL', slow, () => {
   const sweepSql = (text: string, ...flags: string[]) => {
     const init = join(tempDir(), 'schema.sql');
-    writeFileSync(init, 'create table a (id serial, v int); create table b (id serial, v int)');
+    writeFileSync(
+      init,
+      'create table a (id serial, v int); create table b (id serial, v int); create table p (v int) partition by list (v); create table rest partition of p default; insert into p values (0)',
+    );
     const start = 'set -e; q() { psql -XAtq "${DATABASE_URL:?}" -c "$1"; }; retry() { q "$1" || q "$1"; }';
     return sweep('--engine', 'postgres', '--init', init, ...flags, '--', 'sh', '-c', `${start}; ${text}`);
   };
@@ -51,10 +54,23 @@ describe.skipIf(
       'lose-reply',
     );
     expect(results).toEqual([1, 2, 3].map((commit) => `${commit}:lose-reply twice`));
+    expect(stdout.match(/(?<=just before: )\w+/g)).toEqual(['truncate', 'do', 'drop']);
     expect(stdout).toMatch(/^ +from .*shop\.py:9/m);
     expect(stdout).toMatch(
       /^not tried +1 commit that changed only the schema: drop table a\n +1 transaction that the program rolled back/m,
     );
+  });
+
+  test('a fixture hides neither a skipped delete of old rows, nor a double write to a partition', async () => {
+    const { results } = await sweepSql(
+      `if q "insert into a values (1)"; then q "delete from p"; fi; q "truncate a, p"
+       retry "insert into rest values (1)"; q "truncate p"`,
+      '--match',
+      'insert',
+      '--only',
+      'lose-reply',
+    );
+    expect(results).toEqual(['1:lose-reply erased', '2:lose-reply erased']);
   });
 
   test('a migration that cannot go on is a finding', async () => {

@@ -9,6 +9,7 @@ import { isNarrowEraser } from './erasures.ts';
 import {
   findExactRetry,
   findUseSurplus,
+  haveSameItems,
   listPositions,
   nameCommitGroup,
   tallySurplus,
@@ -78,16 +79,11 @@ function differInPhases(runs: readonly (readonly RunPosition[])[], eraser: Commi
     [first!, second!].map((groups) => groups.get(pattern) ?? []),
   );
   return (
-    pairs.every((pair) => agree(pair, () => '')) &&
+    pairs.every((pair) => haveSameItems(pair, () => '')) &&
     pairs.some((pair) => {
       // New ids and random values cannot tell which commit is which.
-      const name = agree(pair, ({ commit }) => nameValues(commit)) ? nameValues : () => '';
-      return !agree(pair, ({ commit, phase }) => `${phase} ${name(commit)}`);
+      const name = haveSameItems(pair, ({ commit }) => nameValues(commit)) ? nameValues : () => '';
+      return !haveSameItems(pair, ({ commit, phase }) => `${phase} ${name(commit)}`);
     })
   );
-}
-
-/** Whether the lists have the same items, in any order. */
-function agree<T>(lists: readonly (readonly T[])[], name: (item: T) => string): boolean {
-  return new Set(lists.map((list) => JSON.stringify(list.map(name).toSorted()))).size === 1;
 }

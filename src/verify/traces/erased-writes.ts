@@ -1,7 +1,7 @@
 /**
  * A fixture that empties a table also removes a double write. So replab compares the tables of a statement just before
  * their next erasure, with those of the clean runs before the same erasure. It does so for the trapped statement, and for
- * each other that has committed more or less often than in the clean runs. Counts alone would accuse each repeated upsert.
+ * each other that differs from the clean runs. Counts alone would accuse each repeated upsert.
  */
 import type { Commit, TrapEffect } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
@@ -10,19 +10,19 @@ import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import { hasSameWrites, isEraserConcurrent } from './concurrency.ts';
-import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
+import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
+import { completeLook, listErasures, type ErasureSite } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
-import { weighOwnWork, type OwnWork } from './own-work.ts';
 import { findOverwrite } from './overwrites.ts';
+import { listDeviations, listMiscounted } from './suspects.ts';
 import {
-  countUses,
   findUseSurplus,
   isCumulative,
   listPositions,
+  listSent,
   nameCommitGroup,
   onlyErases,
   tallySurplus,
-  type RunPosition,
   type TrapSite,
 } from './traced-run.ts';
 
@@ -48,29 +48,44 @@ interface RunFacts {
 }
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
-  const others = tallySurplus(site, nameCommitGroup)
-    .filter(
-      ({ commit, surplus }) =>
-        (surplus > 0 || facts.hasSucceeded) &&
-        !onlyErases(commit) &&
-        nameCommitGroup(commit) !== nameCommitGroup(site.clean[0].commit),
-    )
-    .map(({ commit }): TrapSite => ({
-      trapped: pickUse(site.trapped, commit),
-      clean: [pickUse(site.clean[0], commit), pickUse(site.clean[1], commit)],
-    }));
-  const sites = [site, ...others].filter((one) => !isCommitIgnored(one.trapped.commit, facts.ignore));
-  return sites
-    .flatMap((one) => [judgeErasure(one, facts) ?? judgeLostDelete(one, facts), judgeOverwrite(one, facts)])
-    .filter((one) => one !== null);
+  const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
+  return [
+    ...[site, ...listMiscounted(site, facts.hasSucceeded)]
+      .filter(isWanted)
+      .flatMap((one) => [
+        judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
+        judgeOverwrite(one, facts),
+      ]),
+    ...listDeviations(site)
+      .filter(isWanted)
+      .map((one) => judgeDeviation(one, facts)),
+  ].filter((one) => one !== null);
 }
 
-/** The keys of a statement differ from use to use, so this takes the last one before the trap, or else the next. */
-function pickUse({ run, at }: RunPosition, like: Commit): RunPosition {
-  const uses = listPositions(run, 'commit').filter(
-    ({ commit }) => nameCommitGroup(commit) === nameCommitGroup(like),
-  );
-  return { run, at, commit: (uses.findLast((one) => one.at <= at) ?? uses[0])?.commit ?? like };
+/** A correct program may take another way after an error, so this gives no finding. */
+function judgeDeviation(site: TrapSite, facts: RunFacts): ErasedWrite | null {
+  const usual = new Set(listSent(site.clean[0].run).map(({ pattern }) => pattern));
+  const erasure = listErasures(site.trapped).find(({ commit }) => usual.has(commit.pattern));
+  if (erasure === undefined) return null;
+  const surplus = findUseSurplus(site);
+  const pair = countAtErasure(site, facts, [])?.pair;
+  const compared =
+    pair && !isEraserConcurrent(site, erasure.commit) ? compareBefore(site, pair, facts) : null;
+  const isSeen = compared !== null && compared.verdict !== 'unknown';
+  // Other values alone mean nothing, because ids and random values differ in correct runs too.
+  if (isSeen ? compared.verdict === 'equal' : surplus === 0) return null;
+  const eraser = shortenStatement((pair?.trapped ?? erasure).commit.statement, 60);
+  return {
+    verdict: facts.hasSucceeded ? 'erased' : 'partial',
+    details: isSeen
+      ? [`replab compared the data just before: ${eraser}`, ...compared.differences]
+      : [
+          `replab could not compare the data before: ${eraser}`,
+          describeSurplus(site.trapped.commit, surplus > 0),
+        ],
+    places: compared?.places,
+    needsStrict: true,
+  };
 }
 
 export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readonly string[]): boolean {
@@ -83,7 +98,7 @@ export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readon
 function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
   const next = hasSucceeded && effect === 'lose-request' && onlyErases(commit) ? findUsualNext(site) : null;
-  if (next === null || next.pattern === commit.pattern || hasRetried(site)) return null;
+  if (next === null || hasRetried(site)) return null;
   const details = [
     `the program did not retry, and went on as in a clean run, with: ${shortenStatement(next.pattern, 60)}`,
   ];
@@ -91,9 +106,10 @@ function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): Er
   return { verdict: 'erased', details, needsStrict: findUseSurplus(site) >= 0 || commit.tables.length === 0 };
 }
 
-function judgeOverwrite(site: TrapSite, { hasSucceeded }: RunFacts): ErasedWrite | null {
+function judgeOverwrite(site: TrapSite, { hasSucceeded, ignore }: RunFacts): ErasedWrite | null {
   const surplus = findUseSurplus(site);
-  const later = surplus > 0 || hasSucceeded ? findOverwrite(site, surplus) : undefined;
+  const later =
+    surplus > 0 || hasSucceeded ? findOverwrite(site, (part) => !isCommitIgnored(part, ignore)) : undefined;
   if (later === undefined) return null;
   const details = [
     describeSurplus(site.trapped.commit, surplus > 0),
@@ -152,83 +168,13 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
 }
 
-/** All that the traces tell without the data. */
-interface ErasureCounts {
-  readonly eraser: Commit;
-  /** Null if the run has no erasure that fits one of the clean runs. */
-  readonly pair: ErasureSite | null;
-  /** The statement has committed more often before the erasure. */
-  readonly repeats: boolean;
-  /** It has committed less often in a whole run that reported success. */
-  readonly lacks: boolean;
-  readonly ownWork: OwnWork;
-  /** The counts alone speak for a double or a lost write. */
-  readonly isEvident: boolean;
-}
-
-function countAtErasure(
-  site: TrapSite,
-  { hasSucceeded, end }: RunFacts,
-  skipped: readonly string[],
-): ErasureCounts | null {
-  const clean = [listErasures(site.clean[0], skipped), listErasures(site.clean[1], skipped)] as const;
-  if (clean.some(({ length }) => length === 0)) return null;
-  const { commit } = site.trapped;
-  const surplus = findUseSurplus(site);
-  const lacks = surplus < 0 && hasSucceeded && !commit.isBlocking;
-  const own = listErasures(site.trapped, skipped);
-  const usual = [
-    ...keepUsualErasures(own, clean[0]),
-    ...(hasSucceeded ? [] : [endAsErasure(site.trapped, clean[0][0]!, end)]),
-  ];
-  // A fixture that finds nothing to delete makes no commit, so the next erasure is that of another test.
-  const pair = lacks && own.length < clean[0].length ? null : pairErasures(usual, clean);
-  // Another request may only have overtaken this one. A failed run lacks later commits, so its total tells nothing.
-  const repeats =
-    (surplus > 0 || !hasSucceeded) &&
-    (pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0);
-  const eraser = (pair?.clean[0] ?? clean[0][0]!).commit;
-  const ownWork = hasSucceeded ? weighOwnWork(commit, eraser, repeats ? pair : null) : 'no';
-  const isEvident =
-    ownWork !== 'likely' &&
-    (lacks ? !commit.isOpaque : repeats && isCumulative(commit) && own.length <= clean[0].length);
-  return { eraser, pair, repeats, lacks, ownWork, isEvident };
-}
-
-/** A test that fails may end the run before its fixture. */
-function endAsErasure(position: RunPosition, { commit }: Erasure, before: Dataset | undefined): Erasure {
-  const { run, at } = position;
-  return { run, at: run.steps.length, commit, uses: countUses(position), lastUseAt: at, before };
-}
-
-/** Leaves out the erasures with which a program cleans up after the error, or starts over. */
-function keepUsualErasures(own: readonly Erasure[], clean: readonly Erasure[]): readonly Erasure[] {
-  if (own.length <= clean.length) return own;
-  const usual = own.filter(({ commit }) => clean.some((one) => one.commit.pattern === commit.pattern));
-  const hasRepeatedBefore = (usual[0]?.uses ?? 0) > clean[0]!.uses;
-  return hasRepeatedBefore ? usual : usual.slice(-clean.length);
-}
-
-/** Chooses the first erasure before which the counts differ, or else the first. */
-function pairErasures(
-  own: readonly Erasure[],
-  [first, second]: readonly [readonly Erasure[], readonly Erasure[]],
-): ErasureSite | null {
-  const pairs = own
-    .slice(0, Math.min(first.length, second.length))
-    .map((trapped, at): ErasureSite => ({ trapped, clean: [first[at]!, second[at]!] }));
-  return (
-    pairs.find(({ trapped, clean }) => clean.every(({ uses }) => uses !== trapped.uses)) ?? pairs[0] ?? null
-  );
-}
-
 function compareBefore(
   site: TrapSite,
   pair: ErasureSite,
   { start, ignore, effect }: RunFacts,
 ): (Comparison & { readonly isBlind: boolean }) | null {
   const erasures = [pair.trapped, ...pair.clean];
-  const [found, first, second] = erasures.map(({ before }) => before);
+  const [found, first, second] = erasures.map((one) => start && completeLook(one, start));
   if (!start || !found || !first || !second) return null;
   const places = new WrittenPlaces();
   const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
@@ -249,6 +195,14 @@ function compareBefore(
       unread: [],
     };
   });
+  // A commit may name only a partition, and then no look has read its rows.
+  if (
+    site.trapped.commit.tables.length > 0 &&
+    ![found, first].some(({ tables, unread }) =>
+      [...tables, ...unread].some(({ name }) => places.mayHave(name)),
+    )
+  )
+    return null;
   const clean = new CleanRuns({
     start,
     ends: [first, second],

@@ -3,8 +3,8 @@ import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { cancelEqual, listDataItems } from '../datasets/items.ts';
-import { createTextMask, timeMark } from '../datasets/text-mask.ts';
+import { cancelEqual, listDataItems, listLeaves } from '../datasets/items.ts';
+import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';
 import {
   findSurplus,
@@ -89,7 +89,7 @@ export function measureExtent(site: TrapSite): RunExtent {
   const { run, at } = site.trapped;
   const countAll = (one: TracedRun): number => one.commits.length + listPositions(one, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
-  const usual = new Set(site.clean[0].run.commits.map(({ pattern }) => pattern));
+  const usual = new Set(listSent(site.clean[0].run).map(({ pattern }) => pattern));
   const last = listPositions(run, 'commit').findLast((one) => one.at < at && !onlyErases(one.commit));
   return {
     hasWritten: countAll(run) > 0,
@@ -119,18 +119,29 @@ export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: Traced
   );
 }
 
-/** The rerun has reached a change of the schema that a finished program skips, so it has not waited for a lease. */
-export function reachesMigration(rerun: TracedRun, control: TracedRun): boolean {
+/** The run has reached a change of the schema that a finished program skips. */
+export function reachesMigration(run: TracedRun, control: TracedRun): boolean {
   const usual = new Set(listSent(control).map(({ pattern }) => pattern));
-  return listSent(rerun).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));
+  return listSent(run).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));
 }
 
-/** The failed run has left a TTL or a time in a row or key that the clean run does not leave so. Time may then free the program. */
-export function leavesDeadline(start: Dataset, clean: Dataset, failed: Dataset): boolean {
+/**
+ * Time may free a program whose failed run has left one of these.
+ * - `deadline`: a TTL, or a time that is still to come.
+ * - `stamp`: any time in a row or key that the clean run does not leave so, such as `claimed_at`.
+ */
+export type LeftTime = 'deadline' | 'stamp' | null;
+
+export function findLeftTime(start: Dataset, clean: Dataset, failed: Dataset): LeftTime {
   const mask = createTextMask(start.readAtMs, []);
   const [written] = cancelEqual([listDataItems(failed), listDataItems(start)], ({ text }) => text);
+  const isAhead = (value: string): boolean => mask(value) === timeMark && readTimeMs(value) > failed.readAtMs;
+  if (
+    written.some(
+      (item) => item.expiresAtMs !== undefined || listLeaves(item).some(({ value }) => isAhead(value)),
+    )
+  )
+    return 'deadline';
   const [unfinished] = cancelEqual([written, listDataItems(clean)], ({ text }) => mask(text));
-  return unfinished.some(
-    ({ text, expiresAtMs }) => expiresAtMs !== undefined || mask(text).includes(timeMark),
-  );
+  return unfinished.some(({ text }) => mask(text).includes(timeMark)) ? 'stamp' : null;
 }

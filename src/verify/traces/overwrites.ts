@@ -1,15 +1,32 @@
 /** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab makes no look there. */
 import type { Commit } from '../../model/commit.ts';
-import type { StatementEffect } from '../../model/statement-kind.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';
+import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
 import { listErasures } from './erasures.ts';
-import { findExactRetry, isCumulative, listPositions, type TrapSite } from './traced-run.ts';
+import {
+  findExactRetry,
+  findUseSurplus,
+  isCumulative,
+  listPositions,
+  type RunPosition,
+  type TrapSite,
+} from './traced-run.ts';
 
 /** The commit of the clean run that may hide the effect of a statement's surplus or lack. */
-export function findOverwrite(site: TrapSite, surplus: number): Commit | undefined {
+export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolean): Commit | undefined {
   const [clean] = site.clean;
-  const { run, at, commit } = clean;
-  if (surplus === 0 || commit.isBlocking || (surplus > 0 && !mayActAgain(site))) return undefined;
+  const surplus = findUseSurplus(site);
+  if (surplus === 0 || clean.commit.isBlocking) return undefined;
+  // A plain UPDATE does no harm twice, unless the program has read its own result and computed new values.
+  const isExact = surplus > 0 && findExactRetry(site) !== undefined;
+  return splitByPlace(clean.commit)
+    .filter((part) => isWanted(part) && (!isExact || mayActAgain(part)))
+    .map((part) => findHidingCommit(clean, part, surplus))
+    .find((later) => later !== undefined);
+}
+
+function findHidingCommit(clean: RunPosition, commit: Commit, surplus: number): Commit | undefined {
+  const { run, at } = clean;
   const until = listErasures(clean)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
   const places = new WrittenPlaces([commit]);
@@ -26,13 +43,10 @@ export function findOverwrite(site: TrapSite, surplus: number): Commit | undefin
     );
 }
 
-/** A plain UPDATE does no harm twice, unless the program has read its own result and computed new values. */
-function mayActAgain(site: TrapSite): boolean {
-  const { commit } = site.trapped;
+function mayActAgain(commit: Commit): boolean {
   return (
     isCumulative(commit) ||
-    commit.writes?.some(({ kind }) => kind === 'call') ||
-    findExactRetry(site) === undefined
+    (commit.writes ?? []).some((write) => write.kind === 'call' || usesOldValue(write))
   );
 }
 

@@ -1,37 +1,77 @@
 /**
  * Not each erasure is a fixture. A queue or a staging table may hold a row twice if its worker copes with that, and a cache
- * may lack an entry. Such a difference is no finding.
+ * may lack an entry. The best sign is that the program's other writes outlive the erasure, as a fixture would remove them too.
  */
-import type { Commit } from '../../model/commit.ts';
-import { mayChangeData } from '../../model/statement-kind.ts';
+import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { isNarrowEraser, type Erasure, type ErasureSite } from './erasures.ts';
-import { findSurplus, listSent } from './traced-run.ts';
+import { isNarrowEraser, listErasures, type Erasure, type ErasureSite } from './erasures.ts';
+import {
+  findSurplus,
+  isCumulative,
+  listPositions,
+  listSent,
+  onlyErases,
+  type RunPosition,
+} from './traced-run.ts';
 
 /** Whether an erasure belongs to the work of the program. */
 export type OwnWork = 'likely' | 'possible' | 'no';
 
-/** `site` is null unless the run has repeated the commit. */
-export function weighOwnWork(commit: Commit, eraser: Commit, site: ErasureSite | null): OwnWork {
-  const isNarrow = isNarrowEraser(eraser);
-  if (site === null)
-    return isNarrow && /^P?SETEX |^SET .* [EP]X \d/i.test(commit.statement) ? 'likely' : 'no';
+/** For a write that may lack. Both positions are those of a clean run. */
+export function weighInvalidation(write: RunPosition, erasure: Erasure): OwnWork {
+  const expires = write.commit.statements.some((text) => /^P?SETEX |^SET .* [EP]X \d/i.test(text));
+  const isNote = expires || (!isCumulative(write.commit) && leavesResult(write, erasure));
+  return isNote && isNarrowEraser(erasure.commit) ? 'likely' : 'no';
+}
+
+/** For a write that the run has repeated. */
+export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork {
   const { run, at, lastUseAt } = site.trapped;
-  const places = new WrittenPlaces([commit]);
+  const places = new WrittenPlaces([write.commit]);
   const between = listSent(run, lastUseAt, at);
-  const writes = between.filter(({ kind }) => kind === 'add' || kind === 'set');
-  const copies =
-    commit.tables.length > 0 &&
-    writes.some(({ pattern }) =>
-      places.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(pattern)?.[0] ?? '' }),
-    );
-  if (copies || sendsMore(site, 'writes')) return 'likely';
+  const isWrite = ({ kind }: TracedStatement): boolean => kind === 'add' || kind === 'set';
+  const hasResult = leavesResult({ ...write, at: lastUseAt }, site.trapped);
+  const copies = (sent: TracedStatement): boolean =>
+    isWrite(sent) &&
+    sent.keys === undefined &&
+    places.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(sent.pattern)?.[0] ?? '' });
+  if (
+    sendsMore(site, 'writes') ||
+    (hasResult && between.some((sent) => sent.kind === 'call' || copies(sent)))
+  )
+    return 'likely';
+  const next = listPositions(run, 'commit').find((one) => one.at > at);
+  // A procedure counts as an erasure. If the real one follows, it may have copied the rows instead.
+  const mayCopy =
+    site.trapped.commit.isOpaque === true &&
+    next !== undefined &&
+    onlyErases(next.commit) &&
+    places.overlaps(next.commit);
+  if (mayCopy || between.some(copies)) return 'possible';
   // A worker reads its job, writes the result, and deletes the job. But so may a test with its fixture.
   const readAt = between.findIndex(
     (sent) => (sent.kind === 'read' || /\breturning\b/i.test(sent.pattern)) && places.isNamedIn(sent),
   );
-  if (!isNarrow || readAt === -1 || between.indexOf(writes.at(-1)!) <= readAt) return 'no';
-  return sendsMore(site, 'erasures') ? 'likely' : 'possible';
+  if (readAt === -1) return 'no';
+  const isNarrow = isNarrowEraser(site.clean[0].commit);
+  if (between.findLastIndex(isWrite) > readAt && (isNarrow || hasResult))
+    return sendsMore(site, 'erasures') ? 'likely' : 'possible';
+  // Another kind of worker deletes first, and then writes a result that stays.
+  const isResult =
+    next !== undefined &&
+    !onlyErases(next.commit) &&
+    next.commit.pattern !== write.commit.pattern &&
+    !places.overlaps(next.commit);
+  return isNarrow && isResult && listErasures(next).length === 0 ? 'possible' : 'no';
+}
+
+/** The last commit between the two is on other places, and the erasures of that moment leave it. */
+function leavesResult({ run, at, commit }: RunPosition, erasure: Erasure): boolean {
+  const writes = listPositions(run, 'commit').filter((one) => !onlyErases(one.commit));
+  const result = writes.findLast((one) => one.at > at && one.at < erasure.at);
+  if (result === undefined || new WrittenPlaces([commit]).overlaps(result.commit)) return false;
+  const [removal] = listErasures(result);
+  return removal === undefined || writes.some((one) => one.at > erasure.at && one.at < removal.at);
 }
 
 function sendsMore({ trapped, clean }: ErasureSite, what: 'writes' | 'erasures'): boolean {

@@ -127,3 +127,8 @@ export function isCumulative({ writes = [] }: Commit): boolean {
 export function onlyErases({ writes = [] }: Commit): boolean {
   return writes.length > 0 && writes.every(({ kind }) => kind === 'erase');
 }
+
+/** Whether the lists have the same items, in any order. */
+export function haveSameItems<T>(lists: readonly (readonly T[])[], name: (item: T) => string): boolean {
+  return new Set(lists.map((list) => JSON.stringify(list.map(name).toSorted()))).size === 1;
+}

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import type { AcceptedResults } from '../../../src/app/programs/accepted.ts';
+import { SweepAcceptor } from '../../../src/app/programs/sweep/acceptance.ts';
 import { judgeTrappedRun } from '../../../src/app/programs/sweep/judge-run.ts';
-import { labelRun, pickGravest } from '../../../src/app/programs/sweep/result.ts';
+import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
+import { labelRun, pickGravest, type RunJudgement } from '../../../src/app/programs/sweep/result.ts';
 import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
 import { playTrap } from '../../verify/traces/play.ts';
 
@@ -37,6 +40,13 @@ async function judgeFailed(cleanScript: string, script: string, compares: boolea
 
 test.for([
   ['put t a, add u a, del t', 'put t a, add u a?, del t', true, 'stopped halfway'],
+  [
+    'once t a, add u paid, wipe t, wipe u',
+    'once t a!, once t a, add u refused, wipe t, wipe u',
+    true,
+    'stopped halfway',
+  ],
+  ['add t a, add u a, drop u b', 'add t a, add u a?, add u b, drop u b, del t', true, 'stopped halfway'],
   ['add t a, add u a', 'add t a?', true, 'failed honestly'],
   ['add t a, add u a', 'add t a, add u a!', true, 'failed honestly'],
   ['add t a, add u a', 'add t a, add u a?, del t', true, 'failed honestly'],
@@ -58,4 +68,20 @@ test('the gravest sign has the places of all', () => {
     { verdict: 'twice', details: [], places: ['audit'] },
   ] as const;
   expect(pickGravest(signs)).toMatchObject({ verdict: 'twice', places: ['charges', 'audit'] });
+});
+
+test('an accepted result names all data that its run may have left wrong', () => {
+  const [{ commits }] = playTrap(
+    'add old a, wipe old, add w2.other a, add debit a, add credit a',
+    'add old a!',
+  ).clean;
+  const target = planSweep(commits, commits, { only: [], match: null, sample: 3 }, 1).targets.at(-1)!;
+  const listPlaces = (...signs: RunJudgement[]) =>
+    new SweepAcceptor({ find: ({ places }) => ({ reason: places!.join() }) } as AcceptedResults, String).mark(
+      { target, ...pickGravest(signs) } as never,
+    ).accepted!.reason;
+  const twice = { verdict: 'twice', details: [], places: ['log'] } as const;
+  expect(listPlaces(twice)).toBe('log');
+  expect(listPlaces(twice, { verdict: 'erased', details: [] })).toBe('log,credit,debit');
+  expect(listPlaces({ verdict: 'failed', details: [], halfway: true })).toBe('credit,debit');
 });

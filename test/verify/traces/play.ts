@@ -23,7 +23,7 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   get: ['select v from T', (rows) => rows],
 };
 
-const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => ({
+export const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => ({
   readAtMs: 0,
   keys: [],
   unread: [],

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
-import { traceSql } from '../../../src/model/statement-kind.ts';
+import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
+import { splitByPlace } from '../../../src/model/written-places.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
+  findLeftTime,
   findUsualNext,
   hasFollowedUp,
   hasSwappedWorkers,
 } from '../../../src/verify/traces/failure-signs.ts';
-import { playTrap } from './play.ts';
+import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
+import { playTrap, toData } from './play.ts';
 
 const summarize = (all: readonly ErasedWrite[]) =>
   all
@@ -73,6 +76,55 @@ test.for([
     'add t a, del t?, get t, del t',
     'doubt',
   ],
+  [
+    'a retry that leads to another value',
+    'once t a, add u paid, wipe t, wipe u',
+    'once t a!, once t a, add u refused, wipe t, wipe u',
+    'doubt',
+  ],
+  [
+    'a retry that leads to another write',
+    'once t a, wipe t, del u',
+    'once t a!, once t a, add u refund, wipe t, del u',
+    'doubt',
+  ],
+  [
+    'a retry that skips a delete',
+    'add u a, once t a, del u, wipe u',
+    'add u a, once t a!, once t a, wipe u',
+    'doubt',
+  ],
+  [
+    'a lost delete before a fixture with the same statement',
+    'add t a, add t b, drop t a, drop t b, drop t a',
+    'add t a, add t b, drop t a?, drop t b, drop t a',
+    'doubt',
+  ],
+  [
+    'a sum that the fixture removes too',
+    'add t a, copy u a, wipe t, wipe u',
+    'add t a!, add t a, copy u a, wipe t, wipe u',
+    'erased',
+  ],
+  [
+    'a test that reads and then writes',
+    'add t a, get t, put u a, wipe t, wipe u',
+    'add t a!, add t a, get t, put u a, wipe t, wipe u',
+    'twice',
+  ],
+  [
+    'a staging table that the client merges',
+    'add t a, get t, put u a, wipe t',
+    'add t a!, add t a, get t, put u a, wipe t',
+    'erased',
+  ],
+  [
+    'a worker that deletes first',
+    'add t a, get t, drop t a, put u a',
+    'add t a!, add t a, get t, drop t a, put u a',
+    'erased',
+  ],
+  ['a cache in a table', 'put t a, put u a, drop t a', 'put t a?, put u a, drop t a', 'doubt'],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -152,6 +204,35 @@ test.for([
 ])('%s is a statement of the kind %s', ([pattern, kind]) => {
   expect(traceSql(pattern!).kind).toBe(kind);
 });
+
+test.for([
+  ['update a set n = greatest(*, n - *) where id = *', true],
+  ['update a set m = *, "f" = not "f"', true],
+  ['update a set j = jsonb_set(j, *, *)', true],
+  ['update a set n = * where id = (select id from a where n is null limit *)', true],
+  ['update a set n = * where n = * returning n', false],
+  ['insert into a values (*) on conflict (id) do update set n = excluded.n', false],
+] as const)('%s depends on the old data: %s', ([pattern, expected]) => {
+  expect(usesOldValue(traceSql(pattern))).toBe(expected);
+});
+
+test('a delete in a transaction excuses only the writes to its own table', () => {
+  const writes = ['update a set n = n - *', 'delete from b', 'insert into b values (*)'].map(traceSql);
+  const commit = { statement: '', pattern: '', statements: [], tables: ['a', 'b'], writes };
+  expect(splitByPlace(commit).map(isCumulative)).toEqual([true, false]);
+});
+
+test.for([
+  ['1970-01-02 00:00Z', '1970-01-02 00:00Z', 'deadline'],
+  ['1969-01-01 00:00Z', '1969-01-02 00:00Z', null],
+  ['done', '1969-01-02 00:00Z', 'stamp'],
+] as const)(
+  'in 1970, where a clean run leaves %s, a failed run with %s has left: %s',
+  ([clean, failed, left]) => {
+    const having = (...rows: string[]) => toData(new Map([['t', rows]]));
+    expect(findLeftTime(having(), having(clean), having(failed))).toBe(left);
+  },
+);
 
 /** Each order in which the steps of the workers can come. */
 function interleave(workers: readonly (readonly string[])[]): string[] {

@@ -62,11 +62,12 @@ export class SweepAcceptor {
   #toEntry(run: TrappedRun): AcceptedResult {
     // Commits on other tables or keys may have the same pattern.
     const { target, places = target.places } = run;
+    const unseen = run.hasUnseenPlaces === true ? [...target.places, ...target.earlierPlaces] : [];
     return {
       statement: this.#hide(target.name),
       trap: target.trap.effect,
       result: labelRun(run),
-      places: places.map(this.#hide),
+      places: [...new Set([...places, ...unseen])].map(this.#hide),
     };
   }
 }

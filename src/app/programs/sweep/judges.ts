@@ -4,7 +4,7 @@ import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { CommitList, TrapEffect } from '../../../model/commit.ts';
 import type { Dataset } from '../../../model/dataset.ts';
 import { CleanRuns } from '../../../verify/datasets/clean-runs.ts';
-import { leavesDeadline } from '../../../verify/traces/failure-signs.ts';
+import { findLeftTime, type LeftTime } from '../../../verify/traces/failure-signs.ts';
 import {
   deriveLimitMs,
   describeEnd,
@@ -29,7 +29,7 @@ export interface Judge {
 export interface JudgedData {
   readonly judgement: RunJudgement;
   readonly end?: Dataset;
-  hasDeadline?(): boolean;
+  findTime?(): LeftTime;
 }
 
 /** Call this before the first run. */
@@ -68,7 +68,7 @@ export async function createComparer(
         ...(places && { places }),
         ...(count > differences.length && { omitted: count - differences.length }),
       };
-      return { judgement, end, hasDeadline: () => leavesDeadline(start, first!.end, end) };
+      return { judgement, end, findTime: () => findLeftTime(start, first!.end, end) };
     },
   };
 }

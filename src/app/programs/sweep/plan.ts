@@ -2,6 +2,8 @@
 import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { Commit } from '../../../model/commit.ts';
 import { matchCommit } from '../../../model/statement-pattern.ts';
+import { WrittenPlaces } from '../../../model/written-places.ts';
+import { onlyErases } from '../../../verify/traces/traced-run.ts';
 
 export const sweptEffects = ['lose-reply', 'lose-request'] as const;
 type SweptEffect = (typeof sweptEffects)[number];
@@ -23,6 +25,8 @@ export interface Target {
   readonly name: string;
   /** Its tables or keys, without the parts that may differ between sweeps: schemas, numbers and random names. */
   readonly places: readonly string[];
+  /** The same for the earlier commits whose data are still there. A run that stops here leaves those. */
+  readonly earlierPlaces: readonly string[];
   /** Equal for the commits of one statement. */
   readonly group: string;
   readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
@@ -52,6 +56,13 @@ export function planSweep(
   const known = new Set(first.map(({ pattern }) => pattern));
   const knownWords = new Set([...known].join(' ').match(/\w+/g));
   const knownParts = new Set(first.flatMap(listNames).flatMap((name) => name.split(':')));
+  const generalize = (names: readonly string[]): readonly string[] => [
+    ...new Set(
+      names.map((name) =>
+        name.replaceAll(/[^:]+/g, (part) => (knownParts.has(part) ? part.replaceAll(/\d+/g, '*') : '*')),
+      ),
+    ),
+  ];
   // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
   const groupOf = ({ pattern, tables }: Commit): string =>
     known.has(pattern) ? [pattern, ...tables].join('\n') : pattern.split(' ')[0]!;
@@ -77,15 +88,8 @@ export function planSweep(
       .map((effect) => ({
         number,
         index: at,
-        places: [
-          ...new Set(
-            listNames(commit).map((name) =>
-              name.replaceAll(/[^:]+/g, (part) =>
-                knownParts.has(part) ? part.replaceAll(/\d+/g, '*') : '*',
-              ),
-            ),
-          ),
-        ],
+        places: generalize(listNames(commit)),
+        earlierPlaces: generalize(listUnerased(second.slice(0, at), commit).flatMap(listNames)),
         name: known.has(commit.pattern)
           ? commit.pattern
           : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),
@@ -109,6 +113,17 @@ export function countMatches(pattern: string | null, commits: readonly Commit[])
 function listNames({ tables, writes = [] }: Commit): readonly string[] {
   const keys = writes.flatMap((one) => (one.kind === 'erase' ? [] : (one.keys?.[0] ?? [])));
   return [...tables.map((name) => name.split('.').at(-1)!), ...keys];
+}
+
+/** It leaves out other schemas and databases, in which another worker may be at any point. */
+function listUnerased(earlier: readonly Commit[], next: Commit): readonly Commit[] {
+  const nameHome = ({ database, tables }: Commit): string => `${database} ${tables[0]?.split('.').at(-2)}`;
+  const erased = new WrittenPlaces();
+  const left: Commit[] = [];
+  for (const commit of earlier.filter((one) => nameHome(one) === nameHome(next)).toReversed())
+    if (onlyErases(commit)) erased.add(commit);
+    else if (!erased.overlaps(commit)) left.push(commit);
+  return left;
 }
 
 function isMatch(pattern: string | null, commit: Commit): boolean {

@@ -60,9 +60,11 @@ export class RecoveryCheck {
       };
     }
     const failure = `two reruns on its data failed too, although a rerun after a clean run succeeds; the last ${describeEnd(rerun)}`;
-    const mayWait =
-      stopsAtLock(failed, last, control.run) ||
-      (!reachesMigration(last, control.run) && left.hasDeadline?.() === true);
+    const time = left.findTime?.() ?? null;
+    // A rerun that reaches its migration has waited for no lease, and the `started_at` of a migration never expires.
+    const mayExpire =
+      time !== null && !reachesMigration(time === 'deadline' ? last : this.#job.clean[0]!, control.run);
+    const mayWait = mayExpire || stopsAtLock(failed, last, control.run);
     if (isOnce && !mayWait) return { verdict: 'stuck', details: [failure], rerun };
     return {
       verdict: 'blocked',

@@ -82,6 +82,8 @@ export interface RunJudgement {
   readonly omitted?: number;
   /** Where the data differ, as names for `--ignore`. */
   readonly places?: readonly string[] | undefined;
+  /** Data beyond `places` may be wrong: the run stopped halfway, or evidence is gone. */
+  readonly hasUnseenPlaces?: boolean;
   /** The run of `--verify`. */
   readonly verify?: CapturedRun;
   /** The last run on the data that this one has left. */
@@ -161,7 +163,14 @@ export function isNewFinding(run: RunJudgement): boolean {
 export function pickGravest<T extends RunJudgement>(all: readonly T[]): T {
   const rank = (one: T): number => weights.indexOf(weighRun(one, false));
   const places = [...new Set(all.flatMap((one) => one.places ?? []))];
-  return { ...all.toSorted((a, b) => rank(a) - rank(b))[0]!, ...(places.length > 0 && { places }) };
+  const hasUnseenPlaces = all.some(
+    (one) => one.hasUnseenPlaces || one.halfway || (one.verdict === 'erased' && one.places === undefined),
+  );
+  return {
+    ...all.toSorted((a, b) => rank(a) - rank(b))[0]!,
+    hasUnseenPlaces,
+    ...(places.length > 0 && { places }),
+  };
 }
 
 /** The program or `--verify`, if it has failed without a trap. A program without a commit may say why, too. */

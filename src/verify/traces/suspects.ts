@@ -1,0 +1,68 @@
+/** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
+import { nameValues } from '../../model/commit-values.ts';
+import type { Commit } from '../../model/commit.ts';
+import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
+import {
+  haveSameItems,
+  listPositions,
+  nameCommitGroup,
+  onlyErases,
+  tallySurplus,
+  type RunPosition,
+  type TrapSite,
+} from './traced-run.ts';
+
+/** The other writes that have committed more or less often than in the clean runs. */
+export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly TrapSite[] {
+  return tallySurplus(site, nameCommitGroup)
+    .filter(
+      ({ commit, surplus }) =>
+        (surplus > 0 || hasSucceeded) &&
+        !onlyErases(commit) &&
+        nameCommitGroup(commit) !== nameCommitGroup(site.clean[0].commit),
+    )
+    .map(({ commit }) => moveSite(site, commit));
+}
+
+/** The statements on other places that the run has skipped, added, or sent with other values. Each appears once. */
+export function listDeviations(site: TrapSite): readonly TrapSite[] {
+  const [own, first, second] = [site.trapped, ...site.clean].map(({ run }) =>
+    Map.groupBy(listPositions(run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
+  );
+  const verbOf = (group: string): string => group.split(' ')[0]!;
+  // A statement with a random name is new in each run.
+  const unsteady = new Set([...first!.keys()].filter((group) => !second!.has(group)).map(verbOf));
+  const changed = [...own!].flatMap(([group, uses]): readonly TrapSite[] => {
+    const [one, other] = [first!.get(group), second!.get(group)];
+    if (one === undefined && other === undefined)
+      return unsteady.has(verbOf(group)) || uses[0]!.at < site.trapped.at
+        ? []
+        : [moveSite(site, uses[0]!.commit)];
+    if (one?.length !== uses.length || other?.length !== uses.length || onlyErases(uses[0]!.commit))
+      return [];
+    if (haveSameItems([uses, one], ({ commit }) => nameValues(commit))) return [];
+    const index = uses.findIndex(
+      ({ at, commit }, i) => at > site.trapped.at && nameValues(commit) !== nameValues(one[i]!.commit),
+    );
+    return index === -1 ? [] : [{ trapped: uses[index]!, clean: [one[index]!, other[index]!] }];
+  });
+  const skipped = tallySurplus(site, nameCommitGroup)
+    .filter(({ commit, surplus }) => surplus < 0 && onlyErases(commit))
+    .map(({ commit }) => moveSite(site, commit));
+  const compared = new WrittenPlaces([site.trapped.commit]);
+  return [...changed, ...skipped].filter(({ trapped }) =>
+    splitByPlace(trapped.commit).some((part) => !compared.overlaps(part)),
+  );
+}
+
+function moveSite({ trapped, clean }: TrapSite, like: Commit): TrapSite {
+  return { trapped: pickUse(trapped, like), clean: [pickUse(clean[0], like), pickUse(clean[1], like)] };
+}
+
+/** The keys of a statement differ from use to use, so this takes the last one before the trap, or else the next. */
+function pickUse({ run, at }: RunPosition, like: Commit): RunPosition {
+  const uses = listPositions(run, 'commit').filter(
+    ({ commit }) => nameCommitGroup(commit) === nameCommitGroup(like),
+  );
+  return { run, at, commit: (uses.findLast((one) => one.at <= at) ?? uses[0])?.commit ?? like };
+}
