@@ -64,6 +64,15 @@ export function byPreference(preferred: readonly NodeId[]): (a: NodeId, b: NodeI
   return (a, b) => Number(preferred.includes(b)) - Number(preferred.includes(a));
 }
 
+/**
+ * The nodes that answered the last probe, or else all that run. A probe waits less long than a client, and the nodes
+ * share a disk, so one slow sync can make them all miss it.
+ */
+export function nodesToAsk({ nodes }: Snapshot): readonly NodeView[] {
+  const answering = nodes.filter(({ role }) => role !== null);
+  return answering.length > 0 ? answering : nodes.filter(({ state }) => state === 'running');
+}
+
 export function isDown({ state }: Pick<NodeView, 'state'>): boolean {
   return state === 'killed' || state === 'stopped';
 }

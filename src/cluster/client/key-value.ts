@@ -7,7 +7,15 @@ import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { awaitLeader, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
+import {
+  byDistance,
+  isDown,
+  nodesToAsk,
+  placeIn,
+  targetIn,
+  byPreference,
+  type ClientTarget,
+} from './cluster-view.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import {
   isDone,
@@ -166,7 +174,12 @@ export class KeyValueClient {
   #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
     // The supervisor lists the best node first.
     const { writers } = snapshot.health.shards[0]!;
-    const targets = writers.flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
+    // Where every node takes writes, the client needs no probe to know the role of a silent one.
+    const allWrite = this.#rules.leader === null && this.#rules.regional === undefined;
+    const silent = allWrite ? nodesToAsk(snapshot).filter(({ role }) => role === null) : [];
+    const targets = [...writers, ...silent.map(({ id }) => id)].flatMap(
+      (id) => targetIn(snapshot, id, this.#place) ?? [],
+    );
     if (this.#rules.leader !== null) return targets;
     const nearer = byDistance(snapshot, this.#place);
     return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));

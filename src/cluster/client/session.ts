@@ -8,7 +8,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
+import { nodesToAsk, placeIn, shardFor, snapshotFor } from './cluster-view.ts';
 import { type Answered, KeyValueClient, type ReadOptions } from './key-value.ts';
 import type {
   Lost,
@@ -252,7 +252,7 @@ export class Session {
   }
 
   #order(policy: ReadPolicy, snapshot: Snapshot): ReadOrder {
-    if (this.#rules.leader === null && snapshot.nodes.every(({ role }) => role === null))
+    if (this.#rules.leader === null && nodesToAsk(snapshot).length === 0)
       throw new ReplabError('unavailable', { cluster: this.#cluster.name, detail: 'no node can be reached' });
     const { wroteAt, turn } = this.#state;
     const reader = {

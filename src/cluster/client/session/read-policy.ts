@@ -5,7 +5,7 @@ import type { ClientPlace } from '../../../model/place.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { byDistance, byPreference } from '../cluster-view.ts';
+import { byDistance, byPreference, nodesToAsk } from '../cluster-view.ts';
 import type { ClientRules } from '../client-rules.ts';
 import { observedRoles, selectNode } from '../selectors.ts';
 import type { ModeFace } from '../../../replication/mode.ts';
@@ -135,7 +135,7 @@ function order(nodes: ReadOrder['nodes']): ReadOrder {
 
 function sortNearest({ place, near = [], prefersWritable }: Reader, snapshot: Snapshot): readonly NodeId[] {
   const writers = prefersWritable ? snapshot.health.shards[0]!.writers : [];
-  return idsOf(answering(snapshot), snapshot)
+  return idsOf(nodesToAsk(snapshot), snapshot)
     .toSorted(byPreference(writers))
     .toSorted(byDistance(snapshot, place))
     .toSorted(byPreference(near));
@@ -144,14 +144,10 @@ function sortNearest({ place, near = [], prefersWritable }: Reader, snapshot: Sn
 /** A round robin over the nodes that answer, or over the followers among them. */
 function inTurn(kind: 'follower' | 'any', turn: number, snapshot: Snapshot): readonly NodeId[] {
   const nodes =
-    kind === 'any' ? answering(snapshot) : snapshot.nodes.filter(({ role }) => role === 'follower');
+    kind === 'any' ? nodesToAsk(snapshot) : snapshot.nodes.filter(({ role }) => role === 'follower');
   const ids = idsOf(nodes, snapshot, kind === 'any' ? 'any' : '@follower.0');
   const first = turn % ids.length;
   return [...ids.slice(first), ...ids.slice(0, first)];
-}
-
-function answering({ nodes }: Snapshot): readonly NodeView[] {
-  return nodes.filter(({ role }) => role !== null);
 }
 
 /** Avoids nodes that are joining, whose data may be very old. Throws `selector-empty` if there are no nodes. */
