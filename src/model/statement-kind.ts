@@ -60,7 +60,8 @@ export function usesOldValue({ pattern, keys }: TracedStatement): boolean {
     .replaceAll('"', '')
     .replaceAll(/\bexcluded\.\w+/g, '*');
   const [, rest] = /\bupdate\b.*?\bset\b(.*)/.exec(text) ?? [];
-  if (keys !== undefined || rest === undefined) return false;
+  // A worker of a queue has to claim its job again after a lost reply.
+  if (keys !== undefined || rest === undefined || text.includes('skip locked')) return false;
   const assignments = rest.replace(/\breturning\b.*/, '').replace(/(.*)\bwhere\b.*/, '$1');
   return /\blimit\b/.test(rest) || /(?:^|,) ?(\w+) ?=.*\b\1\b/.test(assignments);
 }

@@ -210,6 +210,7 @@ test.for([
   ['update a set m = *, "f" = not "f"', true],
   ['update a set j = jsonb_set(j, *, *)', true],
   ['update a set n = * where id = (select id from a where n is null limit *)', true],
+  ['update a set n = * where id = (select id from a limit * for update skip locked)', false],
   ['update a set n = * where n = * returning n', false],
   ['insert into a values (*) on conflict (id) do update set n = excluded.n', false],
 ] as const)('%s depends on the old data: %s', ([pattern, expected]) => {
