@@ -253,7 +253,10 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       await ask('tenant', replica, tenant);
       await ask('used', replica);
       await leader.query('create table invoices (n int); insert into invoices values (100)');
+      await ask('used', leader, replica);
+      await leader.query('begin; insert into invoices values (100)');
       await ask('used', leader);
+      await leader.query('commit');
       await replica.query(`${read('other')} /*a ${password}*/`, [1]);
       await replica.query(`-- b\n${read('other')}`, [2]);
       await leader.query(read('other'), [3]);
@@ -285,7 +288,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
           ...['twice', 'early', 'frozen', 'tenant'].map(stale),
           { callers },
           ...['written', 'undone'].map(stale),
-          { acceptAs: read('used'), result: 'not judged' },
+          { acceptAs: read('used'), result: 'not judged', times: 2 },
           { statement: 'table quiet', result: 'uncommitted', times: 1 },
         ],
         acceptedFile: { added: 9, gone: [{ statement: read('fixed') }] },
