@@ -9,3 +9,12 @@ export function dropTimes(text: string): string {
 export function nameValues({ statement, statements, parameters = [], valuesHash }: Commit): string {
   return dropTimes([statement, ...parameters].join()) + (valuesHash ?? dropTimes(statements.join()));
 }
+
+/** The values of the main statement that cannot be ids. A trap may use up an id, and then all later ones differ. */
+export function nameValuesButIds({ statement, parameters = [] }: Commit): string {
+  const text = dropTimes(
+    statement.replaceAll(/\$(\d+)/g, (_, at: string) => parameters[Number(at) - 1] ?? ''),
+  );
+  const [, assignments] = /^update .*?\bset\b(.*?)(?:\bwhere\b|$)/i.exec(text) ?? [];
+  return assignments?.replaceAll(/id"? ?[=:][^,]*/gi, '') ?? text.replaceAll(/\d\w*/g, '');
+}

@@ -27,6 +27,8 @@ export interface Commit {
   readonly parameters?: readonly string[];
   /** Only in a trace of PostgreSQL: a hash of the values in all its writes, apart from times. */
   readonly valuesHash?: number;
+  /** Only in a trace: it deletes after a listing of all rows or keys, as a fixture does. */
+  readonly followsListing?: true;
 }
 
 /** Traffic that passed unchanged because the proxy could not read it. It may have contained commits. */

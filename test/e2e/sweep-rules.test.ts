@@ -180,6 +180,10 @@ describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'],
       for (const text of written) expect(text).toContain('stopped halfway');
       expect(written.join()).not.toMatch(/Hunter2x|:\w+@127/);
       expect((await run('r incr b')).exit).toBe(0);
+      expect(await run('retry decr c; r incr b')).toMatchObject({
+        exit: 2,
+        stdout: expect.stringContaining('known results have new places: c'),
+      });
       expect(await run('r incr b || true')).toMatchObject({
         exit: 1,
         stdout: expect.stringContaining('no longer occurs: stopped halfway, lose-request: INCR b'),

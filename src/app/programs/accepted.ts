@@ -16,7 +16,7 @@ export interface AcceptOptions {
 
 export interface AcceptedResults {
   readonly path: string;
-  find(result: AcceptedResult): { readonly reason: string } | undefined;
+  find(result: AcceptedResult): Pick<AcceptedEntry, 'reason' | 'places'> | undefined;
   /** The entries that no longer occur. `isWhole`: replab has judged all that the command does. */
   listGone(
     present: readonly AcceptedResult[],

@@ -5,13 +5,14 @@
 import { nameValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { isNarrowEraser } from './erasures.ts';
 import {
   findExactRetry,
   findUseSurplus,
   haveSameItems,
+  isNarrowEraser,
   listPositions,
   nameCommitGroup,
+  onlyErases,
   tallySurplus,
   type RunPosition,
   type TrapSite,
@@ -45,8 +46,10 @@ export function hasSameWrites(site: TrapSite): boolean {
     return listPositions(run, 'commit').some(
       (one) => one.at >= at - 1 && nameValues(one.commit) === nameValues(commit),
     );
-  // Redis counts a repeated SADD as a commit. In SQL, a trigger could make any repeat act twice.
-  const isIdempotent = commit.writes?.every(({ kind, keys }) => kind === 'set' && keys !== undefined);
+  // Redis counts a repeated SADD as a commit. In SQL, a trigger could make a repeated UPDATE act twice.
+  const isIdempotent =
+    (onlyErases(commit) && !isNarrowEraser(commit)) ||
+    commit.writes?.every(({ kind, keys }) => kind === 'set' && keys !== undefined);
   return surplus === 1 && isIdempotent === true && findExactRetry(site) !== undefined;
 }
 
@@ -60,6 +63,7 @@ function isOvertakenWhileHeld(all: readonly RunPosition[], { pattern }: Commit):
   return all.some(
     ({ run, at, commit }, index) =>
       index > 0 &&
+      !onlyErases(all[index - 1]!.commit) &&
       commit.pattern === pattern &&
       !run.steps.slice(all[index - 1]!.at, at).some(({ type }) => type === 'sent'),
   );
@@ -69,9 +73,11 @@ function isOvertakenWhileHeld(all: readonly RunPosition[], { pattern }: Commit):
 function differInPhases(runs: readonly (readonly RunPosition[])[], eraser: Commit): boolean {
   const [first, second] = runs.map((all) => {
     let phase = 0;
-    const phased = all.map(({ commit }) => ({
+    // Deletes that overtake only each other stay in one phase.
+    const erases = (at: number): boolean => all[at]?.commit.pattern === eraser.pattern;
+    const phased = all.map(({ commit }, at) => ({
       commit,
-      phase: commit.pattern === eraser.pattern ? phase++ : phase,
+      phase: (phase += Number(erases(at) !== erases(at - 1))),
     }));
     return Map.groupBy(phased, ({ commit }) => commit.pattern);
   });

@@ -3,22 +3,19 @@
  * their next erasure, with those of the clean runs before the same erasure. It does so for the trapped statement, and for
  * each other that differs from the clean runs. Counts alone would accuse each repeated upsert.
  */
-import type { Commit, TrapEffect } from '../../model/commit.ts';
-import type { Dataset } from '../../model/dataset.ts';
+import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
-import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
+import { compareBefore, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent } from './concurrency.ts';
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
-import { completeLook, listErasures, type ErasureSite } from './erasures.ts';
+import { listErasures } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
-import { findOverwrite } from './overwrites.ts';
-import { listDeviations, listMiscounted } from './suspects.ts';
+import { findHidingCommit, findOverwrite } from './overwrites.ts';
+import { listDeviations, listMiscounted, type Deviation } from './suspects.ts';
 import {
   findUseSurplus,
   isCumulative,
-  listPositions,
   listSent,
   nameCommitGroup,
   onlyErases,
@@ -38,15 +35,6 @@ export interface ErasedWrite {
   readonly needsStrict?: boolean;
 }
 
-interface RunFacts {
-  readonly effect: TrapEffect;
-  readonly hasSucceeded: boolean;
-  readonly ignore: readonly string[];
-  /** Both are absent if replab reads no data. */
-  readonly start?: Dataset | undefined;
-  readonly end?: Dataset | undefined;
-}
-
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
   return [
@@ -63,29 +51,35 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
 }
 
 /** A correct program may take another way after an error, so this gives no finding. */
-function judgeDeviation(site: TrapSite, facts: RunFacts): ErasedWrite | null {
-  const usual = new Set(listSent(site.clean[0].run).map(({ pattern }) => pattern));
-  const erasure = listErasures(site.trapped).find(({ commit }) => usual.has(commit.pattern));
-  if (erasure === undefined) return null;
+function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
+  const { commit } = site.trapped;
   const surplus = findUseSurplus(site);
-  const pair = countAtErasure(site, facts, [])?.pair;
-  const compared =
-    pair && !isEraserConcurrent(site, erasure.commit) ? compareBefore(site, pair, facts) : null;
-  const isSeen = compared !== null && compared.verdict !== 'unknown';
-  // Other values alone mean nothing, because ids and random values differ in correct runs too.
-  if (isSeen ? compared.verdict === 'equal' : surplus === 0) return null;
-  const eraser = shortenStatement((pair?.trapped ?? erasure).commit.statement, 60);
-  return {
-    verdict: facts.hasSucceeded ? 'erased' : 'partial',
-    details: isSeen
-      ? [`replab compared the data just before: ${eraser}`, ...compared.differences]
-      : [
-          `replab could not compare the data before: ${eraser}`,
-          describeSurplus(site.trapped.commit, surplus > 0),
-        ],
-    places: compared?.places,
-    needsStrict: true,
-  };
+  const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
+  const erasure = findFixture(site, facts);
+  const pair = erasure && !isEraserConcurrent(site, erasure) ? countAtErasure(site, facts, [])?.pair : null;
+  const compared = pair ? compareBefore(site, pair, facts) : null;
+  if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
+    const heading = `replab compared the data just before: ${shortenStatement(pair!.trapped.commit.statement, 60)}`;
+    return { ...doubt, details: [heading, ...compared.differences], places: compared.places };
+  }
+  if (surplus === 0 && site.lacksValue !== true) return null;
+  const overwrite =
+    surplus === 0 || isCumulative(commit) ? findHidingCommit(site.trapped, commit, surplus) : undefined;
+  const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
+  if (later === undefined) return null;
+  const change =
+    surplus === 0
+      ? `this had other values than in the clean runs: ${shortenStatement(commit.pattern, 60)}`
+      : describeSurplus(commit, surplus > 0);
+  return { ...doubt, details: [describeHiding(later), change] };
+}
+
+/** The next erasure, apart from those with which a program cleans up after its error. */
+function findFixture({ trapped, clean: [clean] }: TrapSite, { hasSucceeded }: RunFacts): Commit | undefined {
+  const usual = new Set(listSent(clean.run).map(({ pattern }) => pattern));
+  const own = listErasures(trapped).find(({ commit }) => commit.followsListing ?? usual.has(commit.pattern));
+  // After an extra delete, the fixture finds nothing, and makes no commit.
+  return (own ?? (hasSucceeded && onlyErases(trapped.commit) ? listErasures(clean)[0] : undefined))?.commit;
 }
 
 export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readonly string[]): boolean {
@@ -111,10 +105,7 @@ function judgeOverwrite(site: TrapSite, { hasSucceeded, ignore }: RunFacts): Era
   const later =
     surplus > 0 || hasSucceeded ? findOverwrite(site, (part) => !isCommitIgnored(part, ignore)) : undefined;
   if (later === undefined) return null;
-  const details = [
-    describeSurplus(site.trapped.commit, surplus > 0),
-    `this later write may have hidden the effect: ${shortenStatement(later.statement, 60)}`,
-  ];
+  const details = [describeSurplus(site.trapped.commit, surplus > 0), describeHiding(later)];
   return { verdict: 'erased', details, needsStrict: true };
 }
 
@@ -168,51 +159,8 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
 }
 
-function compareBefore(
-  site: TrapSite,
-  pair: ErasureSite,
-  { start, ignore, effect }: RunFacts,
-): (Comparison & { readonly isBlind: boolean }) | null {
-  const erasures = [pair.trapped, ...pair.clean];
-  const [found, first, second] = erasures.map((one) => start && completeLook(one, start));
-  if (!start || !found || !first || !second) return null;
-  const places = new WrittenPlaces();
-  const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
-    const { at: end, uses } = erasures[index]!;
-    places.add(commit);
-    for (const one of listPositions(run, 'commit'))
-      if (one.at > at && one.at < end && nameCommitGroup(one.commit) === nameCommitGroup(commit))
-        places.add(one.commit);
-    // The comparison needs only the counts, and sees no other places than those of the statement.
-    return {
-      commits: Array.from({ length: uses }, () => ({
-        statement: '',
-        pattern: '',
-        statements: [],
-        tables: [],
-      })),
-      unlisted: 0,
-      unread: [],
-    };
-  });
-  // A commit may name only a partition, and then no look has read its rows.
-  if (
-    site.trapped.commit.tables.length > 0 &&
-    ![found, first].some(({ tables, unread }) =>
-      [...tables, ...unread].some(({ name }) => places.mayHave(name)),
-    )
-  )
-    return null;
-  const clean = new CleanRuns({
-    start,
-    ends: [first, second],
-    commits,
-    ignore,
-    only: (name) => places.mayHave(name),
-  });
-  if (clean.doubts.length > 0)
-    return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
-  return { ...clean.compare(found, effect, own), isBlind: clean.isBlind };
+function describeHiding({ statement }: Commit): string {
+  return `this later write may have hidden the effect: ${shortenStatement(statement, 60)}`;
 }
 
 export function describeSurplus({ pattern }: Commit, isMore: boolean): string {

@@ -2,7 +2,7 @@ import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TraceStep } from '../../model/trace.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { listPositions, nameCommitGroup, type RunPosition } from './traced-run.ts';
+import { nameCommitGroup, type RunPosition } from './traced-run.ts';
 
 /** A commit that may remove what a statement has written. */
 export interface Erasure extends RunPosition {
@@ -49,21 +49,6 @@ export function listErasures(
   return erasures;
 }
 
-/** A look reads only what its run has written, but another run may have written more. The rest is as at the start. */
-export function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
-  if (before === undefined) return undefined;
-  const written = new WrittenPlaces(
-    listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
-  );
-  const seen = new Set([...before.tables, ...before.keys].map(({ name }) => name));
-  const lacks = ({ name }: { readonly name: string }): boolean => !seen.has(name) && !written.mayHave(name);
-  return {
-    ...before,
-    tables: [...before.tables, ...start.tables.filter(lacks)],
-    keys: [...before.keys, ...start.keys.filter(lacks)],
-  };
-}
-
 /** A function, or a script without keys, counts too: a needless comparison does no harm. */
 export function erasesFrom(
   { type, commit }: Extract<TraceStep, { readonly commit: Commit }>,
@@ -75,9 +60,4 @@ export function erasesFrom(
       ? places.isDroppedBy(pattern)
       : type === 'commit' && places.overlaps(commit, keys);
   });
-}
-
-/** It chooses its rows or keys. */
-export function isNarrowEraser({ writes = [] }: Commit): boolean {
-  return writes.some(({ keys, pattern }) => keys !== undefined || /\bwhere\b/i.test(pattern));
 }

@@ -25,9 +25,10 @@ export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolea
     .find((later) => later !== undefined);
 }
 
-function findHidingCommit(clean: RunPosition, commit: Commit, surplus: number): Commit | undefined {
-  const { run, at } = clean;
-  const until = listErasures(clean)[0]?.at ?? Infinity;
+/** `commit` is that of the position, or a part of it. */
+export function findHidingCommit(position: RunPosition, commit: Commit, surplus: number): Commit | undefined {
+  const { run, at } = position;
+  const until = listErasures(position)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
   const places = new WrittenPlaces([commit]);
   return listPositions(run, 'commit')

@@ -4,10 +4,11 @@
  */
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { isNarrowEraser, listErasures, type Erasure, type ErasureSite } from './erasures.ts';
+import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,
   isCumulative,
+  isNarrowEraser,
   listPositions,
   listSent,
   onlyErases,

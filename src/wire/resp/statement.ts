@@ -27,9 +27,13 @@ export function describeWrite({ name, args, argCount }: WriteCommand, scripts: S
   const shown = name === 'MIGRATE' ? args.slice(0, 5) : args;
   const start = describeStart(name, shown, scripts);
   const rest = [...shown.slice(start.args).map(showArg), ...(argCount > shown.length ? ['…'] : [])];
+  // A fixture deletes its keys in the order of a SCAN, which differs from run to run.
+  const mixesKeys =
+    /^(?:DEL|UNLINK)$/.test(name) && args.some((key) => describeKey(name, key).pattern !== start.pattern);
+  const pattern = mixesKeys ? name : start.pattern;
   return {
     statement: cutText([start.statement, ...rest].join(' '), statementChars),
-    pattern: rest.length === 0 || start.pattern.endsWith('*') ? start.pattern : `${start.pattern} *`,
+    pattern: rest.length === 0 || pattern.endsWith('*') ? pattern : `${pattern} *`,
   };
 }
 

@@ -1,9 +1,8 @@
-import type { Commit } from '../../../src/model/commit.ts';
 import type { Dataset } from '../../../src/model/dataset.ts';
 import { traceSql } from '../../../src/model/statement-kind.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { LookPlan } from '../../../src/verify/traces/look-plan.ts';
-import { locateTrap } from '../../../src/verify/traces/traced-run.ts';
+import { locateTrap, markListedDeletes } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */
 const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {
@@ -20,7 +19,8 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   once: ['insert into T values (*) on conflict do nothing', (rows, value) => [...new Set([...rows, value])]],
   drop: ['delete from T where v = *', (rows, value) => rows.filter((one) => one !== value)],
   call: ['select clean_up()', () => []],
-  get: ['select v from T', (rows) => rows],
+  list: ['select v from T', (rows) => rows],
+  get: ['select v from T where id = *', (rows) => rows],
 };
 
 export const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => ({
@@ -42,7 +42,7 @@ const emptyData = toData(new Map());
 function play(script: string) {
   const tables = new Map<string, string[]>();
   const plan = new LookPlan(emptyData, /[!?]/.test(script));
-  const [steps, commits]: [TraceStep[], Commit[]] = [[], []];
+  const steps: TraceStep[] = [];
   const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(toData(tables));
   for (const line of script.split(', ')) {
     const [verb = '', table = '', value = ''] = line.split(/[ !?]/);
@@ -58,15 +58,14 @@ function play(script: string) {
     };
     const rows = tables.get(table) ?? [];
     note({ type: 'sent', statement: sent });
-    const isIdle = /get|del|drop|once/.test(verb) && apply(rows, value).length === rows.length;
+    const isIdle = /get|list|del|drop|once/.test(verb) && apply(rows, value).length === rows.length;
     if (!isIdle && !line.endsWith('?')) {
       tables.set(table, apply(rows, value));
-      commits.push(commit);
       note({ type: 'commit', commit });
     }
     if (/[!?]$/.test(line)) note({ type: 'trap', commit });
   }
-  return { steps, commits, looks: plan.looks, unlisted: 0, unread: [], end: toData(tables) };
+  return { ...markListedDeletes(steps), looks: plan.looks, unlisted: 0, unread: [], end: toData(tables) };
 }
 
 export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nameValuesButIds } from '../../../src/model/commit-values.ts';
 import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
 import { splitByPlace } from '../../../src/model/written-places.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
@@ -125,6 +126,42 @@ test.for([
     'erased',
   ],
   ['a cache in a table', 'put t a, put u a, drop t a', 'put t a?, put u a, drop t a', 'doubt'],
+  [
+    'a retry that leads to an extra delete',
+    'add u a, once t a, wipe u, add u b, drop u b',
+    'add u a, once t a!, drop u a, wipe u, add u b, drop u b',
+    'doubt',
+  ],
+  [
+    'an extra delete that leaves the fixture no row',
+    'add u a, once t a, del u',
+    'add u a, once t a!, drop u a, del u',
+    'doubt',
+  ],
+  [
+    'a skipped delete that the fixture makes up for',
+    'add u a, once t a, drop u a, list u',
+    'add u a, once t a!, list u, drop u a',
+    'doubt',
+  ],
+  [
+    'another value that the fixture sets back',
+    'once t a, set u 9, set u 0',
+    'once t a!, set u 8, set u 0',
+    'doubt',
+  ],
+  [
+    'a fixture whose deletes overtake each other',
+    'put t a, put t b, drop t a, drop t b',
+    'put t a!, put t a, put t b, drop t b, drop t a',
+    '',
+  ],
+  [
+    'a retry of the fixture before concurrent requests',
+    'wipe t, add t a, drop t a, add t b, drop t b',
+    'wipe t!, wipe t, add t a, add t b, drop t a, drop t b',
+    '',
+  ],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -234,6 +271,15 @@ test.for([
     expect(findLeftTime(having(), having(clean), having(failed))).toBe(left);
   },
 );
+
+test.for([
+  ['update a set n = $1 where id = 1', false],
+  ['update a set n = 1, "userId" = $1 where id = $1', true],
+  ['insert into a values ($1)', true],
+] as const)('in %s, another number may be a new id: %s', ([statement, expected]) => {
+  const name = (value: string) => nameValuesButIds({ statement, parameters: [value] } as never);
+  expect(name('7') === name('8')).toBe(expected);
+});
 
 /** Each order in which the steps of the workers can come. */
 function interleave(workers: readonly (readonly string[])[]): string[] {

@@ -25,6 +25,7 @@ test.for([
     String.raw`SET shop:user:17:name "Jü \xff\u001b"`,
     'SET shop:user:*',
   ],
+  [['DEL', 'user:1', 'cart:1'], 'DEL user:1 cart:1', 'DEL *'],
   [['XGROUP', 'CREATE', 'jobs', 'g', '$'], 'XGROUP CREATE jobs g $', 'XGROUP CREATE jobs *'],
   [
     ['RL.SQL', "insert into t1\n values (-7, 'it''s')"],

@@ -16,6 +16,8 @@ export interface Acceptance {
   /** `--accept` has updated the file. */
   readonly isSaved: boolean;
   readonly added: readonly AcceptedResult[];
+  /** The places that keep an entry from accepting its result. */
+  readonly newPlaces: readonly string[];
   /** The entries that no longer occur. */
   readonly gone: readonly AcceptedResult[];
 }
@@ -49,7 +51,13 @@ export class SweepAcceptor {
       only.every(({ commit }) => commit === null) &&
       present.some((one) => one.statement === statement && one.trap === trap);
     const gone = this.#file.listGone(present, wasTried, isComplete && only.length === 0 && match === null);
-    return { file: this.#file.path, isSaved: false, added: [], gone };
+    const newPlaces = present
+      .filter((one) => this.#file.find(one) === undefined)
+      .flatMap(({ places = [], ...rest }) => {
+        const entry = this.#file.find(rest);
+        return entry === undefined ? [] : places.filter((place) => !entry.places?.includes(place));
+      });
+    return { file: this.#file.path, isSaved: false, added: [], newPlaces: [...new Set(newPlaces)], gone };
   }
 
   save(result: SweepResult, review: Acceptance): Acceptance {
@@ -62,7 +70,7 @@ export class SweepAcceptor {
   #toEntry(run: TrappedRun): AcceptedResult {
     // Commits on other tables or keys may have the same pattern.
     const { target, places = target.places } = run;
-    const unseen = run.hasUnseenPlaces === true ? [...target.places, ...target.earlierPlaces] : [];
+    const unseen = run.hasUnseenPlaces === true ? [...target.places, ...target.testPlaces] : [];
     return {
       statement: this.#hide(target.name),
       trap: target.trap.effect,

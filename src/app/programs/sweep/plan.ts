@@ -2,8 +2,7 @@
 import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { Commit } from '../../../model/commit.ts';
 import { matchCommit } from '../../../model/statement-pattern.ts';
-import { WrittenPlaces } from '../../../model/written-places.ts';
-import { onlyErases } from '../../../verify/traces/traced-run.ts';
+import { isNarrowEraser, onlyErases } from '../../../verify/traces/traced-run.ts';
 
 export const sweptEffects = ['lose-reply', 'lose-request'] as const;
 type SweptEffect = (typeof sweptEffects)[number];
@@ -25,8 +24,8 @@ export interface Target {
   readonly name: string;
   /** Its tables or keys, without the parts that may differ between sweeps: schemas, numbers and random names. */
   readonly places: readonly string[];
-  /** The same for the earlier commits whose data are still there. A run that stops here leaves those. */
-  readonly earlierPlaces: readonly string[];
+  /** The same for all commits of its test. A run that stops here leaves some of these, and lacks the others. */
+  readonly testPlaces: readonly string[];
   /** Equal for the commits of one statement. */
   readonly group: string;
   readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
@@ -89,7 +88,7 @@ export function planSweep(
         number,
         index: at,
         places: generalize(listNames(commit)),
-        earlierPlaces: generalize(listUnerased(second.slice(0, at), commit).flatMap(listNames)),
+        testPlaces: generalize(listTestCommits(second, commit).flatMap(listNames)),
         name: known.has(commit.pattern)
           ? commit.pattern
           : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),
@@ -115,15 +114,19 @@ function listNames({ tables, writes = [] }: Commit): readonly string[] {
   return [...tables.map((name) => name.split('.').at(-1)!), ...keys];
 }
 
-/** It leaves out other schemas and databases, in which another worker may be at any point. */
-function listUnerased(earlier: readonly Commit[], next: Commit): readonly Commit[] {
+/**
+ * The commits between two fixtures that empty whole tables. Unlike the earlier commits alone, they do not depend on the order
+ * of concurrent requests. Other schemas and databases belong to other workers.
+ */
+function listTestCommits(all: readonly Commit[], own: Commit): readonly Commit[] {
   const nameHome = ({ database, tables }: Commit): string => `${database} ${tables[0]?.split('.').at(-2)}`;
-  const erased = new WrittenPlaces();
-  const left: Commit[] = [];
-  for (const commit of earlier.filter((one) => nameHome(one) === nameHome(next)).toReversed())
-    if (onlyErases(commit)) erased.add(commit);
-    else if (!erased.overlaps(commit)) left.push(commit);
-  return left;
+  const near = all.filter((one) => nameHome(one) === nameHome(own));
+  const at = near.indexOf(own);
+  const fixtures = [...near.keys()].filter((i) => onlyErases(near[i]!) && !isNarrowEraser(near[i]!));
+  return near.slice(
+    (fixtures.findLast((i) => i < at) ?? -1) + 1,
+    fixtures.find((i) => i >= at),
+  );
 }
 
 function isMatch(pattern: string | null, commit: Commit): boolean {

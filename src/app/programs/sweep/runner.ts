@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { TraceStep } from '../../../model/trace.ts';
 import type { LookPlan } from '../../../verify/traces/look-plan.ts';
-import type { TracedRun } from '../../../verify/traces/traced-run.ts';
+import { markListedDeletes, type TracedRun } from '../../../verify/traces/traced-run.ts';
 import { runCaptured, type CapturedRun, type ProgramSetting } from './captured-run.ts';
 
 const lookMs = 10_000;
@@ -50,11 +50,7 @@ async function followTrace(
     const { steps, end } = await cluster.request('trace-next', {});
     pages.push(steps);
     if (steps.some(({ type }) => type === 'trap')) onTrap();
-    if (end !== undefined) {
-      const all = pages.flat();
-      const commits = all.flatMap((step) => (step.type === 'commit' ? [step.commit] : []));
-      return { steps: all, commits, looks: plan?.looks ?? [], ...end };
-    }
+    if (end !== undefined) return { ...markListedDeletes(pages.flat()), looks: plan?.looks ?? [], ...end };
     const only = plan?.follow(steps);
     // Another worker may drop its database during the look. The rules then treat the data as unseen.
     const data = only && (await readDataset(cluster, { withinMs: lookMs, signal }, only).catch(() => null));

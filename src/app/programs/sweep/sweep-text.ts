@@ -114,7 +114,7 @@ export function describeUntried({ schemaChanges, rolledBack }: SweepResult): rea
 }
 
 function describeAcceptance(report: SweepReport): readonly string[] {
-  const { file, isSaved, added, gone } = report.acceptance;
+  const { file, isSaved, added, newPlaces, gone } = report.acceptance;
   const { accepted } = countResults(report);
   return [
     ...(accepted === 0
@@ -123,6 +123,7 @@ function describeAcceptance(report: SweepReport): readonly string[] {
     ...new Set(
       added.map(({ result, trap, statement }) => `new: ${result}, ${trap}: ${shortenStatement(statement)}`),
     ),
+    ...(newPlaces.length === 0 ? [] : [`known results have new places: ${newPlaces.join(', ')}`]),
     ...gone.map(
       ({ result, trap, statement }) => `no longer occurs: ${result}, ${trap}: ${shortenStatement(statement)}`,
     ),

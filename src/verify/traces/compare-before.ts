@@ -1,0 +1,78 @@
+import type { TrapEffect } from '../../model/commit.ts';
+import type { Dataset } from '../../model/dataset.ts';
+import { WrittenPlaces } from '../../model/written-places.ts';
+import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
+import type { Erasure, ErasureSite } from './erasures.ts';
+import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
+
+export interface RunFacts {
+  readonly effect: TrapEffect;
+  readonly hasSucceeded: boolean;
+  readonly ignore: readonly string[];
+  /** Both are absent if replab reads no data. */
+  readonly start?: Dataset | undefined;
+  readonly end?: Dataset | undefined;
+}
+
+/** Compares the places of a statement just before an erasure. Null if a run has no look at them. */
+export function compareBefore(
+  site: TrapSite,
+  pair: ErasureSite,
+  { start, ignore, effect }: RunFacts,
+): (Comparison & { readonly isBlind: boolean }) | null {
+  const erasures = [pair.trapped, ...pair.clean];
+  const [found, first, second] = erasures.map((one) => start && completeLook(one, start));
+  if (!start || !found || !first || !second) return null;
+  const places = new WrittenPlaces();
+  const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
+    const { at: end, uses } = erasures[index]!;
+    places.add(commit);
+    for (const one of listPositions(run, 'commit'))
+      if (one.at > at && one.at < end && nameCommitGroup(one.commit) === nameCommitGroup(commit))
+        places.add(one.commit);
+    // The comparison needs only the counts, and sees no other places than those of the statement.
+    return {
+      commits: Array.from({ length: uses }, () => ({
+        statement: '',
+        pattern: '',
+        statements: [],
+        tables: [],
+      })),
+      unlisted: 0,
+      unread: [],
+    };
+  });
+  // A commit may name only a partition, and then no look has read its rows.
+  if (
+    site.trapped.commit.tables.length > 0 &&
+    ![found, first].some(({ tables, unread }) =>
+      [...tables, ...unread].some(({ name }) => places.mayHave(name)),
+    )
+  )
+    return null;
+  const clean = new CleanRuns({
+    start,
+    ends: [first, second],
+    commits,
+    ignore,
+    only: (name) => places.mayHave(name),
+  });
+  if (clean.doubts.length > 0)
+    return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
+  return { ...clean.compare(found, effect, own), isBlind: clean.isBlind };
+}
+
+/** A look reads only what its run has written, but another run may have written more. The rest is as at the start. */
+function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
+  if (before === undefined) return undefined;
+  const written = new WrittenPlaces(
+    listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
+  );
+  const seen = new Set([...before.tables, ...before.keys].map(({ name }) => name));
+  const lacks = ({ name }: { readonly name: string }): boolean => !seen.has(name) && !written.mayHave(name);
+  return {
+    ...before,
+    tables: [...before.tables, ...start.tables.filter(lacks)],
+    keys: [...before.keys, ...start.keys.filter(lacks)],
+  };
+}
