@@ -6,7 +6,7 @@ export function dropTimes(text: string): string {
 }
 
 /** Equal for the commits of a trace that write the same values, apart from times. */
-export function nameValues({ statement, statements, parameters = [], valuesHash }: Commit): string {
+export function nameCommitValues({ statement, statements, parameters = [], valuesHash }: Commit): string {
   return dropTimes([statement, ...parameters].join()) + (valuesHash ?? dropTimes(statements.join()));
 }
 

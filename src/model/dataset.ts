@@ -7,6 +7,9 @@ export interface Dataset extends StoredData {
   readonly readAtMs: number;
 }
 
+/** The name in `unread` if replab could read nothing at all. */
+export const allDataName = 'the data';
+
 export interface StoredData {
   readonly tables: readonly DataTable[];
   readonly keys: readonly DataKey[];

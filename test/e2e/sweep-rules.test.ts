@@ -73,6 +73,15 @@ describe.skipIf(
     expect(results).toEqual(['1:lose-reply erased', '2:lose-reply erased']);
   });
 
+  test('the order of the tables in a TRUNCATE does not count', async () => {
+    const { results } = await sweepSql(
+      'if q "insert into a values (1)"; then q "truncate a, b"; else q "truncate b, a"; fi; q "drop table a"',
+      '--only',
+      '1:lose-reply',
+    );
+    expect(results).toEqual(['1:lose-reply passed']);
+  });
+
   test('a migration that cannot go on is a finding', async () => {
     const { exit, results, stdout } = await sweepSql(
       '[ -n "$(q "table a")" ] || { q "create table t ()"; q "insert into a values (1)"; }',

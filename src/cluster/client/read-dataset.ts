@@ -1,4 +1,4 @@
-import type { DataChoice, Dataset, StoredData } from '../../model/dataset.ts';
+import { allDataName, type DataChoice, type Dataset, type StoredData } from '../../model/dataset.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -31,7 +31,7 @@ export async function readDataset(
   const data = missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience, only)));
   const readAtMs = Date.now();
   return typeof data === 'string'
-    ? { tables: [], keys: [], unread: [{ name: 'the data', reason: data }], readAtMs }
+    ? { tables: [], keys: [], unread: [{ name: allDataName, reason: data }], readAtMs }
     : { ...data, readAtMs };
 }
 

@@ -1,5 +1,5 @@
 import type { TrapEffect } from '../../model/commit.ts';
-import type { Dataset } from '../../model/dataset.ts';
+import { allDataName, type Dataset } from '../../model/dataset.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import type { Erasure, ErasureSite } from './erasures.ts';
@@ -64,7 +64,7 @@ export function compareBefore(
 
 /** A look reads only what its run has written, but another run may have written more. The rest is as at the start. */
 function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
-  if (before === undefined) return undefined;
+  if (before === undefined || before.unread.some(({ name }) => name === allDataName)) return undefined;
   const written = new WrittenPlaces(
     listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
   );

@@ -2,7 +2,7 @@
  * Concurrent requests that delete their own rows are at another point in each run. The data before such a delete then differ
  * without a bug, and may be equal in spite of one. Only the commits themselves can speak for such a run.
  */
-import { nameValues } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import {
@@ -44,7 +44,7 @@ export function hasSameWrites(site: TrapSite): boolean {
   const surplus = findUseSurplus(site);
   if (surplus === 0)
     return listPositions(run, 'commit').some(
-      (one) => one.at >= at - 1 && nameValues(one.commit) === nameValues(commit),
+      (one) => one.at >= at - 1 && nameCommitValues(one.commit) === nameCommitValues(commit),
     );
   // Redis counts a repeated SADD as a commit. In SQL, a trigger could make a repeated UPDATE act twice.
   const isIdempotent =
@@ -88,7 +88,9 @@ function differInPhases(runs: readonly (readonly RunPosition[])[], eraser: Commi
     pairs.every((pair) => haveSameItems(pair, () => '')) &&
     pairs.some((pair) => {
       // New ids and random values cannot tell which commit is which.
-      const name = haveSameItems(pair, ({ commit }) => nameValues(commit)) ? nameValues : () => '';
+      const name = haveSameItems(pair, ({ commit }) => nameCommitValues(commit))
+        ? nameCommitValues
+        : () => '';
       return !haveSameItems(pair, ({ commit, phase }) => `${phase} ${name(commit)}`);
     })
   );

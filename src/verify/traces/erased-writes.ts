@@ -14,9 +14,9 @@ import { findUsualNext, hasRetried } from './failure-signs.ts';
 import { findHidingCommit, findOverwrite } from './overwrites.ts';
 import { listDeviations, listMiscounted, type Deviation } from './suspects.ts';
 import {
+  collectPatterns,
   findUseSurplus,
   isCumulative,
-  listSent,
   nameCommitGroup,
   onlyErases,
   tallySurplus,
@@ -76,7 +76,7 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
 
 /** The next erasure, apart from those with which a program cleans up after its error. */
 function findFixture({ trapped, clean: [clean] }: TrapSite, { hasSucceeded }: RunFacts): Commit | undefined {
-  const usual = new Set(listSent(clean.run).map(({ pattern }) => pattern));
+  const usual = collectPatterns(clean.run);
   const own = listErasures(trapped).find(({ commit }) => commit.followsListing ?? usual.has(commit.pattern));
   // After an extra delete, the fixture finds nothing, and makes no commit.
   return (own ?? (hasSucceeded && onlyErases(trapped.commit) ? listErasures(clean)[0] : undefined))?.commit;

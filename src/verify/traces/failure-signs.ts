@@ -7,6 +7,7 @@ import { cancelEqual, listDataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';
 import {
+  collectPatterns,
   findSurplus,
   isCumulative,
   listPositions,
@@ -30,7 +31,7 @@ export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
 
 /** It has sent the statement once more, and not because a read has found the rows, as a fixture would. */
 export function hasRetried({ trapped, clean }: TrapSite): boolean {
-  const isSame = ({ pattern }: TracedStatement): boolean => pattern === trapped.commit.pattern;
+  const isSame = ({ pattern }: TracedStatement): boolean => trapped.commit.writes?.[0]?.pattern === pattern;
   const count = ({ run }: RunPosition): number => listSent(run).filter(isSame).length;
   const next = listRelated(trapped).find((sent) => sent.kind === 'read' || isSame(sent));
   return next?.kind !== 'read' && findSurplus(count(trapped), clean.map(count)) > 0;
@@ -89,7 +90,7 @@ export function measureExtent(site: TrapSite): RunExtent {
   const { run, at } = site.trapped;
   const countAll = (one: TracedRun): number => one.commits.length + listPositions(one, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
-  const usual = new Set(listSent(site.clean[0].run).map(({ pattern }) => pattern));
+  const usual = collectPatterns(site.clean[0].run);
   const last = listPositions(run, 'commit').findLast((one) => one.at < at && !onlyErases(one.commit));
   return {
     hasWritten: countAll(run) > 0,
@@ -112,7 +113,7 @@ export function measureExtent(site: TrapSite): RunExtent {
 /** The failed run has taken a lock that each run takes, and the next run has not got past it. */
 export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: TracedRun): boolean {
   const taken = new Set(control.commits.map(({ pattern }) => pattern));
-  const usual = new Set(listSent(control).map(({ pattern }) => pattern));
+  const usual = collectPatterns(control);
   return (
     failed.commits.some(({ pattern }) => taken.has(pattern)) &&
     listSent(rerun).every((sent) => !mayChangeData(sent) || usual.has(sent.pattern))
@@ -121,7 +122,7 @@ export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: Traced
 
 /** The run has reached a change of the schema that a finished program skips. */
 export function reachesMigration(run: TracedRun, control: TracedRun): boolean {
-  const usual = new Set(listSent(control).map(({ pattern }) => pattern));
+  const usual = collectPatterns(control);
   return listSent(run).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));
 }
 

@@ -1,5 +1,5 @@
 /** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
-import { nameValues, nameValuesButIds } from '../../model/commit-values.ts';
+import { nameCommitValues, nameValuesButIds } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
 import { cancelEqual } from '../datasets/items.ts';
@@ -44,7 +44,7 @@ export function listDeviations(site: TrapSite): readonly Deviation[] {
 function listChangedWrites(site: TrapSite): readonly Deviation[] {
   const { commit: hit } = site.trapped;
   const name =
-    hit.tables.length > 0 || hit.isOpaque === true || isCumulative(hit) ? nameValuesButIds : nameValues;
+    hit.tables.length > 0 || hit.isOpaque === true || isCumulative(hit) ? nameValuesButIds : nameCommitValues;
   const lacking = new Set(
     tallySurplus(site, (one) => nameCommitGroup(one) + name(one)).flatMap(({ commit, surplus }) =>
       surplus < 0 ? nameCommitGroup(commit) : [],
@@ -65,9 +65,10 @@ function listChangedWrites(site: TrapSite): readonly Deviation[] {
         : [moveSite(site, uses[0]!.commit)];
     if (one?.length !== uses.length || other?.length !== uses.length || onlyErases(uses[0]!.commit))
       return [];
-    if (haveSameItems([uses, one], ({ commit }) => nameValues(commit))) return [];
+    if (haveSameItems([uses, one], ({ commit }) => nameCommitValues(commit))) return [];
     const index = uses.findIndex(
-      ({ at, commit }, i) => at > site.trapped.at && nameValues(commit) !== nameValues(one[i]!.commit),
+      ({ at, commit }, i) =>
+        at > site.trapped.at && nameCommitValues(commit) !== nameCommitValues(one[i]!.commit),
     );
     return index === -1
       ? []
@@ -84,7 +85,10 @@ function listChangedDeletes(site: TrapSite): readonly Deviation[] {
     .map(({ commit: like, surplus }) => {
       const listUses = ({ run }: RunPosition): readonly Commit[] =>
         run.commits.filter((one) => nameCommitGroup(one) === nameCommitGroup(like));
-      const [extra, skipped] = cancelEqual([listUses(site.trapped), listUses(site.clean[0])], nameValues);
+      const [extra, skipped] = cancelEqual(
+        [listUses(site.trapped), listUses(site.clean[0])],
+        nameCommitValues,
+      );
       const commit = (surplus > 0 ? extra : skipped)[0]!;
       return {
         trapped: { ...site.trapped, commit },

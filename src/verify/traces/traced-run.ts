@@ -1,4 +1,4 @@
-import { nameValues } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit, CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TracedStatement } from '../../model/statement-kind.ts';
@@ -64,6 +64,11 @@ export function listSent({ steps }: TracedRun, from = 0, to = steps.length): rea
   return steps.slice(from, to).flatMap((step) => (step.type === 'sent' ? [step.statement] : []));
 }
 
+/** Also those of statements that have found nothing to change. */
+export function collectPatterns(run: TracedRun): ReadonlySet<string> {
+  return new Set([...listSent(run), ...run.commits].map(({ pattern }) => pattern));
+}
+
 /** How often the run has committed the statement of this position. */
 export function countUses({ run, commit }: RunPosition): number {
   const group = nameCommitGroup(commit);
@@ -121,8 +126,9 @@ export function tallySurplus(
 /** The commit that repeats the values of the trapped one. */
 export function findExactRetry(site: TrapSite): RunPosition | undefined {
   const { run, at, commit } = site.trapped;
-  const values = nameValues(commit);
-  const isSame = (other: Commit): boolean => other.pattern === commit.pattern && nameValues(other) === values;
+  const values = nameCommitValues(commit);
+  const isSame = (other: Commit): boolean =>
+    other.pattern === commit.pattern && nameCommitValues(other) === values;
   const later = listPositions(run, 'commit').filter(
     (one) => one.at > at && one.commit.pattern === commit.pattern,
   );
@@ -132,7 +138,7 @@ export function findExactRetry(site: TrapSite): RunPosition | undefined {
   const isExtra = site.clean.every(
     (one) => one.run.commits.filter(isSame).length < run.commits.filter(isSame).length,
   );
-  const replacesOther = tallySurplus(site, nameValues).some(
+  const replacesOther = tallySurplus(site, nameCommitValues).some(
     (one) => one.surplus < 0 && one.commit.pattern === commit.pattern,
   );
   return isExtra && !replacesOther ? retry : undefined;

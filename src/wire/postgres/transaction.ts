@@ -106,7 +106,9 @@ export class PgTransaction {
       return weight >= evidence.text && names.some((name) => words.has(name)) ? evidence.tag + 1 : weight;
     });
     const main = this.#entries[scores.indexOf(Math.max(...scores))];
-    const { text, pattern } = main?.wording ?? unknown;
+    const { text, pattern: whole } = main?.wording ?? unknown;
+    // Django names the tables of its TRUNCATE in another order in each run.
+    const pattern = whole.replace(/^(truncate) .*,.*/i, '$1 *');
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
     if (this.#traceEncoding === null) return texts;
     const patterns = new Set(this.#entries.map(({ wording }) => wording.pattern));

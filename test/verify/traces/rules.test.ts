@@ -281,6 +281,15 @@ test.for([
   expect(name('7') === name('8')).toBe(expected);
 });
 
+test('a look that has failed does not count as empty data', () => {
+  const { site, facts } = playTrap('add t a, wipe t', 'add t a?, add t a, wipe t');
+  Object.assign(site.trapped.run.looks[0]!.data, {
+    tables: [],
+    unread: [{ name: 'the data', reason: 'no leader' }],
+  });
+  expect(judgeErasedWrites(site, facts)).toEqual([]);
+});
+
 /** Each order in which the steps of the workers can come. */
 function interleave(workers: readonly (readonly string[])[]): string[] {
   const busy = workers.filter(({ length }) => length > 0);
