@@ -3,7 +3,6 @@ import type { Commit, CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TracedStatement } from '../../model/statement-kind.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
 
 /** The written tables or keys of a program that still runs. */
 export interface DataLook {
@@ -28,24 +27,6 @@ export interface RunPosition {
 export interface TrapSite {
   readonly trapped: RunPosition;
   readonly clean: readonly [RunPosition, RunPosition];
-}
-
-const listsAll = /^(?:KEYS|SCAN)$|^select (?!.*\b(?:where|limit|count)\b).* from /i;
-
-/** Sets `followsListing`. A fixture may use the same DELETE as the program, and would make up for one that lacks. */
-export function markListedDeletes(raw: readonly TraceStep[]): Pick<TracedRun, 'steps' | 'commits'> {
-  let listings: TracedStatement[] = [];
-  const steps = raw.map((step): TraceStep => {
-    if (step.type === 'sent' && listsAll.test(step.statement.pattern)) listings.push(step.statement);
-    if (step.type !== 'commit' && step.type !== 'trap') return step;
-    const { commit } = step;
-    if (!onlyErases(commit)) listings = [];
-    const follows =
-      isNarrowEraser(commit) &&
-      listings.some((one) => commit.tables.length === 0 || new WrittenPlaces([commit]).isNamedIn(one));
-    return follows ? { ...step, commit: { ...commit, followsListing: true } } : step;
-  });
-  return { steps, commits: steps.flatMap((step) => (step.type === 'commit' ? [step.commit] : [])) };
 }
 
 /** Equal for the commits of one statement on the same tables. */

@@ -1,8 +1,9 @@
 import type { Dataset } from '../../../src/model/dataset.ts';
 import { traceSql } from '../../../src/model/statement-kind.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
+import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
 import { LookPlan } from '../../../src/verify/traces/look-plan.ts';
-import { locateTrap, markListedDeletes } from '../../../src/verify/traces/traced-run.ts';
+import { locateTrap } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */
 const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {

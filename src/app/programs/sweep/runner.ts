@@ -1,8 +1,9 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { TraceStep } from '../../../model/trace.ts';
+import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
 import type { LookPlan } from '../../../verify/traces/look-plan.ts';
-import { markListedDeletes, type TracedRun } from '../../../verify/traces/traced-run.ts';
+import type { TracedRun } from '../../../verify/traces/traced-run.ts';
 import { runCaptured, type CapturedRun, type ProgramSetting } from './captured-run.ts';
 
 const lookMs = 10_000;
