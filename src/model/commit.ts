@@ -10,6 +10,8 @@ export interface Commit {
    * that `statement` matches.
    */
   readonly pattern: string;
+  /** Present if `pattern` leaves out a list of tables or keys, whose order may vary: the pattern with their names. */
+  readonly fullPattern?: string;
   /** Its different statements in their order, without those that begin or end a transaction. */
   readonly statements: readonly string[];
   /** The tables that it has written, if the server names them. Only those outside `public` have their schema. */

@@ -97,7 +97,10 @@ export class PgTransaction {
 
   describe(
     tables: readonly string[],
-  ): Pick<Commit, 'statement' | 'pattern' | 'statements' | 'writes' | 'parameters' | 'valuesHash'> {
+  ): Pick<
+    Commit,
+    'statement' | 'pattern' | 'fullPattern' | 'statements' | 'writes' | 'parameters' | 'valuesHash'
+  > {
     this.readTexts();
     // A write that names none of the tables may have gone to a temporary one, or back to a savepoint.
     const names = tables.map((table) => table.slice(table.indexOf('.') + 1).toLowerCase());
@@ -106,14 +109,15 @@ export class PgTransaction {
       return weight >= evidence.text && names.some((name) => words.has(name)) ? evidence.tag + 1 : weight;
     });
     const main = this.#entries[scores.indexOf(Math.max(...scores))];
-    const { text, pattern: whole } = main?.wording ?? unknown;
+    const { text, pattern: fullPattern } = main?.wording ?? unknown;
     // Django names the tables of its TRUNCATE in another order in each run.
-    const pattern = whole.replace(/^(truncate) .*,.*/i, '$1 *');
+    const pattern = fullPattern.replace(/^(truncate) .*,.*/i, '$1 *');
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
     if (this.#traceEncoding === null) return texts;
     const patterns = new Set(this.#entries.map(({ wording }) => wording.pattern));
     return {
       ...texts,
+      ...(pattern !== fullPattern && { fullPattern }),
       writes: Array.from(patterns, traceSql).filter(mayChangeData),
       parameters: main?.parameters ?? [],
       valuesHash: this.#valuesHash,

@@ -19,6 +19,7 @@ export interface WriteCommand {
 export interface CommandText {
   readonly statement: string;
   readonly pattern: string;
+  readonly fullPattern?: string;
 }
 
 /** The command as one would type it into redis-cli, and its pattern: see `Commit`. */
@@ -30,10 +31,10 @@ export function describeWrite({ name, args, argCount }: WriteCommand, scripts: S
   // A fixture deletes its keys in the order of a SCAN, which differs from run to run.
   const mixesKeys =
     /^(?:DEL|UNLINK)$/.test(name) && args.some((key) => describeKey(name, key).pattern !== start.pattern);
-  const pattern = mixesKeys ? name : start.pattern;
+  const pattern = rest.length === 0 || start.pattern.endsWith('*') ? start.pattern : `${start.pattern} *`;
   return {
     statement: cutText([start.statement, ...rest].join(' '), statementChars),
-    pattern: rest.length === 0 || pattern.endsWith('*') ? pattern : `${pattern} *`,
+    ...(mixesKeys ? { pattern: `${name} *`, fullPattern: pattern } : { pattern }),
   };
 }
 

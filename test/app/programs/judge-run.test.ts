@@ -85,3 +85,18 @@ test('an accepted result names all data that its run may have left wrong', () =>
   expect(listPlaces(twice, { verdict: 'erased', details: [] })).toBe('log,credit,debit');
   expect(listPlaces({ verdict: 'failed', details: [], halfway: true })).toBe('credit,debit');
 });
+
+test('each DEL of several keys has its own sample, unless it follows a listing', () => {
+  const countTried = (more: object) => {
+    const all = ['a', 'b'].map((key) => ({
+      statement: `DEL ${key} x`,
+      pattern: 'DEL *',
+      fullPattern: `DEL ${key} *`,
+      statements: [],
+      tables: [],
+      ...more,
+    }));
+    return planSweep(all, all, { only: [], match: null, sample: 1 }, 1).targets.length / 2;
+  };
+  expect([{}, { followsListing: true }].map(countTried)).toEqual([2, 1]);
+});

@@ -25,7 +25,6 @@ test.for([
     String.raw`SET shop:user:17:name "Jü \xff\u001b"`,
     'SET shop:user:*',
   ],
-  [['DEL', 'user:1', 'cart:1'], 'DEL user:1 cart:1', 'DEL *'],
   [['XGROUP', 'CREATE', 'jobs', 'g', '$'], 'XGROUP CREATE jobs g $', 'XGROUP CREATE jobs *'],
   [
     ['RL.SQL', "insert into t1\n values (-7, 'it''s')"],
@@ -35,6 +34,12 @@ test.for([
   [['MIGRATE', 'h', '1', 'k', '0', '9', 'AUTH', 'secret'], 'MIGRATE h 1 k 0 9 …', 'MIGRATE h *'],
 ] as const)('the statement and pattern of %j', ([words, statement, pattern]) => {
   expect(commit(words)).toMatchObject([{ statement, pattern }]);
+});
+
+test('a DEL of different keys keeps the pattern that names its case in JUnit', () => {
+  expect(commit(['DEL', 'user:1', 'cart:1'])).toMatchObject([
+    { pattern: 'DEL *', fullPattern: 'DEL user:*' },
+  ]);
 });
 
 test('EVAL and EVALSHA of a script have its name and one pattern', () => {

@@ -63,8 +63,8 @@ export function planSweep(
     ),
   ];
   // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
-  const groupOf = ({ pattern, tables }: Commit): string =>
-    known.has(pattern) ? [pattern, ...tables].join('\n') : pattern.split(' ')[0]!;
+  const groupOf = (commit: Commit): string =>
+    known.has(commit.pattern) ? nameStatement(commit) : commit.pattern.split(' ')[0]!;
   const candidates = second
     .map((commit, at) => ({ commit, at, group: groupOf(commit) }))
     .filter(({ commit }) => isMatch(match, commit))
@@ -106,6 +106,11 @@ export function planSweep(
 /** Counts as a trap with this pattern does. */
 export function countMatches(pattern: string | null, commits: readonly Commit[]): number {
   return commits.filter((commit) => isMatch(pattern, commit)).length;
+}
+
+/** Each DEL of the program gets its own sample. Only after a listing is its first key a matter of chance. */
+function nameStatement({ pattern, fullPattern = pattern, tables, followsListing }: Commit): string {
+  return tables.length > 0 || followsListing ? [pattern, ...tables].join('\n') : fullPattern;
 }
 
 /** A fixture deletes its keys in any order, so they name nothing. */

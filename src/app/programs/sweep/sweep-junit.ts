@@ -39,7 +39,7 @@ function toCase(run: TrappedRun, { runs, plan, strict, again }: SweepReport): Ju
     classname,
     // A CI server follows a test by its name, so that has no values.
     name: [
-      nameRun({ target, statement: target.commit.pattern }, plan!.commits),
+      nameRun({ target, statement: target.commit.fullPattern ?? target.commit.pattern }, plan!.commits),
       ...(isFirst ? [] : variants),
     ].join(', '),
     ms: program.tookMs,
