@@ -1,20 +1,21 @@
 import type { Commit } from './commit.ts';
 
-/** A retry may read the clock again, and may have another trace id in a comment. */
-export function dropTimes(text: string): string {
-  return text.replaceAll(/\d\d:\d\d:[\d.]+|\b[12]\d{9}[\d.]*|\/\*.*?\*\//g, '');
+/** Puts the parameters in, and drops times and comments: a retry may read the clock again, and may have another trace id. */
+export function spellValues(statement: string, parameters: readonly string[] = []): string {
+  return statement
+    .replaceAll(/\$(\d+)/g, (mark, at: string) => parameters[Number(at) - 1] ?? mark)
+    .replaceAll(/\d\d:\d\d:[\d.]+|\b[12]\d{9}[\d.]*|\/\*.*?\*\//g, '');
+}
+
+/** The main statement of a commit in a trace, and then its writes. */
+export function spellCommit({ statement, statements, parameters, spelledWrites }: Commit): readonly string[] {
+  return [
+    spellValues(statement, parameters),
+    ...(spelledWrites ?? statements.map((one) => spellValues(one))),
+  ];
 }
 
 /** Equal for the commits of a trace that write the same values, apart from times. */
-export function nameCommitValues({ statement, statements, parameters = [], valuesHash }: Commit): string {
-  return dropTimes([statement, ...parameters].join()) + (valuesHash ?? dropTimes(statements.join()));
-}
-
-/** The values of the main statement that cannot be ids. A trap may use up an id, and then all later ones differ. */
-export function nameValuesButIds({ statement, parameters = [] }: Commit): string {
-  const text = dropTimes(
-    statement.replaceAll(/\$(\d+)/g, (_, at: string) => parameters[Number(at) - 1] ?? ''),
-  );
-  const [, assignments] = /^update .*?\bset\b(.*?)(?:\bwhere\b|$)/i.exec(text) ?? [];
-  return assignments?.replaceAll(/id"? ?[=:][^,]*/gi, '') ?? text.replaceAll(/\d\w*/g, '');
+export function nameCommitValues(commit: Commit): string {
+  return spellCommit(commit).join();
 }

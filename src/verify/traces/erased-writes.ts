@@ -44,7 +44,7 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
         judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
         judgeOverwrite(one, facts),
       ]),
-    ...listDeviations(site)
+    ...listDeviations(site, facts)
       .filter(isWanted)
       .map((one) => judgeDeviation(one, facts)),
   ].filter((one) => one !== null);
@@ -53,18 +53,20 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
 /** A correct program may take another way after an error, so this gives no finding. */
 function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
-  const surplus = findUseSurplus(site);
+  const surplus = site.change === undefined ? findUseSurplus(site) : 0;
   const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
   const erasure = findFixture(site, facts);
-  const pair = erasure && !isEraserConcurrent(site, erasure) ? countAtErasure(site, facts, [])?.pair : null;
+  const isComparable = erasure !== undefined && !isEraserConcurrent(site, erasure);
+  const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
   const compared = pair ? compareBefore(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
     const heading = `replab compared the data just before: ${shortenStatement(pair!.trapped.commit.statement, 60)}`;
     return { ...doubt, details: [heading, ...compared.differences], places: compared.places };
   }
-  if (surplus === 0 && site.lacksValue !== true) return null;
-  const overwrite =
-    surplus === 0 || isCumulative(commit) ? findHidingCommit(site.trapped, commit, surplus) : undefined;
+  const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
+  if (!isSuspect) return null;
+  const mayBeHidden = site.change === 'value' || (surplus !== 0 && isCumulative(commit));
+  const overwrite = mayBeHidden ? findHidingCommit(site.trapped, commit, surplus) : undefined;
   const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
   if (later === undefined) return null;
   const change =

@@ -3,16 +3,23 @@ import type { DataChoice, Dataset } from '../../model/dataset.ts';
 import type { TracedStatement } from '../../model/statement-kind.ts';
 import { mayHideRows, type TraceStep } from '../../model/trace.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { erasesFrom } from './erasures.ts';
-import { onlyErases, type DataLook } from './traced-run.ts';
+import { erasesFrom, listErasures } from './erasures.ts';
+import { onlyErases, type DataLook, type TracedRun } from './traced-run.ts';
+import { ValueChanges } from './value-changes.ts';
 
 /** The program waits during a look, within its own timeouts, and a clean run keeps all its looks. */
 const most = { looks: 500, looksAfterTrap: 4, valuesOfLook: 200_000, values: 1_000_000 };
+
+interface FollowedWrite {
+  readonly pattern: string;
+  readonly places: WrittenPlaces;
+}
 
 /** Follows the trace of a run, and says when to look at its data: before a statement may remove what no look has seen. */
 export class LookPlan {
   readonly looks: DataLook[] = [];
   readonly #start: Dataset;
+  readonly #changes: ValueChanges;
   readonly #written = new WrittenPlaces();
   #unseen: Commit[] = [];
   #steps = 0;
@@ -21,11 +28,15 @@ export class LookPlan {
   /** The patterns of the first erasure beyond the allowed looks, and of all writes since. */
   readonly #usedUp = new Set<string>();
   /** It gets looks beyond the allowed number: until its rows are erased, and then before each other kind of erasure. */
-  #trapped: { readonly pattern: string; readonly places: WrittenPlaces } | null = null;
+  #trapped: FollowedWrite | null = null;
+  /** Commits with other values than in the clean runs get further looks too, until their rows are erased. */
+  #changed: FollowedWrite[] = [];
 
-  constructor(start: Dataset, hasTrap: boolean) {
+  /** Only a run with a trap gets the `clean` runs. */
+  constructor(start: Dataset, clean?: readonly TracedRun[]) {
     this.#start = start;
-    this.#allowedLooks = hasTrap ? 0 : most.looks;
+    this.#changes = new ValueChanges(clean ?? []);
+    this.#allowedLooks = clean === undefined ? most.looks : 0;
   }
 
   /** Takes the next steps, and returns what to read now; null if nothing. */
@@ -56,6 +67,7 @@ export class LookPlan {
     const { commit } = step;
     this.#written.add(commit);
     this.#unseen.push(commit);
+    if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
       this.#allowedLooks = most.looksAfterTrap;
       this.#trapped = { pattern: commit.pattern, places: new WrittenPlaces([commit]) };
@@ -69,8 +81,18 @@ export class LookPlan {
     return false;
   }
 
+  #noteValues(commit: Commit): void {
+    this.#changed = this.#changed.filter(
+      ({ pattern, places }) => pattern === commit.pattern || !erasesFrom({ type: 'commit', commit }, places),
+    );
+    const twin = this.#changes.take(commit, this.#trapped !== null);
+    if (twin !== null && listErasures(twin).length > 0)
+      this.#changed.push({ pattern: commit.pattern, places: new WrittenPlaces([commit]) });
+  }
+
   #isFollowed(commit: Commit, sent: TracedStatement): boolean {
     if (this.looks.length < this.#allowedLooks) return true;
+    if (this.#changed.some(({ places }) => places.overlaps(commit))) return true;
     const isNew = this.#usedUp.size === 0 || (sent.kind === 'erase' && !this.#usedUp.has(sent.pattern));
     return isNew && this.#trapped?.places.overlaps(commit) === true;
   }

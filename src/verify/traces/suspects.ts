@@ -1,11 +1,12 @@
 /** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
-import { nameCommitValues, nameValuesButIds } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
 import { cancelEqual } from '../datasets/items.ts';
+import type { RunFacts } from './compare-before.ts';
+import { prepareFixedValues, type ListFixedValues } from './fixed-values.ts';
 import {
   haveSameItems,
-  isCumulative,
   isNarrowEraser,
   listPositions,
   nameCommitGroup,
@@ -14,6 +15,7 @@ import {
   type RunPosition,
   type TrapSite,
 } from './traced-run.ts';
+import { ValueChanges } from './value-changes.ts';
 
 /** The other writes that have committed more or less often than in the clean runs. */
 export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly TrapSite[] {
@@ -28,51 +30,96 @@ export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly 
 }
 
 export interface Deviation extends TrapSite {
-  /** Both clean runs have a value that this run lacks, and no new id explains that. */
-  readonly lacksValue?: boolean;
+  /** Both clean runs have a value that this use lacks. `maybe-id`: a shifted id or another order of requests may explain that. */
+  readonly change?: 'value' | 'maybe-id' | undefined;
 }
+
+/** The uses of one statement in the run, and in the two clean runs. */
+type Uses = readonly [readonly RunPosition[], readonly RunPosition[], readonly RunPosition[]];
 
 /** The statements that the run has skipped, added, or sent with other values, unless the trapped commit has the same places. */
-export function listDeviations(site: TrapSite): readonly Deviation[] {
+export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviation[] {
   const compared = new WrittenPlaces([site.trapped.commit]);
-  return [...listChangedWrites(site), ...listChangedDeletes(site)].filter(
-    ({ trapped, lacksValue }) =>
-      lacksValue === true || splitByPlace(trapped.commit).some((part) => !compared.overlaps(part)),
+  return [...listChangedWrites(site, facts), ...listChangedDeletes(site)].filter(
+    ({ trapped, change }) =>
+      change !== undefined || splitByPlace(trapped.commit).some((part) => !compared.overlaps(part)),
   );
 }
 
-function listChangedWrites(site: TrapSite): readonly Deviation[] {
-  const { commit: hit } = site.trapped;
-  const name =
-    hit.tables.length > 0 || hit.isOpaque === true || isCumulative(hit) ? nameValuesButIds : nameCommitValues;
-  const lacking = new Set(
-    tallySurplus(site, (one) => nameCommitGroup(one) + name(one)).flatMap(({ commit, surplus }) =>
-      surplus < 0 ? nameCommitGroup(commit) : [],
-    ),
+function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[] {
+  const { run, at: trapAt } = site.trapped;
+  const changes = new ValueChanges(site.clean.map((one) => one.run));
+  const picked = new Set(
+    listPositions(run, 'commit').flatMap(({ at, commit }) => (changes.take(commit, at > trapAt) ? at : [])),
   );
-  const [own, first, second] = [site.trapped, ...site.clean].map(({ run }) =>
-    Map.groupBy(listPositions(run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
+  const listFixed = prepareFixedValues(site, facts);
+  const [own, first, second] = [site.trapped, ...site.clean].map((one) =>
+    Map.groupBy(listPositions(one.run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
   );
   const verbOf = (group: string): string => group.split(' ')[0]!;
   // A statement with a random name is new in each run.
   const unsteady = new Set([...first!.keys()].filter((group) => !second!.has(group)).map(verbOf));
   return [...own!].flatMap(([group, uses]): readonly Deviation[] => {
-    if (uses[0]!.commit.followsListing) return [];
-    const [one, other] = [first!.get(group), second!.get(group)];
-    if (one === undefined && other === undefined)
-      return unsteady.has(verbOf(group)) || uses[0]!.at < site.trapped.at
-        ? []
-        : [moveSite(site, uses[0]!.commit)];
-    if (one?.length !== uses.length || other?.length !== uses.length || onlyErases(uses[0]!.commit))
-      return [];
-    if (haveSameItems([uses, one], ({ commit }) => nameCommitValues(commit))) return [];
-    const index = uses.findIndex(
-      ({ at, commit }, i) =>
-        at > site.trapped.at && nameCommitValues(commit) !== nameCommitValues(one[i]!.commit),
-    );
-    return index === -1
-      ? []
-      : [{ trapped: uses[index]!, clean: [one[index]!, other[index]!], lacksValue: lacking.has(group) }];
+    const { at, commit } = uses[0]!;
+    if (commit.followsListing) return [];
+    const [one = [], other = []] = [first!.get(group), second!.get(group)];
+    if (one.length + other.length === 0)
+      return unsteady.has(verbOf(group)) || at < trapAt ? [] : [moveSite(site, commit)];
+    const hasValues = !onlyErases(commit) || isNarrowEraser(commit);
+    return hasValues && one.length === other.length && uses.length >= one.length
+      ? listChangedUses([uses, one, other], trapAt, picked, listFixed)
+      : [];
+  });
+}
+
+/** `picked`: the steps that `ValueChanges` has picked. */
+function listChangedUses(
+  all: Uses,
+  trapAt: number,
+  picked: ReadonlySet<number>,
+  listFixed: ListFixedValues,
+): readonly Deviation[] {
+  const [uses, first, second] = all;
+  // The extra uses of a retry come right after the trap, so the later ones pair up from the end.
+  const sites = uses
+    .slice(-first.length)
+    .map((trapped, at): TrapSite => ({ trapped, clean: [first[at]!, second[at]!] }))
+    .filter(({ trapped }) => trapped.at > trapAt);
+  const lacking = collectLacking(all, listFixed);
+  const wrong = sites.find(({ trapped, clean }) =>
+    cancelEqual([listFixed(clean[0]), listFixed(trapped)], String)[0].some((value) => lacking.has(value)),
+  );
+  const nameValues = ({ commit }: RunPosition): string => nameCommitValues(commit);
+  const isInStep = uses.length === first.length;
+  const differs = isInStep && !haveSameItems([uses, first], nameValues);
+  // A random value, or one that the trace has cut, may be wrong too. Only the data can tell.
+  const unclear = sites.find(
+    ({ trapped, clean }) =>
+      isInStep &&
+      !onlyErases(trapped.commit) &&
+      (nameValues(trapped).includes('…') || (differs && nameValues(trapped) !== nameValues(clean[0]))),
+  );
+  return sites.flatMap((one): readonly Deviation[] => {
+    if (one === wrong) return [{ ...joinKeys(one), change: 'value' }];
+    if (differs && picked.has(one.trapped.at)) return [{ ...joinKeys(one), change: 'maybe-id' }];
+    return one === unclear ? [one] : [];
+  });
+}
+
+/** The values that both clean runs have written more often than this run. */
+function collectLacking(all: Uses, listFixed: ListFixedValues): ReadonlySet<string> {
+  const [found, ...clean] = all.map((uses) => uses.flatMap(listFixed));
+  const [first, second] = clean.map((values) => new Set(cancelEqual([values, found!], String)[0]));
+  return new Set([...first!].filter((value) => second!.has(value)));
+}
+
+/** A DEL of the wrong key leaves the right one to the fixture, so both keys count in each run. */
+function joinKeys(site: TrapSite): TrapSite {
+  const { trapped, clean } = site;
+  if (!onlyErases(trapped.commit)) return site;
+  return replaceCommit(site, {
+    ...trapped.commit,
+    writes: [trapped, clean[0]].flatMap(({ commit }) => commit.writes ?? []),
   });
 }
 
@@ -89,15 +136,18 @@ function listChangedDeletes(site: TrapSite): readonly Deviation[] {
         [listUses(site.trapped), listUses(site.clean[0])],
         nameCommitValues,
       );
-      const commit = (surplus > 0 ? extra : skipped)[0]!;
-      return {
-        trapped: { ...site.trapped, commit },
-        clean: [
-          { ...site.clean[0], commit },
-          { ...site.clean[1], commit },
-        ],
-      };
+      return replaceCommit(site, (surplus > 0 ? extra : skipped)[0]!);
     });
+}
+
+function replaceCommit({ trapped, clean }: TrapSite, commit: Commit): TrapSite {
+  return {
+    trapped: { ...trapped, commit },
+    clean: [
+      { ...clean[0], commit },
+      { ...clean[1], commit },
+    ],
+  };
 }
 
 function moveSite({ trapped, clean }: TrapSite, like: Commit): TrapSite {

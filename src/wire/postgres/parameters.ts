@@ -21,8 +21,12 @@ export function* splitPgBind(
 }
 
 /** The first values of a Bind, as literals for people to read. */
-export function readPgParameters(bind: Uint8Array, encoding: string): readonly string[] {
-  return [...splitPgBind(bind)].slice(0, mostParameters).map((value) => {
+export function readPgParameters(
+  bind: Uint8Array,
+  encoding: string,
+  most = mostParameters,
+): readonly string[] {
+  return [...splitPgBind(bind)].slice(0, most).map((value) => {
     if (value === null) return 'null';
     const bytes = value.bytes.subarray(0, mostBytes);
     return formatParameter(bytes, value.isBinary, encoding) + (bytes.length < value.length ? '…' : '');

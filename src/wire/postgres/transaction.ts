@@ -1,5 +1,5 @@
 import { hash48 } from '../../lib/hash.ts';
-import { dropTimes } from '../../model/commit-values.ts';
+import { spellValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
@@ -26,7 +26,14 @@ const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
 
 const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
-const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
+const limits = {
+  deferredRuns: 200,
+  deferredBytes: 2 ** 20,
+  texts: 50,
+  entries: 250,
+  keyBytes: 8192,
+  spelledChars: 8192,
+};
 
 /** With an escape, a comment or a dollar quote, only the tokenizer can tell where a value ends. */
 const needsTokenizer = /\\|--|\/\*|\$(?!\d)/;
@@ -63,7 +70,9 @@ export class PgTransaction {
   readonly #known = new Set<string>();
   #weight = evidence.none;
   #hasProcedure = false;
-  #valuesHash = 0;
+  readonly #spelledWrites: string[] = [];
+  #spelledChars = 0;
+  #hashOfRest = 0;
 
   /** `traceEncoding`: the encoding of the session, if a trace is on. */
   constructor(findPrepared: (word: string) => PgWording | undefined, traceEncoding: string | null) {
@@ -73,7 +82,7 @@ export class PgTransaction {
 
   add(run: PgRun): void {
     this.hasTruncated ||= run.tag === 'TRUNCATE TABLE';
-    if (this.#traceEncoding !== null && writingTag.test(run.tag)) this.#hashValues(run, this.#traceEncoding);
+    if (this.#traceEncoding !== null && writingTag.test(run.tag)) this.#spell(run, this.#traceEncoding);
     this.#deferred.push(run);
     this.#deferredBytes += (run.sql?.message.length ?? 0) + (run.bind?.length ?? 0);
     if (this.#deferred.length > limits.deferredRuns || this.#deferredBytes > limits.deferredBytes)
@@ -99,7 +108,7 @@ export class PgTransaction {
     tables: readonly string[],
   ): Pick<
     Commit,
-    'statement' | 'pattern' | 'fullPattern' | 'statements' | 'writes' | 'parameters' | 'valuesHash'
+    'statement' | 'pattern' | 'fullPattern' | 'statements' | 'writes' | 'parameters' | 'spelledWrites'
   > {
     this.readTexts();
     // A write that names none of the tables may have gone to a temporary one, or back to a savepoint.
@@ -120,7 +129,7 @@ export class PgTransaction {
       ...(pattern !== fullPattern && { fullPattern }),
       writes: Array.from(patterns, traceSql).filter(mayChangeData),
       parameters: main?.parameters ?? [],
-      valuesHash: this.#valuesHash,
+      spelledWrites: [...this.#spelledWrites, String(this.#hashOfRest)],
     };
   }
 
@@ -157,10 +166,16 @@ export class PgTransaction {
     return `${writingTag.test(tag)} ${keepsValues ? text : text.replace(nameOrValue, '$1$2\0')}`;
   }
 
-  #hashValues({ sql, index, bind }: PgRun, encoding: string): void {
-    const parameters = bind === null ? [] : readPgParameters(bind, encoding);
-    const text = [sql?.statements[index]?.wording.text, ...parameters].join();
-    this.#valuesHash = hash48(dropTimes(text), this.#valuesHash);
+  #spell({ sql, index, bind }: PgRun, encoding: string): void {
+    const { text, pattern } = sql?.statements[index]?.wording ?? unknown;
+    const parameters = bind === null ? [] : readPgParameters(bind, encoding, Infinity);
+    // A trace holds no secret. Small numbers stay, so that a shifted id shows as such.
+    const hide = (value: string): string =>
+      /^'?(?:\d{1,3}|0x0+\w{1,3})'?$/.test(value) ? value : `0x${hash48(spellValues(value)).toString(16)}`;
+    const spelled = spellValues(text, mayBindSecret(pattern) ? parameters.map(hide) : parameters);
+    this.#spelledChars += spelled.length;
+    if (this.#spelledChars <= limits.spelledChars) this.#spelledWrites.push(spelled);
+    else this.#hashOfRest = hash48(spelled, this.#hashOfRest);
   }
 
   #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {

@@ -3,7 +3,7 @@ import { traceSql } from '../../../src/model/statement-kind.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
 import { LookPlan } from '../../../src/verify/traces/look-plan.ts';
-import { locateTrap } from '../../../src/verify/traces/traced-run.ts';
+import { locateTrap, type TracedRun } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */
 const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {
@@ -40,9 +40,9 @@ export const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => 
 const emptyData = toData(new Map());
 
 /** Plays a script such as `add t a!, add t a, wipe t`. A `!` loses the reply, and a `?` the request. */
-function play(script: string) {
+function play(script: string, clean?: readonly TracedRun[]) {
   const tables = new Map<string, string[]>();
-  const plan = new LookPlan(emptyData, /[!?]/.test(script));
+  const plan = new LookPlan(emptyData, clean);
   const steps: TraceStep[] = [];
   const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(toData(tables));
   for (const line of script.split(', ')) {
@@ -70,9 +70,9 @@ function play(script: string) {
 }
 
 export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {
-  const run = { ...play(trapped), ...(!hasLooks && { looks: [] }) };
-  const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
   const played = [play(clean), play(secondClean)] as const;
+  const run = { ...play(trapped, played), ...(!hasLooks && { looks: [] }) };
+  const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
   const site = locateTrap(run, played, effect === 'lose-reply')!;
   return {
     site,

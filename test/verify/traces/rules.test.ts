@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { nameValuesButIds } from '../../../src/model/commit-values.ts';
 import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
 import { splitByPlace } from '../../../src/model/written-places.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
@@ -10,6 +9,7 @@ import {
   hasFollowedUp,
   hasSwappedWorkers,
 } from '../../../src/verify/traces/failure-signs.ts';
+import { dropIds, prepareFixedValues } from '../../../src/verify/traces/fixed-values.ts';
 import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
 import { playTrap, toData } from './play.ts';
 
@@ -63,7 +63,7 @@ test.for([
     'a new value that comes back to the old one',
     'set t 9, set t 10, set t 0',
     'set t 9!, set t 8, set t 9, set t 0',
-    'doubt',
+    'doubt,doubt',
   ],
   [
     'a late retry that shows only before the fixture',
@@ -161,6 +161,18 @@ test.for([
     'wipe t, add t a, drop t a, add t b, drop t b',
     'wipe t!, wipe t, add t a, add t b, drop t a, drop t b',
     '',
+  ],
+  [
+    'a delete of another row',
+    'add u 1, add u 2, once t a, drop u 1, wipe u',
+    'add u 1, add u 2, once t a!, drop u 2, wipe u',
+    'doubt',
+  ],
+  [
+    'another value after a harmless repeat',
+    'put t a, wipe t, put t b, wipe t',
+    'put t a!, put t a, wipe t, put t c, wipe t',
+    'doubt',
   ],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
@@ -273,12 +285,61 @@ test.for([
 );
 
 test.for([
-  ['update a set n = $1 where id = 1', false],
-  ['update a set n = 1, "userId" = $1 where id = $1', true],
-  ['insert into a values ($1)', true],
+  ['update a set n = # where id = 1', false],
+  ['update a set paid = #', false],
+  ['update a set n = 1, "id" = # where id = #', true],
+  ['insert into a values (#)', true],
+  ["insert into a (id, note) values (#, 'a, 1'), (#, 'order #')", true],
+  ["insert into a (note, id, paid) values ('a, b', 1, '#') returning id", false],
+  ['delete from a where id = #', true],
+  ['delete from old where id = #', false],
 ] as const)('in %s, another number may be a new id: %s', ([statement, expected]) => {
-  const name = (value: string) => nameValuesButIds({ statement, parameters: [value] } as never);
+  const name = (value: string) =>
+    dropIds(statement.replaceAll('#', value), (column) => column === 'id', !statement.includes('old'));
   expect(name('7') === name('8')).toBe(expected);
+});
+
+test('a column whose name only ends in "id" holds no id', () => {
+  const { site, facts } = playTrap('add t a', 'add t a!');
+  const list = (statement: string) =>
+    prepareFixedValues(
+      site,
+      facts,
+    )({ ...site.trapped, commit: { ...site.trapped.commit, statement } }).join();
+  const isId = (column: string) => list(`update t set ${column} = 7`) === list(`update t set ${column} = 8`);
+  expect(['paid', 'valid', 'id', 'user_id', '"userId"'].filter(isId)).toEqual(['id', 'user_id', '"userId"']);
+});
+
+test('random values that look alike without their digits give no doubt', () => {
+  const { site, facts } = playTrap('once t a, put u 1f, set u 0', 'once t a!, put u e3, set u 0', {
+    secondClean: 'once t a, put u 2c, set u 0',
+  });
+  expect(judgeErasedWrites(site, facts)).toEqual([]);
+});
+
+test('in a long suite, a shift of all numbers costs no further look, and a wrong one gets its own', () => {
+  const suite = (first: string, value: (n: number) => number) =>
+    [first, ...Array.from({ length: 20 }, (_, n) => `add u ${value(n)}, wipe u`)].join(', ');
+  const playSuite = (value: (n: number) => number, hasLooks = true) => {
+    const { site, facts } = playTrap(
+      suite('once t a', (n) => n),
+      suite('once t a!', value),
+      { hasLooks },
+    );
+    return {
+      looks: site.trapped.run.looks.length,
+      doubts: judgeErasedWrites(site, facts).map(({ details }) => details.join()),
+    };
+  };
+  expect(playSuite((n) => n)).toEqual({ looks: 4, doubts: [] });
+  expect(playSuite((n) => n + 1).looks).toBe(4);
+  expect(playSuite((n) => (n === 15 ? 99 : n + 1))).toEqual({
+    looks: 5,
+    doubts: [expect.any(String), expect.stringContaining('99')],
+  });
+  expect(playSuite((n) => (n === 15 ? 99 : n), false).doubts).toEqual([
+    expect.stringContaining('had other values'),
+  ]);
 });
 
 test('a look that has failed does not count as empty data', () => {

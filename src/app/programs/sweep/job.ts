@@ -49,8 +49,8 @@ export class SweepJob {
     const limitMs =
       options.timeout ??
       (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
-    const plan =
-      looks && this.mayLook && judge.start ? new LookPlan(judge.start, looks === 'after-trap') : undefined;
+    const clean = looks === 'after-trap' ? this.clean : undefined;
+    const plan = looks && this.mayLook && judge.start ? new LookPlan(judge.start, clean) : undefined;
     const run = await runTraced(cluster, command, setting, limitMs, plan);
     noteRun(run);
     return run;

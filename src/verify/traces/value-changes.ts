@@ -1,0 +1,73 @@
+import { nameCommitValues } from '../../model/commit-values.ts';
+import type { Commit } from '../../model/commit.ts';
+import {
+  isNarrowEraser,
+  listPositions,
+  nameCommitGroup,
+  onlyErases,
+  type RunPosition,
+  type TracedRun,
+} from './traced-run.ts';
+
+/** A statement with so many changes has lost step with the clean runs, as after a failed test. Then only new values count. */
+const changesInStep = 3;
+const numbers = /0x[\da-f]+|\d+/g;
+
+/**
+ * Follows the commits of a run, and picks those whose values differ in a new way from the same use in the clean runs.
+ * A trap may use up an id, which raises all later ones by one. That is one change of a statement, and needs only one look.
+ */
+export class ValueChanges {
+  readonly #clean: readonly ReadonlyMap<string, readonly RunPosition[]>[];
+  readonly #usual: ReadonlySet<string>;
+  readonly #seen = new Map<string, { uses: number; readonly changes: Set<string> }>();
+
+  constructor(clean: readonly TracedRun[]) {
+    this.#clean = clean.map((run) =>
+      Map.groupBy(listPositions(run, 'commit'), ({ commit }) => nameLiveGroup(commit)),
+    );
+    this.#usual = new Set(clean[0]?.commits.map(nameCommitValues));
+  }
+
+  /** Takes the next commit. For one that it picks, it returns the same use in the first clean run. */
+  take(commit: Commit, isAfterTrap: boolean): RunPosition | null {
+    const group = nameLiveGroup(commit);
+    const { uses = 0, changes = new Set<string>() } = this.#seen.get(group) ?? {};
+    this.#seen.set(group, { uses: uses + 1, changes });
+    const [first, second] = this.#clean.map((groups) => groups.get(group)?.[uses]);
+    if (!isAfterTrap || !first || !second || (onlyErases(commit) && !isNarrowEraser(commit))) return null;
+    if (changes.size >= changesInStep && this.#usual.has(nameCommitValues(commit))) return null;
+    const change = nameChange(splitWords(commit), splitWords(first.commit), splitWords(second.commit));
+    if (change === '' || changes.has(change)) return null;
+    changes.add(change);
+    return first;
+  }
+}
+
+/** A run that still goes on has no marks on its listed deletes. */
+function nameLiveGroup({ followsListing: _, ...commit }: Commit): string {
+  return nameCommitGroup(commit);
+}
+
+function splitWords(commit: Commit): readonly string[] {
+  return [...nameCommitValues(commit).split(/[\s,]+/), 'the end'];
+}
+
+/** A word that differs between the clean runs is random, and does not count. */
+function nameChange(found: readonly string[], first: readonly string[], second: readonly string[]): string {
+  return first
+    .flatMap((word, at) =>
+      word === second[at] && word !== found[at] ? nameShift(word, found[at] ?? '') : [],
+    )
+    .join(' ');
+}
+
+/** `+1` for `order:7` and `order:8`. */
+function nameShift(usual: string, found: string): string {
+  if (usual.replaceAll(numbers, '0') !== found.replaceAll(numbers, '0')) return `${usual}>${found}`;
+  const old = usual.match(numbers)!;
+  return found
+    .match(numbers)!
+    .map((number, at) => `+${Number(number) - Number(old[at])}`)
+    .join('');
+}
