@@ -30,7 +30,7 @@ export interface Commit {
   /** Only in a trace of PostgreSQL: its writes, as `spellValues` gives them. Hashes stand for secrets, and for the end of a long list. */
   readonly spelledWrites?: readonly string[];
   /** Only in a trace: it deletes after a listing of all rows or keys, as a fixture does. */
-  readonly followsListing?: true;
+  readonly followsListing?: true | undefined;
 }
 
 /** Traffic that passed unchanged because the proxy could not read it. It may have contained commits. */

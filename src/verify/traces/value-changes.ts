@@ -45,8 +45,8 @@ export class ValueChanges {
 }
 
 /** A run that still goes on has no marks on its listed deletes. */
-function nameLiveGroup({ followsListing: _, ...commit }: Commit): string {
-  return nameCommitGroup(commit);
+function nameLiveGroup(commit: Commit): string {
+  return nameCommitGroup({ ...commit, followsListing: undefined });
 }
 
 function splitWords(commit: Commit): readonly string[] {
