@@ -86,8 +86,8 @@ test('an accepted result names all data that its run may have left wrong', () =>
   expect(listPlaces({ verdict: 'failed', details: [], halfway: true })).toBe('credit,debit');
 });
 
-test('each DEL of several keys has its own sample, unless it follows a listing', () => {
-  const countTried = (more: object) => {
+test('each DEL of several keys has its own sample, unless their order may vary', () => {
+  const countTried = (more: object, inFirst = {}) => {
     const all = ['a', 'b'].map((key) => ({
       statement: `DEL ${key} x`,
       pattern: 'DEL *',
@@ -96,7 +96,18 @@ test('each DEL of several keys has its own sample, unless it follows a listing',
       tables: [],
       ...more,
     }));
-    return planSweep(all, all, { only: [], match: null, sample: 1 }, 1).targets.length / 2;
+    return (
+      planSweep(
+        all.map((one) => ({ ...one, ...inFirst })),
+        all,
+        { only: [], match: null, sample: 1 },
+        1,
+      ).targets.length / 2
+    );
   };
-  expect([{}, { followsListing: true }].map(countTried)).toEqual([2, 1]);
+  expect([
+    countTried({}),
+    countTried({ followsListing: true }),
+    countTried({}, { fullPattern: 'DEL x *' }),
+  ]).toEqual([2, 1, 1]);
 });

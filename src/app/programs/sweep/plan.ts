@@ -65,7 +65,12 @@ export function planSweep(
   // A pattern that is new in each run has a random name in it. Only the position finds such a commit again.
   const groupOf = (commit: Commit): string =>
     known.has(commit.pattern) ? nameStatement(commit) : commit.pattern.split(' ')[0]!;
+  const knownLists = new Set(first.map(({ fullPattern }) => fullPattern));
+  // A list of tables or keys in a random order names nothing.
+  const settle = (commit: Commit): Commit =>
+    knownLists.has(commit.fullPattern) ? commit : { ...commit, fullPattern: commit.pattern };
   const candidates = second
+    .map(settle)
     .map((commit, at) => ({ commit, at, group: groupOf(commit) }))
     .filter(({ commit }) => isMatch(match, commit))
     .map((one, index) => ({ ...one, number: index + 1 }));
@@ -88,7 +93,7 @@ export function planSweep(
         number,
         index: at,
         places: generalize(listNames(commit)),
-        testPlaces: generalize(listTestCommits(second, commit).flatMap(listNames)),
+        testPlaces: generalize(listTestCommits(second, second[at]!).flatMap(listNames)),
         name: known.has(commit.pattern)
           ? commit.pattern
           : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),
