@@ -1,4 +1,26 @@
+import { hash48 } from '../lib/hash.ts';
 import type { Commit } from './commit.ts';
+
+/** A trace keeps so many bytes of one value, and so many characters of one commit. */
+export const spellingLimits = { valueBytes: 2048, chars: 16_384 };
+
+/** Collects `Commit.spelledWrites`. */
+export class SpelledWrites {
+  readonly #texts: string[] = [];
+  #chars = 0;
+  #hashOfRest = 0;
+
+  add(statement: string, parameters?: readonly string[]): void {
+    const text = spellValues(statement, parameters);
+    this.#chars += text.length;
+    if (this.#chars <= spellingLimits.chars) this.#texts.push(text);
+    else this.#hashOfRest = hash48(text, this.#hashOfRest);
+  }
+
+  list(): readonly string[] {
+    return [...this.#texts, String(this.#hashOfRest)];
+  }
+}
 
 /** Puts the parameters in, and drops times and comments: a retry may read the clock again, and may have another trace id. */
 export function spellValues(statement: string, parameters: readonly string[] = []): string {

@@ -7,7 +7,9 @@ import { maxControlLineBytes } from '../control/message.ts';
 /** A page travels in one line of the control socket. */
 const pageBytes = maxControlLineBytes - 128 * 1024;
 /** For the commits, and again for the other steps, so that many reads push out no commit. */
-const mostBytes = 32 * 2 ** 20;
+const mostBytes = 48 * 2 ** 20;
+/** Later commits lose their long values, so that these push out no commit either. */
+const spelledBytes = 16 * 2 ** 20;
 
 interface Entry {
   readonly step: TraceStep;
@@ -35,7 +37,11 @@ export class Tracer implements CommitListener {
     watch.add(this);
   }
 
-  noteStep(step: TraceStep, connection: WatchedConnection): void {
+  noteStep(whole: TraceStep, connection: WatchedConnection): void {
+    const step =
+      this.#bytes.commits > spelledBytes && 'commit' in whole
+        ? { ...whole, commit: { ...whole.commit, spelledWrites: undefined } }
+        : whole;
     const bytes = Buffer.byteLength(JSON.stringify(step)) + 1;
     const holds = step.type === 'trap' || (step.type === 'sent' && mayHideRows(step.statement));
     const total = (this.#bytes[step.type === 'sent' ? 'others' : 'commits'] += bytes);

@@ -1,9 +1,6 @@
 import { escapeControls, hasControls } from '../../lib/controls.ts';
 import { decodePgText, pgHeaderBytes, readPgInt } from './messages.ts';
 
-const mostParameters = 20;
-const mostBytes = 200;
-
 /** The values of a Bind. The message may be cut, and then a value may have fewer bytes than its `length`. */
 export function* splitPgBind(
   bind: Uint8Array,
@@ -24,9 +21,10 @@ export function* splitPgBind(
 export function readPgParameters(
   bind: Uint8Array,
   encoding: string,
-  most = mostParameters,
+  mostParameters = 20,
+  mostBytes = 200,
 ): readonly string[] {
-  return [...splitPgBind(bind)].slice(0, most).map((value) => {
+  return [...splitPgBind(bind)].slice(0, mostParameters).map((value) => {
     if (value === null) return 'null';
     const bytes = value.bytes.subarray(0, mostBytes);
     return formatParameter(bytes, value.isBinary, encoding) + (bytes.length < value.length ? '…' : '');

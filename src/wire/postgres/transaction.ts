@@ -1,5 +1,5 @@
 import { hash48 } from '../../lib/hash.ts';
-import { spellValues } from '../../model/commit-values.ts';
+import { SpelledWrites, spellingLimits, spellValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
@@ -26,14 +26,7 @@ const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
 
 const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
-const limits = {
-  deferredRuns: 200,
-  deferredBytes: 2 ** 20,
-  texts: 50,
-  entries: 250,
-  keyBytes: 8192,
-  spelledChars: 8192,
-};
+const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
 
 /** With an escape, a comment or a dollar quote, only the tokenizer can tell where a value ends. */
 const needsTokenizer = /\\|--|\/\*|\$(?!\d)/;
@@ -70,9 +63,7 @@ export class PgTransaction {
   readonly #known = new Set<string>();
   #weight = evidence.none;
   #hasProcedure = false;
-  readonly #spelledWrites: string[] = [];
-  #spelledChars = 0;
-  #hashOfRest = 0;
+  readonly #spelledWrites = new SpelledWrites();
 
   /** `traceEncoding`: the encoding of the session, if a trace is on. */
   constructor(findPrepared: (word: string) => PgWording | undefined, traceEncoding: string | null) {
@@ -129,7 +120,7 @@ export class PgTransaction {
       ...(pattern !== fullPattern && { fullPattern }),
       writes: Array.from(patterns, traceSql).filter(mayChangeData),
       parameters: main?.parameters ?? [],
-      spelledWrites: [...this.#spelledWrites, String(this.#hashOfRest)],
+      spelledWrites: this.#spelledWrites.list(),
     };
   }
 
@@ -168,14 +159,12 @@ export class PgTransaction {
 
   #spell({ sql, index, bind }: PgRun, encoding: string): void {
     const { text, pattern } = sql?.statements[index]?.wording ?? unknown;
-    const parameters = bind === null ? [] : readPgParameters(bind, encoding, Infinity);
+    const parameters =
+      bind === null ? [] : readPgParameters(bind, encoding, Infinity, spellingLimits.valueBytes);
     // A trace holds no secret. Small numbers stay, so that a shifted id shows as such.
     const hide = (value: string): string =>
       /^'?(?:\d{1,3}|0x0+\w{1,3})'?$/.test(value) ? value : `0x${hash48(spellValues(value)).toString(16)}`;
-    const spelled = spellValues(text, mayBindSecret(pattern) ? parameters.map(hide) : parameters);
-    this.#spelledChars += spelled.length;
-    if (this.#spelledChars <= limits.spelledChars) this.#spelledWrites.push(spelled);
-    else this.#hashOfRest = hash48(spelled, this.#hashOfRest);
+    this.#spelledWrites.add(text, mayBindSecret(pattern) ? parameters.map(hide) : parameters);
   }
 
   #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {

@@ -47,6 +47,7 @@ export class RequestJudge {
     const session = this.#session;
     if (this.#isFirst && hasOwnMark(this.#request.word(0))) return { leave: null };
     this.#isFirst = false;
+    this.#request.isTraced = Boolean(this.#host.trace);
     if (this.mustWait) return 'wait';
     if (!this.#host.wantsCommits) return 'pass';
     if (this.#findKind() !== undefined || !isUnsent || !this.#canAsk()) return 'pass';

@@ -1,3 +1,4 @@
+import { spellingLimits } from '../../model/commit-values.ts';
 import { splitInline } from './inline.ts';
 import { readLatin1, writeLatin1 } from '../latin1.ts';
 
@@ -22,6 +23,8 @@ export class RequestScanner {
   name = '';
   /** The number of all arguments, also of those that are not kept. */
   argCount = 0;
+  /** A trace compares values, and so needs more of each word. */
+  isTraced = false;
   #state: 'start' | 'inline' | 'count' | 'dollar' | 'length' | 'word' | 'named' = 'start';
   #line = '';
   #missingWords = 0;
@@ -106,7 +109,8 @@ export class RequestScanner {
     const index = this.#ends.length;
     if ((index === 1 && this.name === 'EVAL') || (index === 2 && this.name === 'SCRIPT')) return scriptBytes;
     if (index === 1 && this.name === 'RL.SQL') return sqlBytes;
-    return index < keptWords ? wordBytes : 0;
+    if (index >= keptWords) return 0;
+    return this.isTraced ? spellingLimits.valueBytes : wordBytes;
   }
 
   #takeInline(line: string): RequestStop {

@@ -3,7 +3,7 @@ import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
 import type { ReplyScanner } from './reply-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
-import { describeWrite, type WriteCommand } from './statement.ts';
+import { describeWrite, spellCommands, type WriteCommand } from './statement.ts';
 import { RespSubscriptions } from './subscriptions.ts';
 import { traceCommand } from './trace-command.ts';
 
@@ -98,7 +98,10 @@ export class RespSession {
       ...texts[0]!,
       statements: [...new Set(texts.map(({ statement }) => statement))],
       tables: [],
-      ...(this.#host.trace && { writes: writes.map((write, at) => traceCommand(write, texts[at]!.pattern)) }),
+      ...(this.#host.trace && {
+        writes: writes.map((write, at) => traceCommand(write, texts[at]!.pattern)),
+        spelledWrites: spellCommands(writes),
+      }),
       ...(this.#database !== '0' && { database: this.#database }),
       ...(writes.every(({ isOpaque }) => isOpaque) && { isOpaque: true }),
       ...(writes[0]!.isBlocking && { isBlocking: true }),

@@ -1,5 +1,6 @@
 import { escapeControls } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
+import { SpelledWrites, spellingLimits } from '../../model/commit-values.ts';
 import type { ScriptNames } from './script-names.ts';
 
 const argChars = 60;
@@ -24,8 +25,7 @@ export interface CommandText {
 
 /** The command as one would type it into redis-cli, and its pattern: see `Commit`. */
 export function describeWrite({ name, args, argCount }: WriteCommand, scripts: ScriptNames): CommandText {
-  // The later arguments of MIGRATE may be a password.
-  const shown = name === 'MIGRATE' ? args.slice(0, 5) : args;
+  const shown = dropPassword(name, args);
   const start = describeStart(name, shown, scripts);
   const rest = [...shown.slice(start.args).map(showArg), ...(argCount > shown.length ? ['…'] : [])];
   // A fixture deletes its keys in the order of a SCAN, which differs from run to run.
@@ -36,6 +36,21 @@ export function describeWrite({ name, args, argCount }: WriteCommand, scripts: S
     statement: cutText([start.statement, ...rest].join(' '), statementChars),
     ...(mixesKeys ? { pattern: `${name} *`, fullPattern: pattern } : { pattern }),
   };
+}
+
+/** See `Commit.spelledWrites`. */
+export function spellCommands(writes: readonly WriteCommand[]): readonly string[] {
+  const spelled = new SpelledWrites();
+  for (const { name, args } of writes) {
+    const values = dropPassword(name, args).map((arg) => cutText(arg, spellingLimits.valueBytes - 1));
+    spelled.add([name.replace('EVALSHA', 'EVAL'), ...values].join());
+  }
+  return spelled.list();
+}
+
+/** The later arguments of MIGRATE may be a password. */
+function dropPassword(name: string, args: readonly string[]): readonly string[] {
+  return name === 'MIGRATE' ? args.slice(0, 5) : args;
 }
 
 /** The part of a command that says what it does, and the number of arguments in that part. */

@@ -5,7 +5,7 @@ import type { Commit } from '../../../src/model/commit.ts';
 import { matchesStatement } from '../../../src/model/statement-pattern.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 import { fc } from '../../support/property.ts';
-import { Transcript } from './transcript.ts';
+import { commands, Transcript } from './transcript.ts';
 
 function commit(...commands: readonly (readonly string[])[]): readonly Commit[] {
   const seen = new Transcript();
@@ -39,6 +39,19 @@ test.for([
 test('a DEL of different keys keeps the pattern that names its case in JUnit', () => {
   expect(commit(['DEL', 'user:1', 'cart:1'])).toMatchObject([
     { pattern: 'DEL *', fullPattern: 'DEL user:*' },
+  ]);
+});
+
+test('a trace has the end of a long value, and no password', () => {
+  const seen = Object.assign(new Transcript(), { trace() {} });
+  const value = `${'x'.repeat(1000)}end`;
+  seen.client(commands(`SET k ${value}`));
+  seen.server('+OK\r\n');
+  seen.client(commands('MIGRATE h 1 k 0 9 AUTH secret'));
+  seen.server('+OK\r\n');
+  expect(seen.commits.map(({ spelledWrites }) => spelledWrites![0])).toEqual([
+    `SET,k,${value}`,
+    'MIGRATE,h,1,k,0,9',
   ]);
 });
 
