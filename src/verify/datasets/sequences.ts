@@ -22,7 +22,7 @@ export function findSequenceColumns(start: Dataset, end: Dataset): ReadonlyMap<s
   return found;
 }
 
-function readColumn(tables: readonly DataTable[], table: string, column: string): ReadonlySet<string> {
+export function readColumn(tables: readonly DataTable[], table: string, column: string): ReadonlySet<string> {
   const { rows = [], columns = [] } = tables.find(({ name }) => name === table) ?? {};
   const at = columns.indexOf(column);
   return new Set(rows.flatMap((row) => cellToText(row[at] ?? null) ?? []));

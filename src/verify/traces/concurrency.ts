@@ -33,6 +33,24 @@ export function isEraserConcurrent(site: TrapSite, eraser: Commit): boolean {
   );
 }
 
+/** Concurrent workers on Redis draw their ids in another order, so a key belongs to another job in each run. */
+export function maySwapKeys(site: TrapSite, eraser: Commit): boolean {
+  return eraser.tables.length === 0 && !eraser.followsListing && isNarrowEraser(eraser) && maySwapIds(site);
+}
+
+/** The program raises a counter or runs a script, and its writes have no fixed order. */
+export function maySwapIds({ trapped, clean }: TrapSite): boolean {
+  const [usual, ...others] = [...clean, trapped].map(({ run }) =>
+    run.commits.filter((one) => !onlyErases(one)),
+  );
+  const keepsOrder = (all: readonly Commit[]): boolean =>
+    all.reduce((met, { pattern }) => met + Number(pattern === usual![met]?.pattern), 0) === usual!.length;
+  return (
+    usual!.some(({ isOpaque, pattern }) => isOpaque ?? /^H?INCR/.test(pattern)) &&
+    others.some((all) => all.length >= usual!.length && !keepsOrder(all))
+  );
+}
+
 /** The run has made each write to these places as often as a clean run, and its retry has changed no value. */
 export function hasSameWrites(site: TrapSite): boolean {
   const { run, at, commit } = site.trapped;

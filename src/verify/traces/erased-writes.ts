@@ -7,11 +7,12 @@ import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import { compareBefore, type RunFacts } from './compare-before.ts';
-import { hasSameWrites, isEraserConcurrent } from './concurrency.ts';
+import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
 import { listErasures } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
-import { findHidingCommit, findOverwrite } from './overwrites.ts';
+import { findHidingOfDeviation, findOverwrite } from './overwrites.ts';
+import { listErasedPhases, listUnpairedDeletes, type ErasedPhase } from './phases.ts';
 import { listDeviations, listMiscounted, type Deviation } from './suspects.ts';
 import {
   collectPatterns,
@@ -37,7 +38,7 @@ export interface ErasedWrite {
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
-  return [
+  const judged = [
     ...[site, ...listMiscounted(site, facts.hasSucceeded)]
       .filter(isWanted)
       .flatMap((one) => [
@@ -48,6 +49,45 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
       .filter(isWanted)
       .map((one) => judgeDeviation(one, facts)),
   ].filter((one) => one !== null);
+  if (!facts.hasSucceeded) return judged;
+  const known = new Set(judged.flatMap(({ places = [] }) => places));
+  const isFirstSign = judged.every(({ verdict }) => verdict === 'equal');
+  const further = judgePhases(site, facts).filter(
+    ({ places }) => places?.some((place) => !known.has(place)) ?? isFirstSign,
+  );
+  return [...judged, ...further];
+}
+
+function judgePhases(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
+  const isWanted = (commit: Commit): boolean => !isCommitIgnored(commit, facts.ignore);
+  const unpaired = listUnpairedDeletes(site)
+    .filter(isWanted)
+    .map(({ pattern }): ErasedWrite => ({
+      verdict: 'erased',
+      details: [`this found other rows than in the clean runs: ${shortenStatement(pattern, 60)}`],
+      needsStrict: true,
+    }));
+  return [
+    ...listErasedPhases(site, isWanted).flatMap((phase) => judgePhase(site, phase, facts) ?? []),
+    ...unpaired,
+  ];
+}
+
+function judgePhase(
+  site: TrapSite,
+  { written, pair, differs }: ErasedPhase,
+  facts: RunFacts,
+): ErasedWrite | null {
+  const { commit: eraser } = pair.trapped;
+  if (maySwapKeys(site, eraser) || [site, written].some((one) => isEraserConcurrent(one, eraser)))
+    return null;
+  const doubt = { verdict: 'erased', needsStrict: true } as const;
+  const { verdict = 'unknown', differences = [], places } = compareBefore(written, pair, facts) ?? {};
+  if (verdict === 'equal') return null;
+  if (verdict !== 'unknown') return { ...doubt, details: [describeLook(eraser), ...differences], places };
+  return differs
+    ? { ...doubt, details: ['the run made other writes than the clean runs', describeHiding(eraser)] }
+    : null;
 }
 
 /** A correct program may take another way after an error, so this gives no finding. */
@@ -56,17 +96,19 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const surplus = site.change === undefined ? findUseSurplus(site) : 0;
   const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
   const erasure = findFixture(site, facts);
-  const isComparable = erasure !== undefined && !isEraserConcurrent(site, erasure);
+  const isComparable =
+    erasure !== undefined &&
+    !isEraserConcurrent(site, erasure) &&
+    (surplus !== 0 || !maySwapKeys(site, erasure));
   const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
   const compared = pair ? compareBefore(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
-    const heading = `replab compared the data just before: ${shortenStatement(pair!.trapped.commit.statement, 60)}`;
-    return { ...doubt, details: [heading, ...compared.differences], places: compared.places };
+    const details = [describeLook(pair!.trapped.commit), ...compared.differences];
+    return { ...doubt, details, places: compared.places };
   }
   const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
   if (!isSuspect) return null;
-  const mayBeHidden = site.change === 'value' || (surplus !== 0 && isCumulative(commit));
-  const overwrite = mayBeHidden ? findHidingCommit(site.trapped, commit, surplus) : undefined;
+  const overwrite = site.change === 'maybe-id' ? undefined : findHidingOfDeviation(site.trapped, surplus);
   const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
   if (later === undefined) return null;
   const change =
@@ -155,10 +197,14 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   }
   const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
-  const details = [`replab compared the data just before: ${eraser}`, ...differences];
+  const details = [describeLook(counted.eraser), ...differences];
   if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
     return { verdict, details, places };
   return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
+}
+
+function describeLook({ statement }: Commit): string {
+  return `replab compared the data just before: ${shortenStatement(statement, 60)}`;
 }
 
 function describeHiding({ statement }: Commit): string {

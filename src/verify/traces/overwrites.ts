@@ -1,4 +1,5 @@
 /** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab makes no look there. */
+import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';
 import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
@@ -25,8 +26,18 @@ export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolea
     .find((later) => later !== undefined);
 }
 
+/** For a statement that the run has added, skipped, or sent with other values. */
+export function findHidingOfDeviation(position: RunPosition, surplus: number): Commit | undefined {
+  const { run, at, commit } = position;
+  if (surplus <= 0) return findHidingCommit(position, commit, surplus);
+  const values = nameCommitValues(commit);
+  const first = listPositions(run, 'commit').find((one) => nameCommitValues(one.commit) === values)!;
+  // A program that starts over only repeats what it did before the trap.
+  return first.at < at ? undefined : findHidingCommit(first, commit, surplus);
+}
+
 /** `commit` is that of the position, or a part of it. */
-export function findHidingCommit(position: RunPosition, commit: Commit, surplus: number): Commit | undefined {
+function findHidingCommit(position: RunPosition, commit: Commit, surplus: number): Commit | undefined {
   const { run, at } = position;
   const until = listErasures(position)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
@@ -36,12 +47,29 @@ export function findHidingCommit(position: RunPosition, commit: Commit, surplus:
     .map((one) => one.commit)
     .find((later) =>
       later.writes?.some(
-        ({ kind, keys }) =>
+        ({ kind, keys, pattern }) =>
           hiding.includes(kind) &&
+          !setsOtherColumns(commit, pattern) &&
           (kind === 'set' || surplus < 0 || later.pattern !== commit.pattern) &&
           places.overlaps(later, keys),
       ),
     );
+}
+
+/** Both are plain UPDATEs, and their SET lists share no name. */
+function setsOtherColumns({ writes = [], tables }: Commit, later: string): boolean {
+  const listColumns = (pattern: string): readonly string[] =>
+    /^update .*?\bset ([^(].*?)(?:\bwhere\b[^,]*)?$/
+      .exec(pattern.toLowerCase().trim())?.[1]!
+      .match(/[\p{L}\w]+/gu) ?? [];
+  const [columns, own] = [listColumns(later), writes.map(({ pattern }) => listColumns(pattern))];
+  const isShared = (name: string): boolean => !/^\d/.test(name) && columns.includes(name);
+  // A second table may come from a trigger, whose columns no text names.
+  return (
+    tables.length === 1 &&
+    columns.length > 0 &&
+    own.every((names) => names.length > 0 && !names.some(isShared))
+  );
 }
 
 function mayActAgain(commit: Commit): boolean {

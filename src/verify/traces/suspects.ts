@@ -15,7 +15,7 @@ import {
   type RunPosition,
   type TrapSite,
 } from './traced-run.ts';
-import { ValueChanges } from './value-changes.ts';
+import { findRandomIndexes, ValueChanges } from './value-changes.ts';
 
 /** The other writes that have committed more or less often than in the clean runs. */
 export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly TrapSite[] {
@@ -108,9 +108,10 @@ function listChangedUses(
 
 /** The values that both clean runs have written more often than this run. */
 function collectLacking(all: Uses, listFixed: ListFixedValues): ReadonlySet<string> {
-  const [found, ...clean] = all.map((uses) => uses.flatMap(listFixed));
-  const [first, second] = clean.map((values) => new Set(cancelEqual([values, found!], String)[0]));
-  return new Set([...first!].filter((value) => second!.has(value)));
+  const [found, ...clean] = all.map((uses) => uses.map(listFixed));
+  const random = findRandomIndexes(clean);
+  const usual = clean[0]!.flatMap((values) => values.filter((value, at) => value !== '' && !random.has(at)));
+  return new Set(cancelEqual([usual, found!.flat()], String)[0]);
 }
 
 /** A DEL of the wrong key leaves the right one to the fixture, so both keys count in each run. */

@@ -1,6 +1,7 @@
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import {
+  haveSameItems,
   isNarrowEraser,
   listPositions,
   nameCommitGroup,
@@ -20,6 +21,7 @@ const numbers = /0x[\da-f]+|\d+/g;
 export class ValueChanges {
   readonly #clean: readonly ReadonlyMap<string, readonly RunPosition[]>[];
   readonly #usual: ReadonlySet<string>;
+  readonly #randomWords = new Map<string, ReadonlySet<number>>();
   readonly #seen = new Map<string, { uses: number; readonly changes: Set<string> }>();
 
   constructor(clean: readonly TracedRun[]) {
@@ -37,11 +39,33 @@ export class ValueChanges {
     const [first, second] = this.#clean.map((groups) => groups.get(group)?.[uses]);
     if (!isAfterTrap || !first || !second || (onlyErases(commit) && !isNarrowEraser(commit))) return null;
     if (changes.size >= changesInStep && this.#usual.has(nameCommitValues(commit))) return null;
-    const change = nameChange(splitWords(commit), splitWords(first.commit), splitWords(second.commit));
+    const random = this.#findRandomWords(group);
+    const [found, other] = [splitWords(commit), splitWords(second.commit)];
+    const change = splitWords(first.commit)
+      .flatMap((word, at) =>
+        random.has(at) || word !== other[at] || word === found[at] ? [] : nameShift(word, found[at] ?? ''),
+      )
+      .join(' ');
     if (change === '' || changes.has(change)) return null;
     changes.add(change);
     return first;
   }
+
+  #findRandomWords(group: string): ReadonlySet<number> {
+    const indexes =
+      this.#randomWords.get(group) ??
+      findRandomIndexes(
+        this.#clean.map((groups) => groups.get(group)!.map(({ commit }) => splitWords(commit))),
+      );
+    this.#randomWords.set(group, indexes);
+    return indexes;
+  }
+}
+
+/** Takes the values of each use of a statement in each clean run. One use proves little: its random value may be equal in both. */
+export function findRandomIndexes(runs: readonly (readonly (readonly string[])[])[]): ReadonlySet<number> {
+  const indexes = new Set(runs.flat().flatMap((values) => [...values.keys()]));
+  return new Set([...indexes].filter((at) => !haveSameItems(runs, (values) => values[at] ?? '')));
 }
 
 /** A run that still goes on has no marks on its listed deletes. */
@@ -51,15 +75,6 @@ function nameLiveGroup(commit: Commit): string {
 
 function splitWords(commit: Commit): readonly string[] {
   return [...nameCommitValues(commit).split(/[\s,]+/), 'the end'];
-}
-
-/** A word that differs between the clean runs is random, and does not count. */
-function nameChange(found: readonly string[], first: readonly string[], second: readonly string[]): string {
-  return first
-    .flatMap((word, at) =>
-      word === second[at] && word !== found[at] ? nameShift(word, found[at] ?? '') : [],
-    )
-    .join(' ');
 }
 
 /** `+1` for `order:7` and `order:8`. */

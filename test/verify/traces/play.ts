@@ -15,6 +15,8 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   copy: ['insert into T select distinct v from t', (rows, value) => [...rows, value]],
   incr: ['update T set v = v + *', ([old]) => [String(Number(old ?? 0) + 1)]],
   set: ['update T set v = *', (_, value) => [value]],
+  mark: ['update T set other = *', (rows) => rows],
+  clear: ['delete from T', () => []],
   wipe: ['truncate T', () => []],
   del: ['delete from T where id = *', (rows) => rows.slice(1)],
   once: ['insert into T values (*) on conflict do nothing', (rows, value) => [...new Set([...rows, value])]],
@@ -43,6 +45,7 @@ const emptyData = toData(new Map());
 function play(script: string, clean?: readonly TracedRun[]) {
   const tables = new Map<string, string[]>();
   const plan = new LookPlan(emptyData, clean);
+  const wiped: string[] = [];
   const steps: TraceStep[] = [];
   const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(toData(tables));
   for (const line of script.split(', ')) {
@@ -58,15 +61,23 @@ function play(script: string, clean?: readonly TracedRun[]) {
       writes: [sent],
     };
     const rows = tables.get(table) ?? [];
+    if (/wipe|clear/.test(verb)) wiped.push(rows.toSorted().join());
     note({ type: 'sent', statement: sent });
-    const isIdle = /get|list|del|drop|once/.test(verb) && apply(rows, value).length === rows.length;
+    const isIdle = /get|list|del|clear|drop|once/.test(verb) && apply(rows, value).length === rows.length;
     if (!isIdle && !line.endsWith('?')) {
       tables.set(table, apply(rows, value));
       note({ type: 'commit', commit });
     }
     if (/[!?]$/.test(line)) note({ type: 'trap', commit });
   }
-  return { ...markListedDeletes(steps), looks: plan.looks, unlisted: 0, unread: [], end: toData(tables) };
+  return {
+    ...markListedDeletes(steps),
+    looks: plan.looks,
+    unlisted: 0,
+    unread: [],
+    end: toData(tables),
+    wiped,
+  };
 }
 
 export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {
@@ -77,6 +88,7 @@ export function playTrap(clean: string, trapped: string, { hasLooks = true, seco
   return {
     site,
     clean: played,
+    wipesOtherRows: run.wiped.join('|') !== played[0].wiped.join('|'),
     facts: { effect, hasSucceeded: true, ignore: [], start: emptyData, end: run.end } as const,
   };
 }

@@ -11,6 +11,7 @@ import {
 } from '../../../src/verify/traces/failure-signs.ts';
 import { dropIds, prepareFixedValues } from '../../../src/verify/traces/fixed-values.ts';
 import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
+import { fc } from '../../support/property.ts';
 import { playTrap, toData } from './play.ts';
 
 const summarize = (all: readonly ErasedWrite[]) =>
@@ -174,6 +175,38 @@ test.for([
     'put t a!, put t a, wipe t, put t c, wipe t',
     'doubt',
   ],
+  [
+    'a skipped delete after a listing',
+    'add u a, once t a, list u, drop u a, wipe u',
+    'add u a, once t a!, list u, wipe u',
+    'doubt',
+  ],
+  ['an added write that the fixture sets back', 'once t a, set u 0', 'once t a!, put u b, set u 0', 'doubt'],
+  [
+    'an added write after a delete of the program',
+    'once t a, add u a, drop u a, wipe u',
+    'once t a!, add u a, drop u a, put u b, wipe u',
+    'doubt',
+  ],
+  [
+    'a skipped delete whose row the fixture seeds again',
+    'add u a, once t a, drop u a, put u a',
+    'add u a, once t a!, put u a',
+    'doubt',
+  ],
+  [
+    'two updates in another order',
+    'once t a, set u a, set u b, wipe u',
+    'once t a!, set u b, set u a, wipe u',
+    'doubt',
+  ],
+  [
+    'a program that repeats its delete when it starts over',
+    'put u a, drop u a, put u a, once t a',
+    'put u a, drop u a, put u a, once t a?, drop u a, put u a, once t a',
+    '',
+  ],
+  ['a later update of another column', 'once t a, set u 1, mark u 1', 'once t a!, set u 2, mark u 1', ''],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -295,7 +328,10 @@ test.for([
   ['delete from old where id = #', false],
 ] as const)('in %s, another number may be a new id: %s', ([statement, expected]) => {
   const name = (value: string) =>
-    dropIds(statement.replaceAll('#', value), (column) => column === 'id', !statement.includes('old'));
+    dropIds(statement.replaceAll('#', value), {
+      isHidden: (column) => column === 'id',
+      isOld: () => statement.includes('old'),
+    });
   expect(name('7') === name('8')).toBe(expected);
 });
 
@@ -315,6 +351,18 @@ test('random values that look alike without their digits give no doubt', () => {
     secondClean: 'once t a, put u 2c, set u 0',
   });
   expect(judgeErasedWrites(site, facts)).toEqual([]);
+});
+
+test('a random choice that both clean runs share by chance, and an ignored column, give no doubt', () => {
+  const suite = (first: string, names: string) =>
+    [first, ...Array.from(names, (name) => `add u ${name}, wipe u`)].join(', ');
+  const random = playTrap(suite('once t a', 'abbc'), suite('once t a!', 'bbcc'), {
+    secondClean: suite('once t a', 'accb'),
+    hasLooks: false,
+  });
+  expect(judgeErasedWrites(random.site, random.facts)).toEqual([]);
+  const { site, facts } = playTrap('once t a, set u 1, set u 0', 'once t a!, set u 2, set u 0');
+  expect(judgeErasedWrites(site, { ...facts, ignore: ['u.v'] })).toEqual([]);
 });
 
 test('in a long suite, a shift of all numbers costs no further look, and a wrong one gets its own', () => {
@@ -350,6 +398,47 @@ test('a look that has failed does not count as empty data', () => {
   });
   expect(judgeErasedWrites(site, facts)).toEqual([]);
 });
+
+test.for(['wipe', 'clear'])(
+  'a random suite never passes if a %s has met other rows, and always if it has taken the usual way',
+  (fixture) => {
+    const step = fc
+      .tuple(
+        fc.constantFrom('add', 'put', 'once', 'set', 'drop', 'list'),
+        fc.constantFrom('u', 'w'),
+        fc.constantFrom('a', 'b', '1', '2'),
+      )
+      .map((words) => words.join(' '));
+    const steps = (maxLength: number) => fc.array(step, { maxLength });
+    const tests = fc.array(
+      steps(3).map((all) => [...all, 'wipe u, wipe w'].join(', ')),
+      { maxLength: 6 },
+    );
+    fc.assert(
+      fc.property(
+        tests,
+        steps(4),
+        steps(2),
+        steps(2),
+        steps(3),
+        tests,
+        (earlier, before, usual, taken, after, later) => {
+          const suite = (first: string, branch: string[]) =>
+            [first, ...earlier, ...before, ...branch, ...after, 'wipe u, wipe w', ...later]
+              .join(', ')
+              .replaceAll('wipe', fixture);
+          const { site, facts, wipesOtherRows } = playTrap(
+            suite('once t a', usual),
+            suite('once t a!', taken),
+          );
+          const passes = summarize(judgeErasedWrites(site, facts)) === '';
+          return passes ? !wipesOtherRows : usual.join() !== taken.join();
+        },
+      ),
+      { numRuns: 600 },
+    );
+  },
+);
 
 /** Each order in which the steps of the workers can come. */
 function interleave(workers: readonly (readonly string[])[]): string[] {
