@@ -18,13 +18,19 @@ export class SpelledWrites {
   }
 
   list(): readonly string[] {
-    return [...this.#texts, String(this.#hashOfRest)];
+    return this.#chars > spellingLimits.chars ? [...this.#texts, String(this.#hashOfRest)] : [...this.#texts];
   }
 }
 
-/** Puts the parameters in, and drops times and comments: a retry may read the clock again, and may have another trace id. */
+export function hashSpelledWrites(commit: Commit): Commit {
+  if (commit.isHashed || commit.spelledWrites === undefined) return commit;
+  return { ...commit, spelledWrites: [String(hash48(commit.spelledWrites.join()))], isHashed: true };
+}
+
+/** Puts the parameters in, and drops what a retry may change: times, comments with a trace id, and the way to call a script. */
 export function spellValues(statement: string, parameters: readonly string[] = []): string {
   return statement
+    .replace(/^EVALSHA/, 'EVAL')
     .replaceAll(/\$(\d+)/g, (mark, at: string) => parameters[Number(at) - 1] ?? mark)
     .replaceAll(/\d\d:\d\d:[\d.]+|\b[12]\d{9}[\d.]*|\/\*.*?\*\//g, '');
 }

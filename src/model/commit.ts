@@ -27,8 +27,10 @@ export interface Commit {
   readonly writes?: readonly TracedStatement[];
   /** Only in a trace: the values for `$1` and so on in `statement`, as literals. */
   readonly parameters?: readonly string[];
-  /** Only in a trace: its writes, as `spellValues` gives them. Hashes stand for secrets, and for the end of a long list. */
-  readonly spelledWrites?: readonly string[] | undefined;
+  /** Only in a trace: its writes, as `spellValues` gives them. A hash stands for the end of a long list. */
+  readonly spelledWrites?: readonly string[];
+  /** The trace had no more room, so `spelledWrites` is one hash. */
+  readonly isHashed?: true;
   /** Only in a trace: it deletes after a listing of all rows or keys, as a fixture does. */
   readonly followsListing?: true | undefined;
 }

@@ -10,8 +10,14 @@ export type TraceStep =
    * - `schema`: a transaction has changed only the schema. Traps do not count it.
    * - `rollback`: a transaction has written, and its client has rolled it back.
    * - `trap`: a trap has fired at this commit.
+   *
+   * `releasedAt`: the number of steps that the reader had when it last let this connection go on.
    */
-  | { readonly type: 'commit' | 'schema' | 'rollback' | 'trap'; readonly commit: Commit }
+  | {
+      readonly type: 'commit' | 'schema' | 'rollback' | 'trap';
+      readonly commit: Commit;
+      readonly releasedAt?: number | undefined;
+    }
   /** A trap with `--pipeline` has taken more than one reply. `isFirst`: its commit was the first of the pipeline. */
   | { readonly type: 'pipeline'; readonly isFirst: boolean };
 

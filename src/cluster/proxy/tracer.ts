@@ -1,4 +1,5 @@
 import { Fifo } from '../../lib/fifo.ts';
+import { hashSpelledWrites } from '../../model/commit-values.ts';
 import { mayHideRows, type TracePage, type TraceStep } from '../../model/trace.ts';
 import type { CommitListener, CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
 import { UnreadTally } from '../../wire/unread-tally.ts';
@@ -7,13 +8,14 @@ import { maxControlLineBytes } from '../control/message.ts';
 /** A page travels in one line of the control socket. */
 const pageBytes = maxControlLineBytes - 128 * 1024;
 /** For the commits, and again for the other steps, so that many reads push out no commit. */
-const mostBytes = 48 * 2 ** 20;
-/** Later commits lose their long values, so that these push out no commit either. */
-const spelledBytes = 16 * 2 ** 20;
+const mostBytes = 40 * 2 ** 20;
+/** After so many characters, hashes stand for the values of commits. That bounds the reader's memory. */
+const mostSpelledChars = 4 * 2 ** 20;
 
 interface Entry {
   readonly step: TraceStep;
   readonly bytes: number;
+  readonly connection: WatchedConnection;
   readonly release: (() => void) | null;
 }
 
@@ -26,6 +28,9 @@ export class Tracer implements CommitListener {
   readonly #watch: CommitWatch;
   readonly #entries = new Fifo<Entry>();
   readonly #bytes = { commits: 0, others: 0 };
+  readonly #releasedAt = new WeakMap<WatchedConnection, number>();
+  #readSteps = 0;
+  #spelledChars = 0;
   #delivered: readonly Entry[] = [];
   #waitingHolds = 0;
   #unlisted = 0;
@@ -37,11 +42,8 @@ export class Tracer implements CommitListener {
     watch.add(this);
   }
 
-  noteStep(whole: TraceStep, connection: WatchedConnection): void {
-    const step =
-      this.#bytes.commits > spelledBytes && 'commit' in whole
-        ? { ...whole, commit: { ...whole.commit, spelledWrites: undefined } }
-        : whole;
+  noteStep(raw: TraceStep, connection: WatchedConnection): void {
+    const step = this.#complete(raw, connection);
     const bytes = Buffer.byteLength(JSON.stringify(step)) + 1;
     const holds = step.type === 'trap' || (step.type === 'sent' && mayHideRows(step.statement));
     const total = (this.#bytes[step.type === 'sent' ? 'others' : 'commits'] += bytes);
@@ -49,15 +51,19 @@ export class Tracer implements CommitListener {
       if (step.type === 'commit') this.#unlisted += 1;
       return;
     }
-    this.#entries.push({ step, bytes, release: holds ? connection.hold() : null });
+    this.#entries.push({ step, bytes, connection, release: holds ? connection.hold() : null });
     if (!holds) return;
+    this.#releasedAt.delete(connection);
     this.#waitingHolds += 1;
     this.#wake();
   }
 
   /** Waits until a connection waits, or the trace is over. */
   async next(): Promise<TracePage> {
-    for (const { release } of this.#delivered) release?.();
+    for (const { connection, release } of this.#delivered) {
+      this.#releasedAt.set(connection, this.#readSteps);
+      release?.();
+    }
     if (this.#waitingHolds === 0 && !this.#isOver)
       await new Promise<void>((resolve) => void (this.#wake = resolve));
     const page: Entry[] = [];
@@ -65,6 +71,7 @@ export class Tracer implements CommitListener {
       page.push(this.#entries.shift()!);
     this.#delivered = page.filter(({ release }) => release !== null);
     this.#waitingHolds -= this.#delivered.length;
+    this.#readSteps += page.length;
     const steps = page.map(({ step }) => step);
     if (!this.#isOver || this.#entries.size > 0) return { steps };
     for (const { release } of this.#delivered) release!();
@@ -76,5 +83,12 @@ export class Tracer implements CommitListener {
     this.#watch.remove(this);
     this.#isOver = true;
     this.#wake();
+  }
+
+  #complete(step: TraceStep, connection: WatchedConnection): TraceStep {
+    if (!('commit' in step)) return step;
+    this.#spelledChars += step.commit.spelledWrites?.join().length ?? 0;
+    const commit = this.#spelledChars > mostSpelledChars ? hashSpelledWrites(step.commit) : step.commit;
+    return { ...step, commit, releasedAt: this.#releasedAt.get(connection) };
   }
 }

@@ -40,8 +40,10 @@ export function listErasures(
     if (isUse && at > from) places.add(commit);
     const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, places);
     if (erases && isWritten) {
-      // A later look may have come while the erasure ran.
-      const before = run.looks.find((look) => look.at > changedAt && look.at <= at)?.data;
+      // Another connection may have caused a later look while the erasure ran.
+      const before = run.looks.find(
+        (look) => look.at > changedAt && look.at <= Math.min(at, step.releasedAt ?? at),
+      )?.data;
       erasures.push({ run, at, commit, uses, lastUseAt, before });
     }
     if (erases || (step.type === 'commit' && places.overlaps(commit))) [changedAt, isWritten] = [at, !erases];

@@ -161,7 +161,7 @@ export class PgTransaction {
     const { text, pattern } = sql?.statements[index]?.wording ?? unknown;
     const parameters =
       bind === null ? [] : readPgParameters(bind, encoding, Infinity, spellingLimits.valueBytes);
-    // A trace holds no secret. Small numbers stay, so that a shifted id shows as such.
+    // A hash stands for each parameter that may be secret. Small numbers stay, so that a shifted id shows as such.
     const hide = (value: string): string =>
       /^'?(?:\d{1,3}|0x0+\w{1,3})'?$/.test(value) ? value : `0x${hash48(spellValues(value)).toString(16)}`;
     this.#spelledWrites.add(text, mayBindSecret(pattern) ? parameters.map(hide) : parameters);

@@ -43,7 +43,7 @@ export function spellCommands(writes: readonly WriteCommand[]): readonly string[
   const spelled = new SpelledWrites();
   for (const { name, args } of writes) {
     const values = dropPassword(name, args).map((arg) => cutText(arg, spellingLimits.valueBytes - 1));
-    spelled.add([name.replace('EVALSHA', 'EVAL'), ...values].join());
+    spelled.add([name, ...values].join());
   }
   return spelled.list();
 }

@@ -7,9 +7,9 @@ import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 import { fc } from '../../support/property.ts';
 import { commands, Transcript } from './transcript.ts';
 
-function commit(...commands: readonly (readonly string[])[]): readonly Commit[] {
+function commit(...requests: readonly (readonly string[])[]): readonly Commit[] {
   const seen = new Transcript();
-  for (const words of commands) {
+  for (const words of requests) {
     seen.client(encodeCommand(words, 'latin1'));
     seen.server('+OK\r\n');
   }
