@@ -105,5 +105,9 @@ export function readCounters({ keys }: Dataset): ReadonlyMap<string, number> {
  * one, so a bare number needs a telling name.
  */
 export function mayHoldIds(field: string, value: string): boolean {
-  return Number.isNaN(Number(value)) || /(?:^|[\W_])(?:ids?|ref|key|args)$|(?:Ids?|ID|Ref|Key)$/.test(field);
+  return Number.isNaN(Number(value)) || isIdName(field);
+}
+
+export function isIdName(field: string): boolean {
+  return /(?:^|[\W_])(?:ids?|ref|key|args)$|(?:Ids?|ID|Ref|Key)$/.test(field);
 }

@@ -2,7 +2,7 @@ import type { TrapEffect } from '../../model/commit.ts';
 import { allDataName, type Dataset } from '../../model/dataset.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
-import type { Erasure, ErasureSite } from './erasures.ts';
+import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
 
 export interface RunFacts {
@@ -13,6 +13,9 @@ export interface RunFacts {
   readonly start?: Dataset | undefined;
   readonly end?: Dataset | undefined;
 }
+
+/** So many tests show nearly each column that a factory fills at random. */
+const testsToLearnFrom = 12;
 
 /** Compares the places of a statement just before an erasure. Null if a run has no look at them. */
 export function compareBefore(
@@ -60,6 +63,29 @@ export function compareBefore(
   if (clean.doubts.length > 0)
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
   return { ...clean.compare(found, effect, own), isBlind: clean.isBlind };
+}
+
+/** Like `compareBefore`, but it also hides the columns that differ between the clean runs in other tests. */
+export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: RunFacts): Comparison | null {
+  const compared = compareBefore(site, pair, facts);
+  if (compared?.places === undefined) return compared;
+  const [first, second] = site.clean.map((one) => listErasures({ ...one, at: -1 }));
+  if (first!.length !== second!.length) return compared;
+  const places = new WrittenPlaces([site.clean[0].commit]);
+  const random = first!.slice(0, testsToLearnFrom).flatMap(({ before }, at) => {
+    const other = second![at]!.before;
+    if (!before || !other) return [];
+    const { leftOut, doubts } = new CleanRuns({
+      start: facts.start!,
+      ends: [before, other],
+      ignore: [],
+      only: (name) => places.mayHave(name),
+    });
+    return leftOut.flatMap(({ name, reason }) => (reason === 'varies' && doubts.length === 0 ? name : []));
+  });
+  return random.length === 0
+    ? compared
+    : compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...random] });
 }
 
 /** A look reads only what its run has written, but another run may have written more. The rest is as at the start. */

@@ -38,7 +38,7 @@ export function maySwapKeys(site: TrapSite, eraser: Commit): boolean {
   return eraser.tables.length === 0 && !eraser.followsListing && isNarrowEraser(eraser) && maySwapIds(site);
 }
 
-/** The program raises a counter or runs a script, and its writes have no fixed order. */
+/** The program raises counters or runs scripts more than once, and its writes have no fixed order. */
 export function maySwapIds({ trapped, clean }: TrapSite): boolean {
   const [usual, ...others] = [...clean, trapped].map(({ run }) =>
     run.commits.filter((one) => !onlyErases(one)),
@@ -46,7 +46,7 @@ export function maySwapIds({ trapped, clean }: TrapSite): boolean {
   const keepsOrder = (all: readonly Commit[]): boolean =>
     all.reduce((met, { pattern }) => met + Number(pattern === usual![met]?.pattern), 0) === usual!.length;
   return (
-    usual!.some(({ isOpaque, pattern }) => isOpaque ?? /^H?INCR/.test(pattern)) &&
+    usual!.filter(({ isOpaque, pattern }) => isOpaque ?? /^H?INCR/.test(pattern)).length > 1 &&
     others.some((all) => all.length >= usual!.length && !keepsOrder(all))
   );
 }

@@ -6,7 +6,7 @@
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
-import { compareBefore, type RunFacts } from './compare-before.ts';
+import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
 import { listErasures } from './erasures.ts';
@@ -51,9 +51,10 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
   ].filter((one) => one !== null);
   if (!facts.hasSucceeded) return judged;
   const known = new Set(judged.flatMap(({ places = [] }) => places));
-  const isFirstSign = judged.every(({ verdict }) => verdict === 'equal');
+  const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
+  // The phases add only what the single statements have not shown.
   const further = judgePhases(site, facts).filter(
-    ({ places }) => places?.some((place) => !known.has(place)) ?? isFirstSign,
+    ({ places }) => places?.some((place) => !known.has(place)) ?? wouldPass,
   );
   return [...judged, ...further];
 }
@@ -82,7 +83,7 @@ function judgePhase(
   if (maySwapKeys(site, eraser) || [site, written].some((one) => isEraserConcurrent(one, eraser)))
     return null;
   const doubt = { verdict: 'erased', needsStrict: true } as const;
-  const { verdict = 'unknown', differences = [], places } = compareBefore(written, pair, facts) ?? {};
+  const { verdict = 'unknown', differences = [], places } = compareWithoutRandom(written, pair, facts) ?? {};
   if (verdict === 'equal') return null;
   if (verdict !== 'unknown') return { ...doubt, details: [describeLook(eraser), ...differences], places };
   return differs
@@ -101,7 +102,7 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
     !isEraserConcurrent(site, erasure) &&
     (surplus !== 0 || !maySwapKeys(site, erasure));
   const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
-  const compared = pair ? compareBefore(site, pair, facts) : null;
+  const compared = pair ? compareWithoutRandom(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
     const details = [describeLook(pair!.trapped.commit), ...compared.differences];
     return { ...doubt, details, places: compared.places };

@@ -9,6 +9,7 @@ import {
   findUseSurplus,
   isCumulative,
   listPositions,
+  onlyErases,
   type RunPosition,
   type TrapSite,
 } from './traced-run.ts';
@@ -33,7 +34,10 @@ export function findHidingOfDeviation(position: RunPosition, surplus: number): C
   const values = nameCommitValues(commit);
   const first = listPositions(run, 'commit').find((one) => nameCommitValues(one.commit) === values)!;
   // A program that starts over only repeats what it did before the trap.
-  return first.at < at ? undefined : findHidingCommit(first, commit, surplus);
+  const later = first.at < at ? undefined : findHidingCommit(first, commit, surplus);
+  // A queue releases the job of a lost claim, and claims it again.
+  const isRetry = !isCumulative(commit) && later?.pattern === listPositions(run, 'trap')[0]!.commit.pattern;
+  return isRetry ? undefined : later;
 }
 
 /** `commit` is that of the position, or a part of it. */
@@ -49,15 +53,18 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
       later.writes?.some(
         ({ kind, keys, pattern }) =>
           hiding.includes(kind) &&
-          !setsOtherColumns(commit, pattern) &&
+          (surplus !== 0 || !leavesValues(commit, pattern, later)) &&
           (kind === 'set' || surplus < 0 || later.pattern !== commit.pattern) &&
           places.overlaps(later, keys),
       ),
     );
 }
 
-/** Both are plain UPDATEs, and their SET lists share no name. */
-function setsOtherColumns({ writes = [], tables }: Commit, later: string): boolean {
+/** The `later` write only adds missing rows, or both are plain UPDATEs whose SET lists share no name. */
+function leavesValues(commit: Commit, later: string, { statements }: Commit): boolean {
+  const { writes = [], tables } = commit;
+  if (onlyErases(commit) || statements.some((text) => text.endsWith('…'))) return false;
+  if (/^insert .* do nothing\b/i.test(later)) return true;
   const listColumns = (pattern: string): readonly string[] =>
     /^update .*?\bset ([^(].*?)(?:\bwhere\b[^,]*)?$/
       .exec(pattern.toLowerCase().trim())?.[1]!

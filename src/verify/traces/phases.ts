@@ -107,6 +107,8 @@ export function listUnpairedDeletes({ trapped, clean }: TrapSite): readonly Comm
     const hasOrder = !isNarrowEraser(commits[0]!) && new Set(commits.map(nameCommitGroup)).size === 1;
     const [own, first, second] = types.map((all) => (hasOrder ? all.join() : all.length));
     const sent = types.map((all) => all.filter((type) => type === 'sent'));
-    return first === second && own !== first && haveSameItems(sent, String) ? commits[0]! : [];
+    return first === second && own !== first && sent[0]!.length > 0 && haveSameItems(sent, String)
+      ? commits[0]!
+      : [];
   });
 }

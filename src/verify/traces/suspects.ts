@@ -1,12 +1,11 @@
 /** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
-import { nameCommitValues } from '../../model/commit-values.ts';
+import { hashSpelledWrites, nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import type { RunFacts } from './compare-before.ts';
-import { prepareFixedValues, type ListFixedValues } from './fixed-values.ts';
+import { prepareSteadyValues, type SteadyValueLister } from './steady-values.ts';
 import {
-  haveSameItems,
   isNarrowEraser,
   listPositions,
   nameCommitGroup,
@@ -52,7 +51,7 @@ function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[
   const picked = new Set(
     listPositions(run, 'commit').flatMap(({ at, commit }) => (changes.take(commit, at > trapAt) ? at : [])),
   );
-  const listFixed = prepareFixedValues(site, facts);
+  const listSteady = prepareSteadyValues(site, facts);
   const [own, first, second] = [site.trapped, ...site.clean].map((one) =>
     Map.groupBy(listPositions(one.run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
   );
@@ -67,9 +66,16 @@ function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[
       return unsteady.has(verbOf(group)) || at < trapAt ? [] : [moveSite(site, commit)];
     const hasValues = !onlyErases(commit) || isNarrowEraser(commit);
     return hasValues && one.length === other.length && uses.length >= one.length
-      ? listChangedUses([uses, one, other], trapAt, picked, listFixed)
+      ? listChangedUses(hashAlike([uses, one, other]), trapAt, picked, listSteady)
       : [];
   });
+}
+
+/** Each trace may run out of room at another commit. */
+function hashAlike(all: Uses): Uses {
+  const hash = (uses: readonly RunPosition[]): readonly RunPosition[] =>
+    uses.map((one) => ({ ...one, commit: hashSpelledWrites(one.commit) }));
+  return all.flat().some(({ commit }) => commit.isHashed) ? [hash(all[0]), hash(all[1]), hash(all[2])] : all;
 }
 
 /** `picked`: the steps that `ValueChanges` has picked. */
@@ -77,7 +83,7 @@ function listChangedUses(
   all: Uses,
   trapAt: number,
   picked: ReadonlySet<number>,
-  listFixed: ListFixedValues,
+  listSteady: SteadyValueLister,
 ): readonly Deviation[] {
   const [uses, first, second] = all;
   // The extra uses of a retry come right after the trap, so the later ones pair up from the end.
@@ -85,15 +91,13 @@ function listChangedUses(
     .slice(-first.length)
     .map((trapped, at): TrapSite => ({ trapped, clean: [first[at]!, second[at]!] }))
     .filter(({ trapped }) => trapped.at > trapAt);
-  const lacking = collectLacking(all, listFixed);
-  const wrong = sites.find(({ trapped, clean }) =>
-    cancelEqual([listFixed(clean[0]), listFixed(trapped)], String)[0].some((value) => lacking.has(value)),
-  );
   const nameValues = ({ commit }: RunPosition): string => nameCommitValues(commit);
+  const hasAllValues = cancelEqual([first, uses], nameValues)[0].length === 0;
+  const wrong = hasAllValues ? undefined : findWrongUse(sites, all, listSteady);
   const isInStep = uses.length === first.length;
-  const differs = isInStep && !haveSameItems([uses, first], nameValues);
+  const differs = isInStep && !hasAllValues;
   // A random value, or one that the trace has cut, may be wrong too. Only the data can tell.
-  const unclear = sites.find(
+  const unreadable = sites.find(
     ({ trapped, clean }) =>
       isInStep &&
       !onlyErases(trapped.commit) &&
@@ -102,16 +106,24 @@ function listChangedUses(
   return sites.flatMap((one): readonly Deviation[] => {
     if (one === wrong) return [{ ...joinKeys(one), change: 'value' }];
     if (differs && picked.has(one.trapped.at)) return [{ ...joinKeys(one), change: 'maybe-id' }];
-    return one === unclear ? [one] : [];
+    return one === unreadable ? [one] : [];
   });
 }
 
-/** The values that both clean runs have written more often than this run. */
-function collectLacking(all: Uses, listFixed: ListFixedValues): ReadonlySet<string> {
-  const [found, ...clean] = all.map((uses) => uses.map(listFixed));
+/** The first use that lacks a value which both clean runs have written more often than this run. */
+function findWrongUse(
+  sites: readonly TrapSite[],
+  all: Uses,
+  listSteady: SteadyValueLister,
+): TrapSite | undefined {
+  const [found, ...clean] = all.map((uses) => uses.map(listSteady));
   const random = findRandomIndexes(clean);
   const usual = clean[0]!.flatMap((values) => values.filter((value, at) => value !== '' && !random.has(at)));
-  return new Set(cancelEqual([usual, found!.flat()], String)[0]);
+  const lacking = new Set(cancelEqual([usual, found!.flat()], String)[0]);
+  if (lacking.size === 0) return undefined;
+  return sites.find(({ trapped, clean: [twin] }) =>
+    cancelEqual([listSteady(twin), listSteady(trapped)], String)[0].some((value) => lacking.has(value)),
+  );
 }
 
 /** A DEL of the wrong key leaves the right one to the fixture, so both keys count in each run. */

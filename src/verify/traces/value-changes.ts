@@ -38,12 +38,19 @@ export class ValueChanges {
     this.#seen.set(group, { uses: uses + 1, changes });
     const [first, second] = this.#clean.map((groups) => groups.get(group)?.[uses]);
     if (!isAfterTrap || !first || !second || (onlyErases(commit) && !isNarrowEraser(commit))) return null;
-    if (changes.size >= changesInStep && this.#usual.has(nameCommitValues(commit))) return null;
+    const values = nameCommitValues(commit);
+    if (
+      values === nameCommitValues(first.commit) ||
+      (changes.size >= changesInStep && this.#usual.has(values))
+    )
+      return null;
     const random = this.#findRandomWords(group);
     const [found, other] = [splitWords(commit), splitWords(second.commit)];
     const change = splitWords(first.commit)
       .flatMap((word, at) =>
-        random.has(at) || word !== other[at] || word === found[at] ? [] : nameShift(word, found[at] ?? ''),
+        random.has(at) || word !== other[at] || word === found[at]
+          ? []
+          : `${at}:${nameShift(word, found[at] ?? '')}`,
       )
       .join(' ');
     if (change === '' || changes.has(change)) return null;
@@ -64,8 +71,9 @@ export class ValueChanges {
 
 /** Takes the values of each use of a statement in each clean run. One use proves little: its random value may be equal in both. */
 export function findRandomIndexes(runs: readonly (readonly (readonly string[])[])[]): ReadonlySet<number> {
-  const indexes = new Set(runs.flat().flatMap((values) => [...values.keys()]));
-  return new Set([...indexes].filter((at) => !haveSameItems(runs, (values) => values[at] ?? '')));
+  const length = runs.flat().reduce((most, values) => Math.max(most, values.length), 0);
+  const indexes = Array.from({ length }, (_, at) => at);
+  return new Set(indexes.filter((at) => !haveSameItems(runs, (values) => values[at] ?? '')));
 }
 
 /** A run that still goes on has no marks on its listed deletes. */
@@ -73,6 +81,7 @@ function nameLiveGroup(commit: Commit): string {
   return nameCommitGroup({ ...commit, followsListing: undefined });
 }
 
+/** The last item makes a longer text differ from its start. */
 function splitWords(commit: Commit): readonly string[] {
   return [...nameCommitValues(commit).split(/[\s,]+/), 'the end'];
 }

@@ -9,7 +9,7 @@ import {
   hasFollowedUp,
   hasSwappedWorkers,
 } from '../../../src/verify/traces/failure-signs.ts';
-import { dropIds, prepareFixedValues } from '../../../src/verify/traces/fixed-values.ts';
+import { dropIds, prepareSteadyValues } from '../../../src/verify/traces/steady-values.ts';
 import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
 import { fc } from '../../support/property.ts';
 import { playTrap, toData } from './play.ts';
@@ -207,6 +207,12 @@ test.for([
     '',
   ],
   ['a later update of another column', 'once t a, set u 1, mark u 1', 'once t a!, set u 2, mark u 1', ''],
+  [
+    'a repeated addition before an update that may have a trigger',
+    'incr t, mark t 1',
+    'incr t!, incr t, mark t 1',
+    'doubt',
+  ],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
@@ -320,6 +326,7 @@ test.for([
 test.for([
   ['update a set n = # where id = 1', false],
   ['update a set paid = #', false],
+  ['update a set id = coalesce(#, id)', true],
   ['update a set n = 1, "id" = # where id = #', true],
   ['insert into a values (#)', true],
   ["insert into a (id, note) values (#, 'a, 1'), (#, 'order #')", true],
@@ -329,7 +336,8 @@ test.for([
 ] as const)('in %s, another number may be a new id: %s', ([statement, expected]) => {
   const name = (value: string) =>
     dropIds(statement.replaceAll('#', value), {
-      isHidden: (column) => column === 'id',
+      isId: (column) => column === 'id',
+      isIgnored: () => false,
       isOld: () => statement.includes('old'),
     });
   expect(name('7') === name('8')).toBe(expected);
@@ -338,7 +346,7 @@ test.for([
 test('a column whose name only ends in "id" holds no id', () => {
   const { site, facts } = playTrap('add t a', 'add t a!');
   const list = (statement: string) =>
-    prepareFixedValues(
+    prepareSteadyValues(
       site,
       facts,
     )({ ...site.trapped, commit: { ...site.trapped.commit, statement } }).join();
@@ -388,6 +396,22 @@ test('in a long suite, a shift of all numbers costs no further look, and a wrong
   expect(playSuite((n) => (n === 15 ? 99 : n), false).doubts).toEqual([
     expect.stringContaining('had other values'),
   ]);
+});
+
+test('a column that differs between the clean runs in one test is random in all', () => {
+  const suite = (first: string, ...names: string[]) =>
+    [first, ...names.map((name) => `add u ${name}, wipe u`)].join(', ');
+  const { site, facts } = playTrap(suite('once t a', 'a', 'a'), suite('once t a!', 'b', 'a'), {
+    secondClean: suite('once t a', 'a', 'b'),
+  });
+  expect(judgeErasedWrites(site, facts)).toEqual([]);
+});
+
+test('a look does not count for an erasure that was already running', () => {
+  const { site, facts } = playTrap('add t a, wipe t', 'add t a!, add t a, wipe t');
+  const { steps, looks } = site.trapped.run;
+  Object.assign(steps.at(-1)!, { releasedAt: looks[0]!.at - 1 });
+  expect(summarize(judgeErasedWrites(site, facts))).toBe('erased');
 });
 
 test('a look that has failed does not count as empty data', () => {

@@ -67,10 +67,10 @@ export function planSweep(
     known.has(commit.pattern) ? nameStatement(commit) : commit.pattern.split(' ')[0]!;
   const knownLists = new Set(first.map(({ fullPattern }) => fullPattern));
   // A list of tables or keys in a random order names nothing.
-  const settle = (commit: Commit): Commit =>
+  const dropRandomList = (commit: Commit): Commit =>
     knownLists.has(commit.fullPattern) ? commit : { ...commit, fullPattern: commit.pattern };
   const candidates = second
-    .map(settle)
+    .map(dropRandomList)
     .map((commit, at) => ({ commit, at, group: groupOf(commit) }))
     .filter(({ commit }) => isMatch(match, commit))
     .map((one, index) => ({ ...one, number: index + 1 }));

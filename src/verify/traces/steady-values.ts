@@ -2,32 +2,33 @@
 import { nameCommitValues, spellCommit } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
-import { findSequenceColumns, mayHoldIds, readColumn } from '../datasets/sequences.ts';
+import { findSequenceColumns, isIdName, readColumn } from '../datasets/sequences.ts';
 import type { RunFacts } from './compare-before.ts';
 import { maySwapIds } from './concurrency.ts';
 import { isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
 
 /** Lists the values of a commit that neither a new id nor chance explains: whole statements, and their parts. Unknown ones are empty. */
-export type ListFixedValues = (position: RunPosition) => readonly string[];
+export type SteadyValueLister = (position: RunPosition) => readonly string[];
 
 /** It also ends a text that the trace has cut. */
 const unknownMark = '…';
 
 /** What replab knows about the tables of a statement. */
 interface ColumnFacts {
-  /** The column holds ids, or `--ignore` names it. */
-  readonly isHidden: (column: string) => boolean;
+  readonly isId: (column: string) => boolean;
+  readonly isIgnored: (column: string) => boolean;
   /** This number in a WHERE names no row that the run has added. */
   readonly isOld: (column: string, value: string) => boolean;
 }
 
-export function prepareFixedValues(site: TrapSite, { start, end, ignore }: RunFacts): ListFixedValues {
+export function prepareSteadyValues(site: TrapSite, { start, end, ignore }: RunFacts): SteadyValueLister {
   const { trapped, clean } = site;
   const { run, commit: hit } = trapped;
   const mayShift = hit.tables.length > 0 || hit.isOpaque === true || isCumulative(hit) || maySwapIds(site);
   const idColumns = new Set(
     Array.from(start && end ? findSequenceColumns(start, end).keys() : [], (name) => name.split('.').at(-1)),
   );
+  const isId = (column: string): boolean => idColumns.has(column) || isIdName(column);
   const ignored = new IgnoreList(ignore);
   const oldKeys = new Map(
     start?.tables.flatMap(({ name, key }) =>
@@ -42,13 +43,15 @@ export function prepareFixedValues(site: TrapSite, { start, end, ignore }: RunFa
   return ({ run: origin, commit }) => {
     const { tables } = commit;
     const columns: ColumnFacts = {
-      isHidden: (column) =>
-        idColumns.has(column) ||
-        mayHoldIds(column, '1') ||
-        tables.some((table) => ignored.covers(table, true, [column])),
+      isId,
+      isIgnored: (column) => tables.some((table) => ignored.covers(table, true, [column])),
       isOld: (column, value) =>
         tables.length > 0 &&
-        tables.every((table) => !grown.has(table) || oldKeys.get(`${table}.${column}`)?.has(value)),
+        tables.every(
+          (table) =>
+            (!grown.has(table) && (column === 'id' || !isId(column))) ||
+            oldKeys.get(`${table}.${column}`)?.has(value),
+        ),
     };
     return spellCommit(commit)
       .map((text) => (origin === run ? text : text.replaceAll(/\w+/g, markRandom)))
@@ -62,16 +65,22 @@ function mayAddRows({ writes = [] }: Commit): boolean {
   return writes.some(({ kind, pattern }) => kind === 'call' || /\b(?:insert|copy)\b/i.test(pattern));
 }
 
-export function dropIds(text: string, { isHidden, isOld }: ColumnFacts): string {
+export function dropIds(text: string, { isId, isIgnored, isOld }: ColumnFacts): string {
+  const dropFromAssignment = (part: string): string => {
+    const [, column = ''] = /^ ?"?(\w+)"? ?[=:]/.exec(part) ?? [];
+    if (isIgnored(column)) return '';
+    if (isId(column)) return dropNumbers(part);
+    return part.replaceAll(/\b(\w+)"? ?[=:] ?["']?\d\w*/g, (whole, field: string) =>
+      isId(field) ? field : whole,
+    );
+  };
   const [change, assignments = '', condition = ''] =
     /^(?:update .*?\bset\b(.*?)|delete .*?)(?:\bwhere\b(.*)|$)/i.exec(text.trim()) ?? [];
   if (change !== undefined)
     return [
-      assignments.replaceAll(/(\w+)"? ?[=:] ?(?:'[^'{]*'|"?\d\w*)/g, (whole, column: string) =>
-        isHidden(column) ? column : whole,
-      ),
+      ...assignments.split(',').map(dropFromAssignment),
       condition.replaceAll(
-        /(?:(\w+)"? ?= ?'?)?(\d\w*)/g,
+        /(?:\b(\w+)"? ?= ?'?)?(\d\w*)/g,
         (whole, column: string | undefined, value: string) => (isOld(column ?? '', value) ? whole : ''),
       ),
     ].join();
@@ -80,7 +89,7 @@ export function dropIds(text: string, { isHidden, isOld }: ColumnFacts): string 
   const amounts = (rows.match(/(?:'[^']*'|[^,'])+/g) ?? []).flatMap((value, at) => {
     const column = columns[at % columns.length]!;
     const [, amount] = /^[ (']*(-?\d[\w.]*)(?:[')]|::|$)/.exec(value) ?? [];
-    return amount === undefined || isHidden(column) ? [] : `${column}=${amount}`;
+    return amount === undefined || isId(column) || isIgnored(column) ? [] : `${column}=${amount}`;
   });
   return [dropNumbers(text), ...amounts].join();
 }
