@@ -6,6 +6,7 @@
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
+import type { Deviation } from './changed-uses.ts';
 import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
@@ -13,7 +14,7 @@ import { listErasures } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
 import { findHidingOfDeviation, findOverwrite } from './overwrites.ts';
 import { listErasedPhases, listUnpairedDeletes, type ErasedPhase } from './phases.ts';
-import { listDeviations, listMiscounted, type Deviation } from './suspects.ts';
+import { listDeviations, listMiscounted } from './suspects.ts';
 import {
   collectPatterns,
   findUseSurplus,

@@ -29,6 +29,16 @@ export interface TrapSite {
   readonly clean: readonly [RunPosition, RunPosition];
 }
 
+export function replaceCommit({ trapped, clean }: TrapSite, commit: Commit): TrapSite {
+  return {
+    trapped: { ...trapped, commit },
+    clean: [
+      { ...clean[0], commit },
+      { ...clean[1], commit },
+    ],
+  };
+}
+
 /** Equal for the commits of one statement on the same tables. */
 export function nameCommitGroup({ pattern, database, tables, followsListing }: Commit): string {
   return [pattern, database, followsListing, ...tables].join('\n');
