@@ -78,6 +78,21 @@ test('a trace comes in pages that fit into an answer of the supervisor, and coun
   const pages = [await tracer.next()];
   while (pages.at(-1)!.end === undefined) pages.push(await tracer.next());
   for (const page of pages) expect(Buffer.byteLength(JSON.stringify(page))).toBeLessThan(maxControlLineBytes);
-  expect([pages.flatMap(({ steps }) => steps).length, pages.at(-1)!.end!.unlisted]).toEqual([55, 46]);
+  expect([pages.flatMap(({ steps }) => steps).length, pages.at(-1)!.end!.unlisted]).toEqual([69, 32]);
   expect(watch.wantsCommits).toBe(false);
+});
+
+test('a traced commit says when its connection went on, although another has waited since', async () => {
+  const tracer = new Tracer(watchWith().watch);
+  const [first, second] = [1, 2].map(() => ({ hold: () => () => {} }) as never);
+  const sent = { type: 'sent', statement: { pattern: 'truncate t', kind: 'erase' } } as const;
+  for (const connection of [first!, second!]) {
+    tracer.noteStep(sent, connection);
+    await tracer.next();
+  }
+  const last = tracer.next();
+  const commit = { statement: '', pattern: '', statements: [], tables: [] };
+  for (const connection of [first!, second!]) tracer.noteStep({ type: 'commit', commit }, connection);
+  tracer.stop();
+  expect((await last).steps).toMatchObject([{ releasedAt: 1 }, { releasedAt: 2 }]);
 });

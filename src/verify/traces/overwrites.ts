@@ -36,8 +36,9 @@ export function findHidingOfDeviation(position: RunPosition, surplus: number): C
   // A program that starts over only repeats what it did before the trap.
   const later = first.at < at ? undefined : findHidingCommit(first, commit, surplus);
   // A queue releases the job of a lost claim, and claims it again.
-  const isRetry = !isCumulative(commit) && later?.pattern === listPositions(run, 'trap')[0]!.commit.pattern;
-  return isRetry ? undefined : later;
+  const { pattern } = listPositions(run, 'trap')[0]!.commit;
+  const isClaim = !isCumulative(commit) && later?.pattern === pattern && /skip locked/i.test(pattern);
+  return isClaim ? undefined : later;
 }
 
 /** `commit` is that of the position, or a part of it. */

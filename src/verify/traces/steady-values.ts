@@ -13,7 +13,6 @@ export type SteadyValueLister = (position: RunPosition) => readonly string[];
 /** It also ends a text that the trace has cut. */
 const unknownMark = '…';
 
-/** What replab knows about the tables of a statement. */
 interface ColumnFacts {
   readonly isId: (column: string) => boolean;
   readonly isIgnored: (column: string) => boolean;

@@ -5,8 +5,10 @@ import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import { listChangedUses, type Deviation } from './changed-uses.ts';
 import type { RunFacts } from './compare-before.ts';
+import { findHidingOfDeviation } from './overwrites.ts';
 import { prepareSteadyValues } from './steady-values.ts';
 import {
+  findUseSurplus,
   isNarrowEraser,
   listPositions,
   nameCommitGroup,
@@ -30,13 +32,25 @@ export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly 
     .map(({ commit }) => moveSite(site, commit));
 }
 
-/** The statements that the run has skipped, added, or sent with other values, unless the trapped commit has the same places. */
+/** The statements that the run has skipped, added, or sent with other values. */
 export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviation[] {
+  // The rules for the trapped commit compare its places, but cannot see behind an overwrite.
   const compared = new WrittenPlaces([site.trapped.commit]);
   return [...listChangedWrites(site, facts), ...listChangedDeletes(site)].filter(
-    ({ trapped, change }) =>
-      change !== undefined || splitByPlace(trapped.commit).some((part) => !compared.overlaps(part)),
+    (one) =>
+      one.change !== undefined ||
+      splitByPlace(one.trapped.commit).some((part) => !compared.overlaps(part)) ||
+      isSetBack(one, site),
   );
+}
+
+function isSetBack(deviation: Deviation, site: TrapSite): boolean {
+  const { commit } = deviation.trapped;
+  const surplus = findUseSurplus(deviation);
+  if (surplus === 0 || commit.pattern === site.trapped.commit.pattern) return false;
+  const later = findHidingOfDeviation(deviation.trapped, surplus);
+  // A repeated or lost write also changes the number of deletes, and has its own verdict.
+  return later !== undefined && !(onlyErases(commit) && findUseSurplus(site) !== 0);
 }
 
 function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[] {

@@ -17,6 +17,7 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   set: ['update T set v = *', (_, value) => [value]],
   mark: ['update T set other = *', (rows) => rows],
   clear: ['delete from T', () => []],
+  claim: ['update T set v = * where id = (select id for update skip locked)', (_, value) => [value]],
   wipe: ['truncate T', () => []],
   del: ['delete from T where id = *', (rows) => rows.slice(1)],
   once: ['insert into T values (*) on conflict do nothing', (rows, value) => [...new Set([...rows, value])]],

@@ -213,6 +213,13 @@ test.for([
     'incr t!, incr t, mark t 1',
     'doubt',
   ],
+  ['a queue that releases a lost claim', 'claim t a', 'claim t a!, set t free, claim t a', ''],
+  [
+    'an added write that the fixture sets back, on the trapped table',
+    'once t a, set t 0',
+    'once t a!, put t b, set t 0',
+    'doubt',
+  ],
   ['an idempotent retry', 'put t a, wipe t', 'put t a!, put t a, wipe t', ''],
   ['a retry of the fixture', 'wipe t, add t a, wipe t', 'wipe t!, wipe t, add t a, wipe t', ''],
   [
