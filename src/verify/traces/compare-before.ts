@@ -68,7 +68,8 @@ export function compareBefore(
 /** Like `compareBefore`, but it also hides the columns that differ between the clean runs in other tests. */
 export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: RunFacts): Comparison | null {
   const compared = compareBefore(site, pair, facts);
-  if (compared?.places === undefined) return compared;
+  // On Redis, a name such as `user:*` would also hide other keys with that start.
+  if (compared?.places === undefined || site.trapped.commit.tables.length === 0) return compared;
   const [first, second] = site.clean.map((one) => listErasures({ ...one, at: -1 }));
   if (first!.length !== second!.length) return compared;
   const places = new WrittenPlaces([site.clean[0].commit]);
