@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { hashSpelledWrites } from '../../../src/model/commit-values.ts';
 import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
 import { splitByPlace } from '../../../src/model/written-places.ts';
+import { maySwapIds } from '../../../src/verify/traces/concurrency.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
@@ -411,6 +413,29 @@ test('a column that differs between the clean runs in one test is random in all'
   const { site, facts } = playTrap(suite('once t a', 'a', 'a'), suite('once t a!', 'b', 'a'), {
     secondClean: suite('once t a', 'a', 'b'),
   });
+  expect(judgeErasedWrites(site, facts)).toEqual([]);
+});
+
+test.for([
+  ['INCR SET INCR SET', 'INCR INCR SET SET', true],
+  ['INCR SET INCR SET', 'INCR SET SET INCR SET', false],
+  ['INCR SADD SET', 'INCR SET SADD', false],
+] as const)(
+  'after clean runs with %s, workers with %s may have swapped ids: %s',
+  ([usual, found, expected]) => {
+    const [clean, trapped] = [usual, found].map((line) => ({
+      run: { commits: line.split(' ').map((pattern) => ({ pattern })) },
+    }));
+    expect(maySwapIds({ trapped, clean: [clean, clean] } as never)).toBe(expected);
+  },
+);
+
+test('a trace that runs out of room earlier than the clean runs gives no doubt', () => {
+  const { site, facts, clean } = playTrap('once t a, set u 1, set u 0', 'once t a!, set u 1, set u 0');
+  const { commits } = site.trapped.run;
+  for (const one of [...commits, ...clean.flatMap((run) => run.commits)])
+    Object.assign(one, { spelledWrites: one.statements });
+  for (const one of commits.slice(1)) Object.assign(one, hashSpelledWrites(one));
   expect(judgeErasedWrites(site, facts)).toEqual([]);
 });
 

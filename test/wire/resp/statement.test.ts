@@ -38,7 +38,7 @@ test.for([
 
 test('a DEL of different keys keeps the pattern that names its case in JUnit', () => {
   expect(commit(['DEL', 'user:1', 'cart:1'])).toMatchObject([
-    { pattern: 'DEL *', fullPattern: 'DEL user:*' },
+    { statement: 'DEL user:1 cart:1', pattern: 'DEL *', fullPattern: 'DEL user:*' },
   ]);
 });
 
