@@ -5,9 +5,10 @@ export type AddressBehaviour =
   | { readonly kind: 'close' | 'silent' }
   | { readonly kind: 'stale'; readonly forMs: number };
 
-/** The values of `--address` and `--port`. Port 0 lets the kernel choose. */
+/** The values of `--address`, `--replica-address` and `--port`. Port 0 lets the kernel choose. */
 export interface AddressChoice {
   readonly behaviour?: string | undefined;
+  readonly replicaBehaviour?: string | undefined;
   readonly port?: number | undefined;
 }
 
@@ -26,9 +27,13 @@ export interface AddressConnections {
   readonly silenced: number;
   /** They are open now, at an old leader or in silence. */
   readonly atOldLeader: number;
+  /** They came through the address of the followers, and are open now at the leader although a follower is available. */
+  readonly readersAtLeader?: number;
+  /** They came through the address of the followers, and fell silent when their node went down. */
+  readonly readersSilenced?: number;
 }
 
-export const noAddressConnections: AddressConnections = {
+export const noAddressConnections: Required<AddressConnections> = {
   opened: 0,
   openedToReplicas: 0,
   closed: 0,
@@ -37,12 +42,45 @@ export const noAddressConnections: AddressConnections = {
   sentToOldLeader: 0,
   silenced: 0,
   atOldLeader: 0,
+  readersAtLeader: 0,
+  readersSilenced: 0,
 };
 
 export const defaultAddressBehaviour = 'close';
-export const addressBehaviourWords = ['close', 'stale', 'stale:30s', 'silent'];
-export const addressBehaviourForms =
-  'close, stale, silent, or stale with a time of at most 24 days, such as stale:30s';
+
+export type AddressSettingName = 'address' | 'replica-address';
+
+interface AddressSetting {
+  /** The field in which kept data have the value. */
+  readonly field: Exclude<keyof AddressChoice, 'port'>;
+  /** The values that completion offers. */
+  readonly words: readonly string[];
+  /** The valid values, as an error names them. */
+  readonly forms: string;
+  accepts(text: string): boolean;
+}
+
+const kinds: readonly string[] = ['close', 'stale', 'silent'];
+
+/** The options of `up` that choose the behaviour of an address. `set` changes them under the same names. */
+export const addressSettings: Readonly<Record<AddressSettingName, AddressSetting>> = {
+  address: {
+    field: 'behaviour',
+    words: ['close', 'stale', 'stale:30s', 'silent'],
+    forms: 'close, stale, silent, or stale with a time of at most 24 days, such as stale:30s',
+    accepts: (text) => parseAddressBehaviour(text) !== null,
+  },
+  'replica-address': {
+    field: 'replicaBehaviour',
+    words: kinds,
+    forms: 'close, stale or silent',
+    accepts: (text) => kinds.includes(text),
+  },
+};
+
+export function isAddressSetting(name: string): name is AddressSettingName {
+  return Object.hasOwn(addressSettings, name);
+}
 
 export function parseAddressBehaviour(text: string): AddressBehaviour | null {
   if (text === 'close' || text === 'silent') return { kind: text };

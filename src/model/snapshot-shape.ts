@@ -140,6 +140,7 @@ const own: Omit<Fields<Snapshot>, 'nodes'> = {
   addresses,
   replicaAddresses: addresses,
   addressBehaviour: text,
+  replicaAddressBehaviour: text,
   addressConnections: objectShape(
     Object.fromEntries(Object.keys(noAddressConnections).map((name) => [name, number])),
   ),

@@ -29,6 +29,8 @@ export interface Snapshot {
   readonly replicaAddresses?: readonly AddressView[];
   /** The value of `--address`. */
   readonly addressBehaviour?: string;
+  /** The value of `--replica-address`. */
+  readonly replicaAddressBehaviour?: string;
   readonly addressConnections?: AddressConnections;
   readonly nodes: readonly NodeView[];
   readonly links: readonly LinkView[];

@@ -48,6 +48,8 @@ interface ClusterFields {
   readonly failover?: 'manual' | 'naive' | 'quorum';
   /** Connections at an old leader are reset, stay there, or hear nothing more. */
   readonly address?: 'close' | 'stale' | `stale:${string}` | 'silent';
+  /** Connections of readers are reset, stay at a promoted follower, or hear nothing more from a dead one. */
+  readonly replicaAddress?: 'close' | 'stale' | 'silent';
   /** The port of the cluster address. */
   readonly port?: number;
   readonly durability?: 'normal' | 'full';

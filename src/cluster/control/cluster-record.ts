@@ -285,7 +285,13 @@ const recordFields: FieldSchemas<ClusterRecord> = {
   highestEpoch: jsonCount,
   nodes: v.array(v.object({ id: v.string(), disk: jsonCount, process: v.nullable(identity) })),
   hubs: v.optional(jsonObject),
-  address: v.optional(v.object({ behaviour: v.optional(v.string()), port: v.optional(jsonCount) })),
+  address: v.optional(
+    v.object({
+      behaviour: v.optional(v.string()),
+      replicaBehaviour: v.optional(v.string()),
+      port: v.optional(jsonCount),
+    }),
+  ),
   removed: v.optional(texts),
   configuration: v.optional(v.object({ options: jsonObject, layout: jsonObject })),
   servedLife: v.optional(v.string()),

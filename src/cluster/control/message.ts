@@ -249,9 +249,9 @@ export interface Methods {
     };
     item: never;
   };
-  /** Changes `--address`. */
+  /** Changes `--address`, or with `of` changes `--replica-address`. */
   address: {
-    params: { readonly behaviour: string };
+    params: { readonly behaviour: string; readonly of?: 'replicas' | undefined };
     result: Changed & { readonly before: string };
     item: never;
   };

@@ -56,7 +56,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
     killsOld: optionalFlag,
   },
   set: { settings: jsonRecord(v.string()), expected: v.optional(jsonObject) },
-  address: { behaviour: v.string() },
+  address: { behaviour: v.string(), of: v.optional(v.literal('replicas')) },
   load: { plan, pid: jsonInteger },
   'load-end': { id: v.string(), figures: jsonRecord(figure) },
   'load-start': { plan, withinMs: jsonInteger },

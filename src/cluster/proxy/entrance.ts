@@ -73,10 +73,15 @@ export class Entrance {
     for (const [connection, routed] of this.#routed) if (routed.node === node) this.#silence(connection);
   }
 
-  count(): AddressConnections {
-    if (this.#route.spreads === true)
-      return { ...noAddressConnections, openedToReplicas: this.#counts.opened };
+  count(): Required<AddressConnections> {
     const stale = [...this.#routed.values()].filter(({ node }) => this.#isOld(node));
+    if (this.#route.spreads === true)
+      return {
+        ...noAddressConnections,
+        openedToReplicas: this.#counts.opened,
+        readersAtLeader: stale.length,
+        readersSilenced: this.#counts.silenced,
+      };
     return { ...this.#counts, atOldLeader: stale.length + this.#silenced.size };
   }
 
@@ -110,7 +115,8 @@ export class Entrance {
   }
 
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
-    if (this.#route.old === 'silent') return this.#silence(connection);
+    // A reader falls silent only when its node goes down: a promoted follower has not vanished.
+    if (this.#route.old === 'silent' && this.#route.spreads !== true) return this.#silence(connection);
     if (this.#route.old === 'stale') return this.#countStay(routed);
     this.#counts.closed += 1;
     this.#routed.delete(connection);

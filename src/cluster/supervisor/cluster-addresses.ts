@@ -1,9 +1,11 @@
 import { messageOf } from '../../lib/text.ts';
 import {
-  addressBehaviourForms,
+  addressSettings,
   defaultAddressBehaviour,
   parseAddressBehaviour,
+  type AddressBehaviour,
   type AddressChoice,
+  type AddressSettingName,
 } from '../../model/address.ts';
 import { regionOfClient, type ClientPlace } from '../../model/place.ts';
 import { clientPlaces, latencyMs } from '../../model/regions.ts';
@@ -27,6 +29,8 @@ interface AddressPair {
   readonly routes: AddressRoutes;
 }
 
+const settingNames = Object.keys(addressSettings) as readonly AddressSettingName[];
+
 /** A new connection waits this long for a node that takes writes: several failovers at the default timeout. */
 const waitMs = 10_000;
 
@@ -43,7 +47,7 @@ export class ClusterAddresses {
   readonly #pairs: readonly AddressPair[];
   /** The cluster addresses, then those of the followers. */
   #views: readonly AddressView[] = [];
-  #behaviourOfUp: string = defaultAddressBehaviour;
+  #choiceOfUp: AddressChoice = {};
   #isResetting = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -63,10 +67,15 @@ export class ClusterAddresses {
   /** Kept data decide what `asked` leaves open. */
   async open(asked: AddressChoice = {}): Promise<this> {
     const { record, sampler, events } = this.#world;
-    const { port = record.now.address?.port, behaviour = record.now.address?.behaviour } = asked;
+    const kept = record.now.address;
+    const {
+      port = kept?.port,
+      behaviour = kept?.behaviour,
+      replicaBehaviour = kept?.replicaBehaviour,
+    } = asked;
     const ports = await this.#bind(port ?? 0);
-    if ((port ?? behaviour) !== undefined) record.change({ address: { port, behaviour } });
-    this.#behaviourOfUp = this.#behaviour;
+    this.#choiceOfUp = { port, behaviour, replicaBehaviour };
+    if ((port ?? behaviour ?? replicaBehaviour) !== undefined) record.change({ address: this.#choiceOfUp });
     this.#views = [...this.#pairs, ...this.#pairs].map(({ from, shard }, i) => ({
       shard,
       region: regionOfClient(from),
@@ -74,37 +83,39 @@ export class ClusterAddresses {
     }));
     sampler.onRound((round) => void this.#route(round));
     events.subscribe(({ name }) => {
-      const mayRefuse = name === 'killed' && this.#behaviour !== defaultAddressBehaviour;
-      if (mayRefuse || urgentEvents.includes(name)) void sampler.fresh();
+      if ((name === 'killed' && !this.#isDefault) || urgentEvents.includes(name)) void sampler.fresh();
     });
     return this;
   }
 
-  view(): Required<Pick<Snapshot, 'addresses' | 'replicaAddresses' | 'addressBehaviour'>> {
+  view(): Required<
+    Pick<Snapshot, 'addresses' | 'replicaAddresses' | 'addressBehaviour' | 'replicaAddressBehaviour'>
+  > {
     return {
       addresses: this.#views.slice(0, this.#pairs.length),
       replicaAddresses: this.#views.slice(this.#pairs.length),
-      addressBehaviour: this.#behaviour,
+      addressBehaviour: this.#readSetting('address'),
+      replicaAddressBehaviour: this.#readSetting('replica-address'),
     };
   }
 
-  async setBehaviour(behaviour: string): Promise<Methods['address']['result']> {
+  async setBehaviour(name: AddressSettingName, behaviour: string): Promise<Methods['address']['result']> {
     const { record, events, sampler } = this.#world;
-    if (parseAddressBehaviour(behaviour) === null)
-      throw usageError('set', `The address is ${addressBehaviourForms}.`);
-    const before = this.#behaviour;
+    const setting = addressSettings[name];
+    if (!setting.accepts(behaviour)) throw usageError('set', `The ${name} is ${setting.forms}.`);
+    const before = this.#readSetting(name);
     if (before === behaviour) return { changed: false, event: events.last, before };
-    record.change({ address: { ...record.now.address, behaviour } });
-    for (const { routes } of this.#pairs) routes.movesAtMs = null;
+    record.change({ address: { ...record.now.address, [setting.field]: behaviour } });
+    if (name === 'address') for (const { routes } of this.#pairs) routes.movesAtMs = null;
     await this.#route(sampler.latest);
-    return { changed: true, event: events.append(null, 'address-set', { behaviour }), before };
+    return { changed: true, event: events.append(null, `${name}-set`, { behaviour }), before };
   }
 
-  /** A reset is no failover: it leaves no stale route and no silent connection. It also undoes `set address`. */
+  /** A reset is no failover: it leaves no stale route and no silent connection. It also undoes `set`. */
   async duringReset<T>(reset: () => Promise<T>): Promise<T> {
     const { sampler } = this.#world;
-    await this.setBehaviour(this.#behaviourOfUp);
-    if (this.#behaviour === defaultAddressBehaviour) return await reset();
+    for (const name of settingNames) await this.setBehaviour(name, this.#readSetting(name, this.#choiceOfUp));
+    if (this.#isDefault) return await reset();
     this.#isResetting = true;
     try {
       await this.#route(sampler.latest);
@@ -117,8 +128,12 @@ export class ClusterAddresses {
     }
   }
 
-  get #behaviour(): string {
-    return this.#world.record.now.address?.behaviour ?? defaultAddressBehaviour;
+  #readSetting(name: AddressSettingName, choice = this.#world.record.now.address): string {
+    return choice?.[addressSettings[name].field] ?? defaultAddressBehaviour;
+  }
+
+  get #isDefault(): boolean {
+    return settingNames.every((name) => this.#readSetting(name) === defaultAddressBehaviour);
   }
 
   /** The shards take the ports from `first` on. */
@@ -150,11 +165,13 @@ export class ClusterAddresses {
     const states = new Map(nodes.map(({ id, state }) => [id, state]));
     const facts = judgeRound(this.#world, round).shards.map((shard) => ({ ...shard, states }));
     const isServing = record.now.phase === 'ready' && !this.#isResetting;
-    const behaviour = (isServing ? parseAddressBehaviour(this.#behaviour) : null) ?? { kind: 'close' };
+    const parse = (name: AddressSettingName): AddressBehaviour =>
+      (isServing ? parseAddressBehaviour(this.#readSetting(name)) : null) ?? { kind: 'close' };
+    const [behaviour, { kind: old }] = [parse('address'), parse('replica-address')];
     const nowMs = performance.now();
     const all = [
       ...this.#pairs.map(({ routes, shard }) => routes.routeToLeader(facts[shard]!, behaviour, nowMs)),
-      ...this.#pairs.map(({ routes, shard }) => routes.routeToFollowers(facts[shard]!)),
+      ...this.#pairs.map(({ routes, shard }) => ({ ...routes.routeToFollowers(facts[shard]!), old })),
     ];
     const waits = this.#pairs.map(({ routes }) => (routes.movesAtMs ?? 0) - nowMs).filter((ms) => ms > 0);
     clearTimeout(this.#timer);

@@ -76,7 +76,10 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),
     skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
     set: ({ settings, expected }) => whileUp().then(() => cluster.operator.set(settings, expected)),
-    address: ({ behaviour }) => whileUp().then(() => cluster.addresses.setBehaviour(behaviour)),
+    address: ({ behaviour, of }) =>
+      whileUp().then(() =>
+        cluster.addresses.setBehaviour(of === 'replicas' ? 'replica-address' : 'address', behaviour),
+      ),
     async load({ plan, pid }, { item, signal }) {
       await whileUp();
       refuseTooManyClients(plan.clients, cluster.spec.nodes.length);

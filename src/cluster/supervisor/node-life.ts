@@ -119,8 +119,9 @@ export class NodeLife {
     // The order matters: the proxy refuses new connections to the node, then the process dies, and then the proxy drops
     // the frames in flight.
     const unreachable = proxy.upstream(this.#id, null);
+    const { address } = this.#world.record.now;
     // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
-    if (this.#world.record.now.address?.behaviour === 'silent') await unreachable;
+    if (address?.behaviour === 'silent' || address?.replicaBehaviour === 'silent') await unreachable;
     process.kill();
     const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);

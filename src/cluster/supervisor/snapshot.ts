@@ -12,7 +12,7 @@ export interface Observations extends Pick<
 > {
   readonly entrances: Pick<
     Snapshot,
-    'addresses' | 'replicaAddresses' | 'addressBehaviour' | 'addressConnections'
+    'addresses' | 'replicaAddresses' | 'addressBehaviour' | 'replicaAddressBehaviour' | 'addressConnections'
   >;
   /** The current time, on the clock of `seenAt` and `silentSince`. */
   readonly nowMs: number;

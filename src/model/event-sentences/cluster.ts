@@ -10,6 +10,7 @@ export const clusterSentences: EventSentences = {
   'baseline-saved': () => 'The data were saved as the baseline, to which a reset returns',
   reset: (_who, { baseline }) => `The cluster was reset${baseline === true ? ' to its baseline' : ''}`,
   'address-set': (_, { behaviour }) => `the cluster address was set to ${behaviour}`,
+  'replica-address-set': (_, { behaviour }) => `the address of the followers was set to ${behaviour}`,
   reaped: (_, { processes }) => `replab ended ${sayCount(processes, 'process')} of an earlier run`,
   'state-lost': () => 'The cluster lost its state directory',
   'proxy-ended': (_, { reason }) => `The proxy failed: ${reason}`,

@@ -91,6 +91,7 @@ export function observations(
       addresses: [],
       replicaAddresses: [],
       addressBehaviour: 'close',
+      replicaAddressBehaviour: 'close',
       addressConnections: noAddressConnections,
     },
     links: [],

@@ -84,3 +84,32 @@ test('without a leader, the address leads to a node that runs', async () => {
   await ok('kill', 'n1');
   expect(await ask(await dialAddress(address), 'GET x')).toBe('$1\r\n1\r\n');
 });
+
+test('readers stay at a promoted follower or hear nothing from a dead one, until a reset', async () => {
+  const { ok, json } = await cluster('--nodes', '2', '--replica-address', 'stale');
+  const address = new URL(await ok('url', '--replicas')).host;
+  const first = await dialAddress(address);
+  expect(await ask(first, 'SET a 1')).toMatch(/^-READONLY/);
+  await ok('switchover');
+  await ok('wait', 'caught-up');
+  const second = await dialAddress(address);
+  expect(await ask(first, 'SET a 1')).toBe('+OK\r\n');
+  expect(await ask(second, 'SET a 1')).toMatch(/^-READONLY/);
+  expect(await ok('status')).toContain('replica-address stale: connections stay · 1 reader at the leader\n');
+
+  expect(await ok('set', 'replica-address=silent')).toContain('replica-address: stale -> silent');
+  await until('the reset of the reader at the leader', () => first.closed);
+  await ok('pause', 'n1');
+  await ok('kill', 'n1');
+  expect(await ask(await dialAddress(address), 'SET a 1')).toBe('+OK\r\n');
+  expect(await json('status')).toMatchObject({
+    addressBehaviour: 'close',
+    replicaAddressBehaviour: 'silent',
+    addressConnections: { readersAtLeader: 0, readersSilenced: 1, atOldLeader: 0 },
+  });
+  expect(second.closed || second.ended).toBe(false);
+
+  await ok('reset');
+  await until('the end of the silence', () => second.closed);
+  expect(await json('set')).toMatchObject({ settings: { 'replica-address': 'stale' } });
+});

@@ -74,7 +74,11 @@ export async function startCluster(
     spec: options.lag === null ? spec : addLag(spec ?? kept!.spec, options.lag),
     engine: kind.engine,
     bound: true,
-    address: { behaviour: options.address ?? undefined, port: options.port ?? undefined },
+    address: {
+      behaviour: options.address ?? undefined,
+      replicaBehaviour: options['replica-address'] ?? undefined,
+      port: options.port ?? undefined,
+    },
     isRecorded: options.recording === 'on',
     signal: context.signal,
     onProgress: context.progress,

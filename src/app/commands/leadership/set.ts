@@ -18,7 +18,7 @@ import { findMode } from '../../../replication/modes.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { addressBehaviourForms, parseAddressBehaviour } from '../../../model/address.ts';
+import { addressSettings, isAddressSetting } from '../../../model/address.ts';
 
 const presetPrefix = 'preset=';
 
@@ -27,7 +27,7 @@ export const setCommand = defineCommand({
   summary: 'list or change the settings of a running cluster',
   notes: [
     'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. The other modes have no common log: replab tells each node, and no fault affects that.',
-    '`address` is the option of `up`. It belongs to no log, and applies at once: see `replab help failovers`.',
+    '`address` and `replica-address` are the options of `up`. They belong to no log, and apply at once: see `replab help failovers`.',
     ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],
@@ -85,27 +85,45 @@ export const setCommand = defineCommand({
   },
 });
 
-/** The nodes come first, so that the address stays as it is if they refuse. */
+/** The nodes come first, so that the addresses stay as they are if the nodes refuse. */
 async function changeSettings(
   cluster: ClusterConnection,
-  { address, ...settings }: Readonly<Record<string, string>>,
+  settings: Readonly<Record<string, string>>,
 ): Promise<Methods['set']['result']> {
-  if (address === undefined) return await cluster.request('set', { settings });
-  const ofNodes = Object.keys(settings).length === 0 ? null : await cluster.request('set', { settings });
-  const { changed, event, before } = await cluster.request('address', { behaviour: address });
-  return {
-    changed: changed || ofNodes?.changed === true,
-    event,
-    settings: { ...ofNodes?.settings, address },
-    before: { ...ofNodes?.before, address: before },
-    at: ofNodes?.at ?? null,
-    positions: ofNodes?.positions ?? [],
-  };
+  const { ofAddresses = [], ofNodes } = Object.groupBy(Object.entries(settings), ([name]) =>
+    isAddressSetting(name) ? 'ofAddresses' : 'ofNodes',
+  );
+  let result: Methods['set']['result'] =
+    ofNodes === undefined
+      ? { changed: false, event: 0, settings: {}, before: {}, at: null, positions: [] }
+      : await cluster.request('set', { settings: Object.fromEntries(ofNodes) });
+  for (const [name, behaviour] of ofAddresses) {
+    const { changed, event, before } = await cluster.request('address', {
+      behaviour,
+      ...(name === 'replica-address' && { of: 'replicas' }),
+    });
+    result = {
+      ...result,
+      changed: changed || result.changed,
+      event,
+      settings: { ...result.settings, [name]: behaviour },
+      before: { ...result.before, [name]: before },
+    };
+  }
+  return result;
 }
 
 async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
-  const { options, addressBehaviour: address } = await cluster.freshSnapshot();
-  const settings: typeof options = { ...options, ...(address !== undefined && { address }) };
+  const {
+    options,
+    addressBehaviour: address,
+    replicaAddressBehaviour: ofReplicas,
+  } = await cluster.freshSnapshot();
+  const settings: typeof options = {
+    ...options,
+    ...(address !== undefined && { address }),
+    ...(ofReplicas !== undefined && { 'replica-address': ofReplicas }),
+  };
   const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
   const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };
   return { kind: 'document', json, text: (style) => table(['SETTING', 'VALUE'], rows, style) };
@@ -115,7 +133,7 @@ async function listSettings(cluster: ClusterConnection): Promise<DocumentResult>
 function refusePair([name = '', value, ...more]: readonly string[], known: readonly OptionSpec[]): void {
   if (value === undefined || more.length > 0 || name.includes('=') || value.includes('=')) return;
   const meant =
-    name === 'address' || known.some((option) => option.name === name)
+    isAddressSetting(name) || known.some((option) => option.name === name)
       ? `${name}=${value}`
       : `put ${quoteWord(name)} ${quoteWord(value)}`;
   const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
@@ -145,9 +163,9 @@ function parseSetting(
       .map((one) => one.name)
       .join(', '),
   };
-  if (name === 'address') {
-    if (parseAddressBehaviour(value) !== null) return [name, value];
-    throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${addressBehaviourForms}` });
+  if (isAddressSetting(name)) {
+    if (addressSettings[name].accepts(value)) return [name, value];
+    throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${addressSettings[name].forms}` });
   }
   if (option === undefined)
     throw new ReplabError('bad-setting', { ...facts, ...explainUnknown(name, value, known, spec) });

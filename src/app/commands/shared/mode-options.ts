@@ -10,7 +10,7 @@ import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 import { engines, findKind } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import { addressBehaviourWords } from '../../../model/address.ts';
+import { addressSettings } from '../../../model/address.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
 const builtInOptions: readonly OptionSpec[] = [
@@ -90,7 +90,9 @@ export const settingWords: Completes = {
     const options = (spec && findKind(spec)?.face.options) ?? modeOptions;
     return [
       ...options.filter(({ live }) => live).flatMap(wordsOfSetting),
-      ...addressBehaviourWords.map((word) => ({ word: `address=${word}` })),
+      ...Object.entries(addressSettings).flatMap(([name, { words }]) =>
+        words.map((word) => ({ word: `${name}=${word}` })),
+      ),
     ];
   },
 };

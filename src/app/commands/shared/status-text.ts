@@ -21,6 +21,7 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
     ...distanceLine(snapshot),
     ...addressLine(snapshot),
     ...behaviourLine(snapshot),
+    ...readersLine(snapshot),
   ];
   const parts = [
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
@@ -80,6 +81,19 @@ function behaviourLine({ addressBehaviour = '', addressConnections }: Snapshot):
     behaviour.kind === 'stale' ? `moves ${exactDuration(behaviour.forMs)} late` : 'old connections hang';
   return [
     `address ${behaviour.kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'connection')} at an old leader`}`,
+  ];
+}
+
+/** Empty for the default of `--replica-address`. */
+function readersLine({
+  replicaAddressBehaviour: kind = 'close',
+  addressConnections,
+}: Snapshot): readonly string[] {
+  if (kind === 'close') return [];
+  const left = addressConnections?.readersAtLeader ?? 0;
+  const effect = kind === 'stale' ? 'connections stay' : 'connections to a dead node hang';
+  return [
+    `replica-address ${kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'reader')} at the leader`}`,
   ];
 }
 

@@ -98,8 +98,9 @@ function sumStops(stops: readonly WriteStop[]): ProgramSummary['noWrites'] {
 }
 
 function countConnections(before: Snapshot, after: Snapshot): AddressConnections {
-  const counts = { ...(after.addressConnections ?? noAddressConnections) };
+  const counts = { ...noAddressConnections, ...after.addressConnections };
   for (const name of Object.keys(counts) as (keyof AddressConnections)[])
-    if (name !== 'atOldLeader') counts[name] -= before.addressConnections?.[name] ?? 0;
+    if (name !== 'atOldLeader' && name !== 'readersAtLeader')
+      counts[name] -= before.addressConnections?.[name] ?? 0;
   return counts;
 }
