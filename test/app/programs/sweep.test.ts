@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { runCaptured } from '../../../src/app/programs/sweep/captured-run.ts';
+import { runCaptured } from '../../../src/app/programs/captured-run.ts';
 import { chooseNodeCount } from '../../../src/app/commands/clusters/sweep-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
 import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
 import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';
-import { excerptOutput } from '../../../src/app/programs/sweep/output.ts';
+import { excerptOutput } from '../../../src/app/programs/output.ts';
 import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { tempDir } from '../../support/until.ts';

@@ -4,7 +4,7 @@ import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../model/statement-kind.ts';
 import { LookPlan } from '../../../verify/traces/look-plan.ts';
 import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
-import { deriveLimitMs, describeEnd, type ProgramSetting } from './captured-run.ts';
+import { deriveLimitMs, describeEnd, type ProgramSetting } from '../captured-run.ts';
 import type { Judge } from './judges.ts';
 import type { SweepOptions } from './options.ts';
 import type { Target } from './plan.ts';

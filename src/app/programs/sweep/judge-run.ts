@@ -9,10 +9,10 @@ import {
   measureExtent,
 } from '../../../verify/traces/failure-signs.ts';
 import { findUseSurplus, type TrapSite } from '../../../verify/traces/traced-run.ts';
-import { describeEnd } from './captured-run.ts';
+import { describeEnd } from '../captured-run.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
-import { nameFailure } from './output.ts';
+import { nameFailure } from '../output.ts';
 import { countMatches, type Target } from './plan.ts';
 import { isFinding, pickGravest, type RunJudgement } from './result.ts';
 import type { WatchedRun } from './runner.ts';

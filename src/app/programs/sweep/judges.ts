@@ -11,7 +11,7 @@ import {
   runCaptured,
   type CapturedRun,
   type ProgramSetting,
-} from './captured-run.ts';
+} from '../captured-run.ts';
 import type { RunJudgement } from './result.ts';
 
 /** The time to read all data once. */

@@ -1,5 +1,5 @@
 import { reachesMigration, stopsAtLock } from '../../../verify/traces/failure-signs.ts';
-import { describeEnd } from './captured-run.ts';
+import { describeEnd } from '../captured-run.ts';
 import type { SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
 import { countMatches, type Target } from './plan.ts';

@@ -1,7 +1,7 @@
 import { count } from '../../../lib/text.ts';
 import type { TrapManner } from '../../../model/commit.ts';
 import type { LeftOut } from '../../../verify/datasets/clean-runs.ts';
-import type { CapturedRun } from './captured-run.ts';
+import type { CapturedRun } from '../captured-run.ts';
 import { sweptEffects, type Plan, type Target } from './plan.ts';
 
 /** The gravest first. `open` keeps a sweep from saying that it found nothing. */

@@ -4,7 +4,7 @@ import type { TraceStep } from '../../../model/trace.ts';
 import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
 import type { LookPlan } from '../../../verify/traces/look-plan.ts';
 import type { TracedRun } from '../../../verify/traces/traced-run.ts';
-import { runCaptured, type CapturedRun, type ProgramSetting } from './captured-run.ts';
+import { runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
 
 const lookMs = 10_000;
 

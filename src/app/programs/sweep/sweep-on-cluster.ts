@@ -18,7 +18,7 @@ import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
-import { formatAgain } from './again-line.ts';
+import { formatAgain } from '../again-line.ts';
 import { SweepJob } from './job.ts';
 import { createComparer, createVerifier } from './judges.ts';
 import type { SweepOptions } from './options.ts';

@@ -8,7 +8,7 @@ import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../verify/datasets/clean-runs.ts';
 import { listAcceptable, type Acceptance } from './acceptance.ts';
 import { describeFailures } from './failures-text.ts';
-import { excerptOutput, nameFailure } from './output.ts';
+import { excerptOutput, nameFailure } from '../output.ts';
 import type { Target } from './plan.ts';
 import {
   concludeSweep,

@@ -3,7 +3,7 @@ import { listStatementComments } from '../../../model/statement-comments.ts';
 import { hasFollowedUp } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import { judgeTrappedRun, type FurtherRuns, type LostReply } from './judge-run.ts';
-import { nameFailure } from './output.ts';
+import { nameFailure } from '../output.ts';
 import type { Target } from './plan.ts';
 import type { RecoveryCheck } from './recovery-check.ts';
 import {

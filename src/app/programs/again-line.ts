@@ -1,6 +1,6 @@
-import { quoteWord } from '../../../lib/shell-words.ts';
-import type { ProgramHost } from '../host.ts';
-import type { Target } from './plan.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
+import type { ProgramHost } from './host.ts';
+import type { Target } from './sweep/plan.ts';
 
 /** A single trap needs none of these, and must not replace the files of the whole sweep. */
 const droppedOptions = new Set(['only', 'sample', 'junit', 'report', 'accept', 'jobs']);

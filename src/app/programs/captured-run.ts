@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import type { Variables } from '../../../cluster/servers/client-variables.ts';
-import { formatDuration, waitable } from '../../../lib/duration.ts';
-import { awaitUserProgram, startUserProgram } from '../user-program.ts';
+import type { Variables } from '../../cluster/servers/client-variables.ts';
+import { formatDuration, waitable } from '../../lib/duration.ts';
+import { awaitUserProgram, startUserProgram } from './user-program.ts';
 
 const keptBytes = 16_384;
 
