@@ -157,7 +157,8 @@ class Line {
     const chance = createChance(seedOf(name, this.globals.seed ?? command.seed?.toString()));
     this.output = { ...this.output, chance };
     this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
-    const progress = this.host.progress(!this.output.quiet && !this.output.json);
+    const runsProgram = 'command' in command.args;
+    const progress = this.host.progress(!this.output.quiet && !this.output.json, runsProgram);
     if (file?.sentence && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
     try {
       return await this.runInput(command, input, timeoutMs, chance, progress, file?.path);

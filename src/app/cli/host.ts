@@ -19,7 +19,7 @@ export interface Host extends OutputStreams {
   readonly colour: boolean;
   readonly interrupts: Interrupts;
   readonly stdin: Context['stdin'];
-  progress(enabled: boolean): ProgressLine;
+  progress(enabled: boolean, isSparse: boolean): ProgressLine;
   /**
    * Shows a screen until the user leaves it. False or null: there is no terminal for it, so the result is printed as
    * lines.

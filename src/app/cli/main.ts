@@ -86,7 +86,7 @@ async function executeLine(): Promise<number> {
     },
     interrupts,
     stdin: async (limit) => (await import('../commands/shared/input.ts')).readStandardInput(limit),
-    progress: (enabled) => createProgress(process.stderr, enabled),
+    progress: (enabled, isSparse) => createProgress(process.stderr, enabled, isSparse),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),
     showLab: (result, output, signal, onGoOn) =>

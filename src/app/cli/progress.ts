@@ -3,6 +3,7 @@ import { takeCells } from '../../lib/cells.ts';
 
 /** Progress appears only after this time, so quick commands print none. */
 const quietMs = 1000;
+const sparseMs = 5000;
 
 export interface ProgressLine {
   say(line: string): void;
@@ -18,8 +19,12 @@ interface Stream {
   write(text: string): unknown;
 }
 
-/** Prints progress: on a terminal as one line that changes, elsewhere as lines without repetition. */
-export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
+/**
+ * Prints progress: on a terminal as one line that changes, elsewhere as lines without repetition. With `isSparse`, a log gets
+ * only the newest line every few seconds, so that the output of the user's program stands out.
+ */
+export function createProgress(stream: Stream, enabled: boolean, isSparse = false): ProgressLine {
+  const skipsLines = isSparse && stream.isTTY !== true;
   let latest: string | null = null;
   let shown: string | null = null;
   let open = false;
@@ -33,16 +38,19 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
     if (shown !== null && stream.isTTY === true) stream.write('\r\u001B[K');
     shown = null;
   };
-  const timer = setTimeout(() => {
-    open = enabled;
-    show();
-  }, quietMs);
+  const timer = setInterval(
+    () => {
+      open = enabled;
+      show();
+    },
+    skipsLines ? sparseMs : quietMs,
+  );
   timer.unref();
   return {
     say(line) {
       latest = line === '' ? null : escapeControls(line);
       if (latest === null) clear();
-      show();
+      if (!skipsLines) show();
     },
     announce(text) {
       if (enabled)
@@ -51,7 +59,7 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
         );
     },
     end() {
-      clearTimeout(timer);
+      clearInterval(timer);
       clear();
       open = false;
     },

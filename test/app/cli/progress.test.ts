@@ -54,3 +54,15 @@ test('switched off by --quiet and --json', () => {
   progress.end();
   expect(to.written).toEqual([]);
 });
+
+test("the log of a user's program gets one line in five seconds", () => {
+  fakeTime();
+  const to = stream(false);
+  const progress = createProgress(to, true, true);
+  for (let second = 1; second <= 12; second += 1) {
+    progress.say(`step ${second}`);
+    vi.advanceTimersByTime(1000);
+  }
+  progress.end();
+  expect(to.written).toEqual(['step 5\n', 'step 10\n']);
+});
