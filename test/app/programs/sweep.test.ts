@@ -7,6 +7,7 @@ import { describeFailures } from '../../../src/app/programs/sweep/failures-text.
 import { excerptOutput } from '../../../src/app/programs/output.ts';
 import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
+import { describePlaces } from '../../../src/app/programs/sweep/sweep-text.ts';
 import { tempDir } from '../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -17,6 +18,18 @@ const commitsOf = (...texts: string[]) =>
     tables: [],
   }));
 const wishes = { only: [{ commit: null, effect: 'lose-reply' }], match: null, sample: 3 } as const;
+
+test.for([
+  ['orders', ['orders'], false],
+  ['orders.seen', ['orders'], true],
+  ['orders', ['orders', 'log'], true],
+] as const)(
+  'with a difference in %s and writes to %j, --ignore is offered: %s',
+  ([place, testPlaces, isOffered]) => {
+    const runs = [{ places: [place], target: { places: ['orders'], testPlaces } } as unknown as TrappedRun];
+    expect(describePlaces(runs, runs).join().includes('--ignore')).toBe(isOffered);
+  },
+);
 
 test('a sample has each statement with its first and last commit, and the seed decides the rest', () => {
   const commits = commitsOf(...Array.from({ length: 50 }, (_, at) => `SET a ${at}`), 'DEL a');

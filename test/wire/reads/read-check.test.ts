@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { usesPgCursor } from '../../../src/wire/postgres/reads/repeatable.ts';
 import { describeReads } from '../../../src/app/programs/run/read-report-text.ts';
 import { judgeReadReport } from '../../../src/app/programs/run/read-verdict.ts';
 import { plain } from '../../../src/lib/style.ts';
@@ -84,6 +85,18 @@ test('the report names the read and the write, without control characters', asyn
     "If a statement may read old rows, accept it with `--allow 'read *'`.",
     '--accept keeps all these results in a file: see `replab help accepting`.',
   ]);
+});
+
+test('the hints have a pattern for the long statement of an ORM, and a way around a cursor', async () => {
+  const report = await checkOneRead({ kind: 'unknown', reason: usesPgCursor });
+  const pattern = `DECLARE "c_71" NO SCROLL CURSOR FOR SELECT ${'"t"."a", '.repeat(9)}"t"."b" FROM "t" WHERE "t"."id" = *`;
+  const text = describeReads(
+    { ...report, unjudged: [{ ...report.unjudged[0]!, pattern }] },
+    true,
+    plain,
+  ).join(' ');
+  expect(text).toContain(`--allow 'SELECT * FROM "t" WHERE "t"."id" = *'`);
+  expect(text).toContain('DISABLE_SERVER_SIDE_CURSORS');
 });
 
 test("a concurrent write excuses a difference only if the leader's snapshot may have it", async () => {

@@ -95,11 +95,16 @@ function listMissed(missed: ReadGroup['missed']): readonly string[] {
   return [...missed.slice(0, most.writes).map(({ statement }) => shortenLists(statement)), ...more];
 }
 
+/** An ORM lists all columns. Only they give way to `*`, because a pattern without the conditions would allow other reads. */
+function shortenPattern(pattern: string): string {
+  return pattern.length <= 65
+    ? pattern
+    : pattern.replace(/^(?:declare .*? for )?(select) .*? (from) /i, '$1 * $2 ');
+}
+
 function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[] {
   const { stale, unjudged, reads, readsWhileLate, commits, unlisted, unusedPatterns } = report;
   const [first] = [...stale, ...unjudged];
-  const example =
-    first !== undefined && first.pattern.length <= 65 ? quoteLiterally(first.pattern) : 'PATTERN';
   return [
     report.uncommitted.length > 0 &&
       'If a read needs an uncommitted write, send it through the connection of that transaction. The write may also belong to another request, or to other rows.',
@@ -114,8 +119,11 @@ function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[]
       readsWhileLate === 0 &&
       report.uncommitted.length === 0 &&
       'No replica was late during a read, so this proves little. Add `--lag 1s`.',
+    unjudged.some(({ detail }) => detail.includes('through a cursor')) &&
+      "replab can judge a read only without a cursor. For Django's .iterator(), set DISABLE_SERVER_SIDE_CURSORS in the replica's entry of DATABASES.",
     first !== undefined && 'The usual fix is to read at the leader after a write.',
-    first !== undefined && `If a statement may read old rows, accept it with \`--allow ${example}\`.`,
+    first !== undefined &&
+      `If a statement may read old rows, accept it with \`--allow ${quoteLiterally(shortenPattern(first.pattern))}\`.`,
     first !== undefined && '--accept keeps all these results in a file: see `replab help accepting`.',
   ].filter((hint) => hint !== false);
 }

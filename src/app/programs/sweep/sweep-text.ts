@@ -76,7 +76,7 @@ export function describeSweep(
           'fix' in one ? one.fix : [],
         ),
       ),
-      ...row('differences in', describePlaces(shown)),
+      ...row('differences in', describePlaces(shown, runs)),
       ...row(
         'not compared',
         runs.every(({ verdict }) => verdict === 'failed') ? [] : describeLeftOut(leftOut),
@@ -135,14 +135,17 @@ function describeAcceptance(report: SweepReport): readonly string[] {
 }
 
 /** Only the user knows whether a table has orders or the heartbeats of a library. */
-function describePlaces(runs: readonly TrappedRun[]): readonly string[] {
-  const all = [...new Set(runs.flatMap(({ places = [] }) => places))];
+export function describePlaces(shown: readonly TrappedRun[], runs: readonly TrappedRun[]): readonly string[] {
+  const all = [...new Set(shown.flatMap(({ places = [] }) => places))];
   const names = all.filter((name) => !all.some((whole) => name.startsWith(`${whole}.`)));
   if (names.length === 0) return [];
   const rest = names.length > shownPlaces ? ` and ${names.length - shownPlaces} more` : '';
+  // Without the program's only table, a sweep would compare nothing.
+  const written = new Set(runs.flatMap(({ target }) => [...target.places, ...target.testPlaces]));
+  const isOnlyPlace = new Set([...written, ...names]).size === 1;
   return [
     names.slice(0, shownPlaces).map(quoteWord).join(', ') + rest,
-    '--ignore NAME leaves out a mere log or statistic',
+    ...(isOnlyPlace ? [] : ['--ignore NAME leaves out a mere log or statistic']),
   ];
 }
 
