@@ -80,7 +80,7 @@ export type UrlOptions = {
   readonly admin?: boolean;
   /** The address that leads to the followers. */
   readonly replicas?: boolean;
-  readonly format?: 'url' | 'hosts' | 'jdbc' | 'jdbc-hosts';
+  readonly format?: 'url' | 'hosts' | 'jdbc' | 'jdbc-hosts' | 'go';
 };
 
 /** A duration as on the command line: `250ms`, `10s`, `1m`. */

@@ -2,6 +2,8 @@
 export interface UrlForms {
   /** The query that makes a client choose among several hosts. Without it, clients take a list of URLs. */
   readonly hostQuery?: QueryByRole;
+  /** True if its driver for Go takes `USER:PASSWORD@tcp(HOST:PORT)/DATABASE`, and no URL. */
+  readonly hasGoForm?: boolean;
   readonly jdbc?: {
     readonly scheme: string;
     /** The scheme for several hosts, if it differs. */

@@ -74,7 +74,7 @@ export const mariadbEngine = defineServerEngine({
     forPrograms: 'app',
   },
   login: { user: 'replab', database: 'replab' },
-  urlForms: { jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },
+  urlForms: { hasGoForm: true, jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },
   adminUser: 'root',
   variables: {
     url: 'DATABASE_URL',

@@ -3,6 +3,7 @@ import type { Engine } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
+import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 
 /** A value of `--env`: the name of a variable, and the words of `replab url` that give its value. */
 export interface NamedUrl {
@@ -11,16 +12,20 @@ export interface NamedUrl {
   readonly options: Readonly<Record<string, string>>;
   /** Replaces the scheme, such as `mysql+pymysql://`. */
   readonly scheme: string | null;
+  /** The variable gets only this part of the URL. */
+  readonly part: UrlPart | null;
+  /** Stands between the URLs of Sentinels. */
+  readonly separator: string;
 }
 
-const urlOptions = new Map<string, NamedUrl['options']>([
+const meanings = new Map<string, Partial<NamedUrl>>([
   ['leader', {}],
-  ['replicas', { replicas: '' }],
-  ['sentinel', { sentinel: '' }],
-  ['admin', { admin: '' }],
-  ['hosts', { format: 'hosts' }],
-  ['jdbc', { format: 'jdbc' }],
-  ['jdbc-hosts', { format: 'jdbc-hosts' }],
+  ...['replicas', 'sentinel', 'admin'].map((flag) => [flag, { options: { [flag]: '' } }] as const),
+  ...urlFormats
+    .filter((format) => format !== 'url')
+    .map((format) => [format, { options: { format } }] as const),
+  ['celery', { options: { sentinel: '' }, scheme: 'sentinel://', separator: ';' }],
+  ...urlParts.map((part) => [part, { part }] as const),
 ]);
 
 /** Users also name a URL by its usual variable: `--env READ_URL=REPLICA_URL`. */
@@ -34,7 +39,7 @@ const otherWords = new Map<string, string>([
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'give your command a URL in this variable too; WHICH: replicas, a node, hosts, jdbc, or a scheme such as postgresql://',
+    'give your command a URL in this variable too; WHICH: replicas, a node, hosts, jdbc, go, celery, a part such as port, or a scheme such as postgresql://',
     parseNamedUrl,
   ),
 );
@@ -49,7 +54,17 @@ export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes:
   }
 }
 
-function parseNamedUrl(given: string): NamedUrl {
+/** The value of a variable, from the lines that `replab url` prints. */
+export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: readonly string[]): string {
+  if (part !== null) return lines.map((url) => splitLogin(url)[part]).join(separator);
+  const urls = lines.join(separator);
+  if (scheme === null) return urls;
+  // A scheme such as `r2dbc:mysql://` brings its own prefix.
+  const prefix = urls.startsWith('jdbc:') && !/:.*:/.test(scheme) ? 'jdbc:' : '';
+  return urls.replaceAll(/[\w:]+:\/\//g, prefix + scheme);
+}
+
+export function parseNamedUrl(given: string): NamedUrl {
   const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];
   if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
   if (name === 'PATH' || name.startsWith('REPLAB_'))
@@ -59,16 +74,22 @@ function parseNamedUrl(given: string): NamedUrl {
     node: null,
     options: {},
     scheme: null,
+    part: null,
+    separator: ',',
   };
   for (const word of which.toLowerCase().split(',')) {
-    const options = urlOptions.get(otherWords.get(word) ?? word);
-    if (options !== undefined) Object.assign(url.options, options);
+    const meaning = meanings.get(otherWords.get(word) ?? word);
+    if (meaning?.part !== undefined && url.part !== null) throw new UsageError('only one part of the URL');
+    if (meaning !== undefined)
+      Object.assign(url, meaning, { options: { ...url.options, ...meaning.options } });
     else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url.scheme = word;
     else if (isNodeId(word) && url.node === null) url.node = word;
     else
       throw new UsageError(
-        `${[...urlOptions.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
+        `${[...meanings.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
       );
   }
+  if (url.part !== null && (url.scheme !== null || 'format' in url.options))
+    throw new UsageError(`${url.part} without a format or a scheme`);
   return url;
 }

@@ -8,7 +8,8 @@ import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';
 import { callCommand } from '../shared/call-command.ts';
 import { plain } from '../../../lib/style.ts';
-import type { NamedUrl } from './env-option.ts';
+import { writeNamedUrl, type NamedUrl } from './env-option.ts';
+import { splitLogin } from './url-formats.ts';
 import { urlCommand } from './url.ts';
 
 /** The variables through which a program of the user finds the cluster. `named`: the values of `--env`. */
@@ -26,13 +27,17 @@ export async function buildProgramEnv(
       address: all.find(({ region }) => region === null)!.address,
     }).url;
   const url = reveal(addresses);
+  const replicaUrl = replicaAddresses === undefined ? null : reveal(replicaAddresses);
   const variables: Record<string, string | null> = {
     REPLAB_CLUSTER: cluster.name,
     [engine.variables.url]: url,
-    REPLICA_URL: replicaAddresses === undefined ? null : reveal(replicaAddresses),
+    REPLICA_URL: replicaUrl,
+    REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
+    REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
     ...listClientVariables(cluster, url),
   };
-  for (const { name, node, options, scheme } of named) {
+  for (const one of named) {
+    const { name, node, options } = one;
     const result = await callCommand(
       urlCommand,
       { ...context, cluster: cluster.name },
@@ -42,25 +47,13 @@ export async function buildProgramEnv(
       if (!hasErrorCode(error, 'usage', 'unsupported', 'no-such-node')) throw error;
       throw usageError('env', `--env ${name} has no URL. ${summarizeError(error)}`);
     });
-    const urls = result.text(plain).split('\n');
-    variables[name] = urls
-      .map((one) => (scheme === null ? one : one.replace(/^[^/]*\/\//, scheme)))
-      .join(',');
+    variables[name] = writeNamedUrl(one, result.text(plain).split('\n'));
   }
   return variables;
 }
 
 function listClientVariables({ kind, dir }: ClusterConnection, url: string): Variables | undefined {
-  const { hostname: host, port, username, password, pathname } = new URL(url);
-  const login = {
-    url,
-    host,
-    port,
-    user: username,
-    password,
-    database: decodeURIComponent(pathname.slice(1)),
-  };
-  return kind.engine.variables.list?.(login, (name, text) => {
+  return kind.engine.variables.list?.({ url, ...splitLogin(url) }, (name, text) => {
     const folder = join(dir, 'client');
     makePrivateDir(folder);
     writeFileSync(join(folder, name), text, { mode: 0o600 });

@@ -1,7 +1,16 @@
 import type { UrlForms } from '../../../cluster/servers/url-forms.ts';
 
-export const urlFormats = ['url', 'hosts', 'jdbc', 'jdbc-hosts'] as const;
+export const urlFormats = ['url', 'hosts', 'jdbc', 'jdbc-hosts', 'go'] as const;
 export type UrlFormat = (typeof urlFormats)[number];
+
+export const urlParts = ['host', 'port', 'user', 'password', 'database'] as const;
+export type UrlPart = (typeof urlParts)[number];
+
+/** A part that the URL lacks is empty. */
+export function splitLogin(url: string): Readonly<Record<UrlPart, string>> {
+  const { hostname: host, port, username: user, password, pathname } = new URL(url);
+  return { host, port, user, password, database: decodeURIComponent(pathname.slice(1)) };
+}
 
 /** The addresses of the nodes, for a client that chooses among them. */
 export interface HostChoice {
@@ -19,6 +28,7 @@ export function reformatUrl(
   choice: HostChoice | null,
 ): string {
   const { host, pathname, username, password } = new URL(url);
+  if (format === 'go' && forms.hasGoForm === true) return `${username}:${password}@tcp(${host})${pathname}`;
   const jdbc = format.startsWith('jdbc') ? forms.jdbc! : null;
   const query = choice === null ? undefined : (jdbc ?? forms).hostQuery?.[choice.role];
   const hosts = choice === null ? [host] : orderHosts(choice, query !== undefined);

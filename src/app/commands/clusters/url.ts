@@ -30,7 +30,7 @@ export const urlCommand = defineCommand({
     replicas: flag('the address that spreads connections over the followers'),
     format: oneOf(
       'FORMAT',
-      'url; hosts: with all nodes, for a client that chooses; jdbc; or jdbc-hosts',
+      'url; hosts: with all nodes, for a client that chooses; jdbc; jdbc-hosts; or go: for the drivers of Go',
       urlFormats,
       'url',
     ),
