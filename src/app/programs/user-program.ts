@@ -6,23 +6,15 @@ import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { isProgram } from '../../cluster/control/is-program.ts';
-import {
-  identify,
-  killIdentity,
-  listMarked,
-  readProcStat,
-  waitGone,
-  type ProcessIdentity,
-} from '../../cluster/control/process-identity.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { messageOf } from '../../lib/text.ts';
 import { ownFile } from '../../cluster/control/own-files.ts';
+import { guardedMark } from './processes/group-guard.ts';
+import { ProgramTree, type ProgramScope } from './processes/program-tree.ts';
 
 /** Its value finds the processes of a program, also those whose parent has ended. */
 const programMarkVariable = 'REPLAB_PROGRAM';
-/** The time between SIGTERM and SIGKILL. */
-const graceMs = 1000;
 
 export interface UserProgram {
   /** The exit code as a shell gives it: a signal is 128 plus its number. */
@@ -51,45 +43,31 @@ function programPath(): string {
   return [ownFile('bin'), process.env['PATH'] ?? '/usr/bin:/bin'].join(delimiter);
 }
 
-/**
- * The program stays in the process group of replab, because only that group may read the terminal. A child that leaves the
- * `scope` counts as a daemon, such as that of a build tool, and is meant to stay.
- */
+/** The caller must call `end`, also after the exit. Calls for several programs cost least if they run at once. */
 export function startUserProgram(
   words: readonly string[],
   variables: Variables,
   stdio: StdioOptions,
-  scope: 'group' | 'session' = 'group',
+  scope: ProgramScope = 'group',
 ): UserProgram {
   requireUserProgram(words[0]!);
-  const mark = randomUUID();
+  const detached = scope === 'own-group';
+  const mark = (detached ? guardedMark : '') + randomUUID();
   const env: NodeJS.ProcessEnv = { ...process.env, PATH: programPath(), [programMarkVariable]: mark };
   for (const [name, value] of Object.entries(variables)) env[name] = value ?? undefined;
-  const [file, ...args] = [...(parentDeathCommand() ?? []), ...words];
+  // The guard of a group finds children by their parent, so the kernel must not end that first.
+  const [file, ...args] = detached ? words : [...(parentDeathCommand() ?? []), ...words];
   // Not execa, which takes longer to load than a short program takes to run.
-  const child = spawn(file!, args, { env, stdio });
-  const root = child.pid === undefined ? null : identify(child.pid);
-  const list = (): readonly ProcessIdentity[] => [
-    ...(root === null ? [] : [root]),
-    ...listMarked(mark, programMarkVariable).filter(
-      ({ pid }) => pid !== child.pid && readProcStat(pid)?.[scope] === readProcStat(process.pid)?.[scope],
-    ),
-  ];
-  const signal = (name: NodeJS.Signals): readonly ProcessIdentity[] =>
-    list().filter((one) => killIdentity(one, name));
+  const child = spawn(file!, args, { env, stdio, detached });
+  const tree = new ProgramTree(child, `${programMarkVariable}=${mark}`, scope);
   return {
     exit: once(child, 'exit').then(
       () => child.exitCode ?? 128 + constants.signals[child.signalCode!],
       (error: unknown) =>
         Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: messageOf(error) })),
     ),
-    signal,
-    async end() {
-      const asked = signal('SIGTERM');
-      if (asked.length === 0) return;
-      await waitGone(asked, graceMs);
-      await waitGone(signal('SIGKILL'), graceMs);
-    },
+    signal: (name) => tree.signal(name),
+    end: () => tree.end(),
   };
 }
 

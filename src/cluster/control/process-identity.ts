@@ -76,10 +76,10 @@ export async function waitGone(
  * All processes with `mark` in their environment, without this one. Only Linux shows the environment of processes. On
  * other systems the result is empty, and only the recorded identities are known.
  */
-export function listMarked(mark: string, variable: string = markVariable): readonly ProcessIdentity[] {
+export function listMarked(mark: string): readonly ProcessIdentity[] {
   if (process.platform !== 'linux') return [];
   return listPids()
-    .filter((pid) => pid !== process.pid && readProcWords(pid, 'environ').includes(`${variable}=${mark}`))
+    .filter((pid) => pid !== process.pid && readProcWords(pid, 'environ').includes(`${markVariable}=${mark}`))
     .flatMap((pid) => identify(pid) ?? []);
 }
 

@@ -1,0 +1,113 @@
+import type { ChildProcess } from 'node:child_process';
+import { setTimeout as wait } from 'node:timers/promises';
+import { readProcessTable, type ProcessRow } from '../../../cluster/control/process-table.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { guardGroup, type GuardedGroup } from './group-guard.ts';
+
+/**
+ * With `group` and `session`, the program stays in the process group of replab, because only that group may read the terminal.
+ * A child that leaves the scope counts as a daemon, such as that of a build tool, and is meant to stay. With `own-group`, the
+ * program has no terminal, its daemons end with it, and it cannot outlive replab.
+ */
+export type ProgramScope = 'group' | 'session' | 'own-group';
+
+/** The time between SIGTERM and SIGKILL. */
+const graceMs = 1000;
+/** The time between two looks for new children. */
+const lookMs = { running: 500, ending: 10 };
+
+/** Finds and ends the processes of one program. */
+export class ProgramTree {
+  readonly #root: ChildProcess;
+  readonly #mark: string;
+  readonly #scope: ProgramScope;
+  readonly #group: GuardedGroup | undefined;
+  readonly #timer: NodeJS.Timeout | undefined;
+  /** In replab's group, only an earlier look identifies a process that has lost both its mark and its parent. */
+  readonly #seen = new Set<string>();
+  #ending: Promise<void> | undefined;
+
+  /** `mark` is the `NAME=VALUE` that `root` has in its environment. */
+  constructor(root: ChildProcess, mark: string, scope: ProgramScope) {
+    this.#root = root;
+    this.#mark = mark;
+    this.#scope = scope;
+    if (root.pid === undefined) return;
+    if (scope === 'own-group') this.#group = guardGroup(root);
+    if (scope === 'session') this.#timer = setInterval(() => void this.#look(), lookMs.running).unref();
+  }
+
+  signal(name: NodeJS.Signals): void {
+    signalAll(this.#findIn(readProcessTable()), name);
+  }
+
+  end(): Promise<void> {
+    return (this.#ending ??= this.#end());
+  }
+
+  async #end(): Promise<void> {
+    clearInterval(this.#timer);
+    if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone())) {
+      this.#kill();
+      await this.#waitUntilGone();
+    }
+    this.#group?.end();
+  }
+
+  /** A stopped process cannot fork, and remains the parent by which the next look finds its children. */
+  #kill(): void {
+    const stopped = new Set<number>();
+    let fresh: readonly number[];
+    do {
+      fresh = this.#findIn(readProcessTable()).filter((pid) => !stopped.has(pid));
+      for (const pid of fresh) stopped.add(pid);
+    } while (signalAll(fresh, 'SIGSTOP'));
+    signalAll([...stopped], 'SIGKILL');
+  }
+
+  async #waitUntilGone(): Promise<boolean> {
+    for (const end = performance.now() + graceMs; performance.now() < end;) {
+      if ((await this.#look(lookMs.ending)).length === 0) return true;
+    }
+    return false;
+  }
+
+  async #look(delayMs = 0): Promise<readonly number[]> {
+    return this.#findIn(await readSharedTable(delayMs));
+  }
+
+  #findIn(table: readonly ProcessRow[]): readonly number[] {
+    const { pid: root, exitCode, signalCode } = this.#root;
+    const ourGroup = table.find(({ pid }) => pid === process.pid)?.group;
+    const rows = table.filter(
+      (row) =>
+        ({ group: row.group === ourGroup, session: row.sharesOurSession, 'own-group': true })[this.#scope],
+    );
+    // The pid of the root cannot go to another process before Node.js has seen its exit.
+    const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
+    for (const { pid, group, key, hasVariable } of rows)
+      if (this.#seen.has(key) || this.#group?.is(group) === true || hasVariable(this.#mark)) found.add(pid);
+    for (const pid of found)
+      for (const row of rows)
+        if (row.pid === pid || row.parent === pid || row.group === pid) {
+          found.add(row.pid);
+          this.#seen.add(row.key);
+        }
+    return [...found];
+  }
+}
+
+let nextTable: Promise<readonly ProcessRow[]> | undefined;
+
+/** Hundreds of programs may end together, and one reading serves them all. */
+function readSharedTable(delayMs: number): Promise<readonly ProcessRow[]> {
+  return (nextTable ??= wait(delayMs).then(() => {
+    nextTable = undefined;
+    return readProcessTable();
+  }));
+}
+
+/** Returns whether any got the signal. A process may have ended, or belong to root after `sudo`. */
+function signalAll(pids: readonly number[], name: NodeJS.Signals): boolean {
+  return pids.map((pid) => tryOr<boolean>(() => process.kill(pid, name), false)).includes(true);
+}

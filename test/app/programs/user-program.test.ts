@@ -1,0 +1,100 @@
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { ProgramScope } from '../../../src/app/programs/processes/program-tree.ts';
+import { startUserProgram } from '../../../src/app/programs/user-program.ts';
+import { identify, killIdentity } from '../../../src/cluster/control/process-identity.ts';
+import { tempDir, until } from '../../support/until.ts';
+
+/** A worker notes its pid once it has its final group and environment. */
+const worker = `sh -c 'echo $$ >> "$0"; exec sleep 60' "$0"`;
+const listRunning = (pids: readonly number[]) => pids.filter((pid) => identify(pid) !== null);
+
+function prepare(script: string) {
+  const file = join(tempDir(), 'pids');
+  writeFileSync(file, '');
+  const read = () => readFileSync(file, 'utf8').split('\n').filter(Boolean).map(Number);
+  const workers = async (count: number) => {
+    await until('the workers', () => read().length >= count);
+    for (const one of read().flatMap((pid) => identify(pid) ?? []))
+      onTestFinished(() => void killIdentity(one, 'SIGKILL'));
+    return read();
+  };
+  return { words: ['sh', '-c', script, file], workers };
+}
+
+function start(scope: ProgramScope, script: string) {
+  const { words, workers } = prepare(script);
+  const program = startUserProgram(words, {}, 'ignore', scope);
+  onTestFinished(() => program.end());
+  return { program, workers };
+}
+
+describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
+  const simulate = () => {
+    const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+    onTestFinished(() => spy.mockRestore());
+  };
+
+  test.for([
+    ['group', '', '', 0],
+    ['group', 'env -i', 'wait', 0],
+    ['group', 'timeout 60', '', 1],
+    ['session', 'timeout 60 env -i', '', 0],
+    ['session', 'setsid', 'wait', 1],
+    ['own-group', 'env -i', '', 0],
+    ['own-group', 'setsid', '', 0],
+    ['own-group', 'setsid env -i', 'wait', 0],
+  ] as const)(
+    '%s: of `%s worker & %s`, %i stay; another program stays',
+    async ([scope, prefix, last, left]) => {
+      simulate();
+      const { program, workers } = start(scope, `${prefix} ${worker} & ${last}`);
+      const others = await start(scope, worker).workers(1);
+      const pids = await workers(1);
+      if (last === '') await program.exit;
+      await program.end();
+      expect(listRunning(pids)).toHaveLength(left);
+      expect(listRunning(others)).toEqual(others);
+    },
+  );
+
+  test('a worker without its variables ends after its parent has died', async () => {
+    simulate();
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { program, workers } = start('session', `echo $$ >> "$0"; env -i ${worker} & wait`);
+    const pids = await workers(2);
+    vi.advanceTimersToNextTimer();
+    // This end shares the look that the timer has begun.
+    await start('group', 'true').program.end();
+    process.kill(pids[0]!, 'SIGKILL');
+    await program.exit;
+    await program.end();
+    expect(listRunning(pids)).toEqual([]);
+  });
+
+  test('a worker that starts after SIGTERM ends too', async () => {
+    simulate();
+    const { program, workers } = start('session', `trap : TERM; for i in 1 2 3; do env -i ${worker}; done`);
+    await workers(1);
+    await program.end();
+    expect(listRunning(await workers(2))).toEqual([]);
+  });
+});
+
+test('a program with its own group ends when SIGKILL ends replab', async () => {
+  const { words, workers } = prepare(
+    `(env -i ${worker} &); (setsid ${worker} &); setsid env -i ${worker} & ${worker}`,
+  );
+  const module = new URL('../../../src/app/programs/user-program.ts', import.meta.url).href;
+  const code = `(await import('${module}')).startUserProgram(${JSON.stringify(words)}, {}, 'ignore', 'own-group'); console.log()`;
+  const owner = spawn(process.execPath, ['--import=tsx', '--input-type=module', '-e', code]);
+  onTestFinished(() => void owner.kill('SIGKILL'));
+  await until('the start', () => owner.stdout.read() !== null);
+  const pids = await workers(4);
+  expect(listRunning(pids)).toEqual(pids);
+  owner.kill('SIGKILL');
+  await until('no worker', () => listRunning(pids).length === 0);
+});
