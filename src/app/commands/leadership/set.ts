@@ -93,7 +93,13 @@ async function changeSettings(
   const { ofAddresses = [], ofNodes } = Object.groupBy(Object.entries(settings), ([name]) =>
     isAddressSetting(name) ? 'ofAddresses' : 'ofNodes',
   );
-  let result: Methods['set']['result'] =
+  // The supervisor of an older replab would take the request for one about the cluster address.
+  if ('replica-address' in settings && (await cluster.recentSnapshot()).replicaAddressBehaviour === undefined)
+    throw new ReplabError('unsupported', {
+      detail: `an older replab has started the cluster ${cluster.name}, without the setting replica-address`,
+      advice: `Start it again: \`replab down -c ${cluster.name} --keep\`, then \`replab up -c ${cluster.name}\`.`,
+    });
+  const result: Methods['set']['result'] =
     ofNodes === undefined
       ? { changed: false, event: 0, settings: {}, before: {}, at: null, positions: [] }
       : await cluster.request('set', { settings: Object.fromEntries(ofNodes) });
@@ -102,13 +108,12 @@ async function changeSettings(
       behaviour,
       ...(name === 'replica-address' && { of: 'replicas' }),
     });
-    result = {
-      ...result,
+    Object.assign(result, {
       changed: changed || result.changed,
       event,
       settings: { ...result.settings, [name]: behaviour },
       before: { ...result.before, [name]: before },
-    };
+    });
   }
   return result;
 }
