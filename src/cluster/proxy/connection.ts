@@ -71,6 +71,11 @@ export class ProxyConnection implements Guest {
     return false;
   }
 
+  /** The dialler has closed its side. The sockets stay until the node closes too, which a paused node does not. */
+  get hasDiallerEnded(): boolean {
+    return this.#dialler.readableEnded;
+  }
+
   giveWay(): void {
     this.reset();
   }

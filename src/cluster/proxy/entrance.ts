@@ -74,7 +74,9 @@ export class Entrance {
   }
 
   count(): Required<AddressConnections> {
-    const stale = [...this.#routed.values()].filter(({ node }) => this.#isOld(node));
+    const stale = [...this.#routed].filter(
+      ([{ hasDiallerEnded }, { node }]) => !hasDiallerEnded && this.#isOld(node),
+    );
     if (this.#route.spreads === true)
       return {
         ...noAddressConnections,
@@ -117,7 +119,10 @@ export class Entrance {
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
     // A reader falls silent only when its node goes down: a promoted follower has not vanished.
     if (this.#route.old === 'silent' && this.#route.spreads !== true) return this.#silence(connection);
-    if (this.#route.old === 'stale') return this.#countStay(routed);
+    if (this.#route.old === 'stale') {
+      if (!connection.hasDiallerEnded) this.#countStay(routed);
+      return;
+    }
     this.#counts.closed += 1;
     this.#routed.delete(connection);
     connection.reset();

@@ -74,3 +74,19 @@ test('an address of the followers spreads its connections', async () => {
   await until('all four', () => textAt('n1') + textAt('n2') === 'aaaa');
   expect([textAt('n1'), textAt('n2')]).toEqual(['aa', 'aa']);
 });
+
+test('a connection that its client has closed does not count at an old leader that never closes', async () => {
+  const { proxy, nodes, send, awaitText } = await startEntrance();
+  const { accepted } = nodes.get('n1')!.client;
+  const count = async () => (await proxy.counters()).addressConnections;
+  await proxy.route([{ nodes: ['n1'], old: 'stale' }]);
+  const [early, late] = [await send('a'), await send('a')];
+  await awaitText('n1', 'aa');
+  early.socket.end();
+  await until('the first FIN', () => accepted.some(({ ended }) => ended));
+  await proxy.route([{ nodes: ['n2'], old: 'stale' }]);
+  expect(await count()).toMatchObject({ stuck: 1, atOldLeader: 1 });
+  late.socket.end();
+  await until('the second FIN', () => accepted.every(({ ended }) => ended));
+  expect(await count()).toMatchObject({ stuck: 1, atOldLeader: 0 });
+});

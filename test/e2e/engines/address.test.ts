@@ -51,6 +51,7 @@ test.for([
     expect(await json('status')).toMatchObject({ addressConnections: { stayed, stuck: 0 } });
 
     await ok('set', 'address=stale:0s');
+    expect(await ok('status')).toContain('address stale: moves at once · 1 connection at an old leader');
     await clients[engine](url)();
     await expect(writeAtOld()).rejects.toMatchObject(error);
     await expect(clients[engine]((await ok('url', '--replicas')).trim())()).rejects.toMatchObject(error);

@@ -78,7 +78,9 @@ function behaviourLine({ addressBehaviour = '', addressConnections }: Snapshot):
   if (behaviour === null || behaviour.kind === 'close') return [];
   const left = addressConnections?.atOldLeader ?? 0;
   const effect =
-    behaviour.kind === 'stale' ? `moves ${exactDuration(behaviour.forMs)} late` : 'old connections hang';
+    behaviour.kind === 'stale'
+      ? `moves ${behaviour.forMs === 0 ? 'at once' : `${exactDuration(behaviour.forMs)} late`}`
+      : 'old connections hang';
   return [
     `address ${behaviour.kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'connection')} at an old leader`}`,
   ];
