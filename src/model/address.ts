@@ -12,10 +12,12 @@ export interface AddressChoice {
   readonly port?: number | undefined;
 }
 
-/** The connections that programs have made through the addresses since `up`. replab's own commands use none. */
+/** The connections that programs have made through the addresses since `up`. */
 export interface AddressConnections {
   readonly opened: number;
   readonly openedToReplicas: number;
+  /** They went to the address of one node or of a Sentinel. Only this count includes replab's own commands and loads. */
+  readonly openedToNodes?: number;
   /** The address has reset them, because their leader was replaced. */
   readonly closed: number;
   /** They stayed open when their leader was replaced, or at an old leader when the stale address moved on. */
@@ -29,6 +31,8 @@ export interface AddressConnections {
   readonly atOldLeader: number;
   /** They came through the address of the followers, and are open now at the leader although a follower is available. */
   readonly readersAtLeader?: number;
+  /** All that `readersAtLeader` has counted, also those that are closed by now. */
+  readonly readersStayed?: number;
   /** They came through the address of the followers, and fell silent when their node went down. */
   readonly readersSilenced?: number;
 }
@@ -36,6 +40,7 @@ export interface AddressConnections {
 export const noAddressConnections: Required<AddressConnections> = {
   opened: 0,
   openedToReplicas: 0,
+  openedToNodes: 0,
   closed: 0,
   stayed: 0,
   stuck: 0,
@@ -43,6 +48,7 @@ export const noAddressConnections: Required<AddressConnections> = {
   silenced: 0,
   atOldLeader: 0,
   readersAtLeader: 0,
+  readersStayed: 0,
   readersSilenced: 0,
 };
 

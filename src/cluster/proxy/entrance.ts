@@ -82,6 +82,7 @@ export class Entrance {
         ...noAddressConnections,
         openedToReplicas: this.#counts.opened,
         readersAtLeader: stale.length,
+        readersStayed: this.#counts.stayed,
         readersSilenced: this.#counts.silenced,
       };
     return { ...this.#counts, atOldLeader: stale.length + this.#silenced.size };

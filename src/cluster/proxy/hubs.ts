@@ -9,7 +9,7 @@ import { findSocketOwner, type ProcessRoots } from './process-sockets.ts';
 import { resetSocket } from './socket.ts';
 import { parseSourceAddress } from '../control/source-address.ts';
 
-interface HubOptions {
+interface HubOptions extends Pick<LinkDependencies, 'counts'> {
   readonly service: string;
   /** The processes of each node that runs now. */
   readonly processes: ProcessRoots;
@@ -61,13 +61,14 @@ class Hub {
 
   /** An unknown caller is reset, because its bytes could pass a cut on the link of clients. */
   async #pass(socket: Socket): Promise<void> {
-    const { service, processes, linkFrom } = this.#options;
+    const { service, processes, counts, linkFrom } = this.#options;
     const link = await this.#findCaller(socket).then(
       (caller) => (caller === null || processes.has(caller) ? linkFrom(caller) : null),
       () => null,
     );
-    if (link === null || socket.destroyed) resetSocket(socket);
-    else link.accept(socket.resume(), service);
+    if (link === null || socket.destroyed) return resetSocket(socket);
+    if (link.id.from === clientPlace) counts.openedToNodes += 1;
+    link.accept(socket.resume(), service);
   }
 }
 
@@ -94,7 +95,13 @@ export class Hubs {
     const refuses = (service: string): boolean =>
       shared.upstreamOf(to)?.servicePorts?.[service] === undefined &&
       ![...this.#links.values()].some((link) => link.id.to === to && isLinkHeld(link));
-    const options = { processes: this.#processes, dialsFromOwnAddress, refuses, linkFrom };
+    const options = {
+      processes: this.#processes,
+      dialsFromOwnAddress,
+      refuses,
+      linkFrom,
+      counts: shared.counts,
+    };
     const hubs = services.map((service) => new Hub({ ...options, service }));
     this.#open.set(to, { loop, hubs });
     this.updatePorts();

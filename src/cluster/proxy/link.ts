@@ -44,12 +44,14 @@ export interface LinkDependencies {
   readonly timers: TimerQueue;
   readonly clients: Crowd<Guest>;
   readonly commits: CommitWatch;
+  /** `openedToNodes` counts the clients that came through no entrance. */
+  readonly counts: { openedToNodes: number };
   upstreamOf(node: NodeId): UpstreamPorts | null;
 }
 
 export function createLink(
   { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false, wire }: OpenLink,
-  { timers, clients, commits, upstreamOf }: LinkDependencies,
+  { timers, clients, commits, counts, upstreamOf }: LinkDependencies,
 ): Link {
   const clear = { state: 'pass', hits: [], shaping: null } as const;
   const id: LinkId = { from, to };
@@ -85,7 +87,10 @@ export function createLink(
     if (isClientPlace(from)) clients.join(connection);
     return connection;
   };
-  const port = new KeptPort((socket) => accept(socket.resume()));
+  const port = new KeptPort((socket) => {
+    if (isClientPlace(from)) counts.openedToNodes += 1;
+    accept(socket.resume());
+  });
   return {
     id,
     forward,

@@ -13,7 +13,7 @@ import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance, sumEntrances } from './entrance.ts';
-import { createLink, delayMsOf, setJudgement, type Link } from './link.ts';
+import { createLink, delayMsOf, setJudgement, type Link, type LinkDependencies } from './link.ts';
 import type {
   FaultsSet,
   LostInFlight,
@@ -48,6 +48,7 @@ export function createLinks(commits: CommitWatch): Links {
   const timers = new TimerQueue();
   const upstreams = new Map<NodeId, UpstreamPorts>();
   const upstreamOf = (node: NodeId): UpstreamPorts | null => upstreams.get(node) ?? null;
+  const counts = { openedToNodes: 0 };
   let clients: Crowd<Guest> | null = null;
   let recorder: LinkRecorder | undefined;
   let faults: readonly ActiveFault[] = [];
@@ -59,7 +60,7 @@ export function createLinks(commits: CommitWatch): Links {
     async open({ links: ids, mostClients, recording }) {
       recorder ??= recording && new LinkRecorder(recording);
       clients ??= new Crowd(mostClients);
-      const shared = { timers, clients, commits, upstreamOf };
+      const shared = { timers, clients, commits, counts, upstreamOf };
       assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
@@ -82,7 +83,7 @@ export function createLinks(commits: CommitWatch): Links {
 
     openHubs(params) {
       assert(clients !== null, 'hubs are opened after the links');
-      return hubs.open(params, { timers, clients, commits, upstreamOf });
+      return hubs.open(params, { timers, clients, commits, counts, upstreamOf });
     },
 
     identify: (node, pids) => hubs.identify(node, pids),
@@ -114,7 +115,7 @@ export function createLinks(commits: CommitWatch): Links {
 
     closeLinks: (node) => closeLinksAt(node, links, hubs),
 
-    counters: () => ({ ...readCounters(links, hits, entrances), traps: commits.viewTraps() }),
+    counters: () => ({ ...readCounters(links, hits, entrances, counts), traps: commits.viewTraps() }),
 
     close() {
       timers.close();
@@ -141,8 +142,13 @@ function readCounters(
   links: ReadonlyMap<string, Link>,
   hits: ReadonlyMap<string, Hit>,
   entrances: readonly Entrance[],
+  counts: LinkDependencies['counts'],
 ): Omit<ProxyCounters, 'traps'> {
-  return { links: viewLinks(links), hits: viewsOf(hits), addressConnections: sumEntrances(entrances) };
+  return {
+    links: viewLinks(links),
+    hits: viewsOf(hits),
+    addressConnections: { ...sumEntrances(entrances), ...counts },
+  };
 }
 
 /** Returns the traps as they were before. */

@@ -105,7 +105,7 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
   expect(await json('status')).toMatchObject({
     addressBehaviour: 'close',
     replicaAddressBehaviour: 'silent',
-    addressConnections: { readersAtLeader: 0, readersSilenced: 1, atOldLeader: 0 },
+    addressConnections: { readersAtLeader: 0, readersStayed: 1, readersSilenced: 1, atOldLeader: 0 },
   });
   expect(second.closed || second.ended).toBe(false);
 

@@ -16,7 +16,7 @@ const onPage = { rows: 30, width: 500 };
 
 export function describeRun(summary: ProgramSummary, style: Style, isForPage = false): string {
   const room = isForPage ? onPage : { rows: most.rows, width };
-  const { faults, resets, noWrites, staleAddressMs, lateWritesMs, dropped, gaps } = summary;
+  const { faults, resets, noWrites, lateWritesMs, dropped, gaps } = summary;
   const drops = describeDrops(dropped ?? [], room.rows, room.width, style);
   const parts = {
     faults: foldList([
@@ -31,9 +31,7 @@ export function describeRun(summary: ProgramSummary, style: Style, isForPage = f
       ...(lateWritesMs > 0
         ? [style.caution(`depended on a lagging node for ${formatDuration(lateWritesMs)}`)]
         : []),
-      ...(staleAddressMs > 0
-        ? [style.caution(`the stale address led to an old leader for ${formatDuration(staleAddressMs)}`)]
-        : []),
+      ...describeStaleAddress(summary, style),
     ],
     connections: describeConnections(summary, style),
     dropped: dropped === null || drops.length > 0 ? drops : [style.good('no committed change')],
@@ -81,12 +79,25 @@ function describeStops(
   return lines.map((line) => style.caution(line));
 }
 
+/** The time matters even if no connection reached an old leader: one that is down refuses them uncounted. */
+function describeStaleAddress(
+  { staleAddressMs, connections }: ProgramSummary,
+  style: Style,
+): readonly string[] {
+  if (staleAddressMs === 0) return [];
+  const time = formatDuration(staleAddressMs);
+  return connections.stayed + connections.sentToOldLeader > 0
+    ? [style.caution(`the stale address led to an old leader for ${time}`)]
+    : [style.dim(`the cluster address was stale for ${time}`)];
+}
+
 function describeConnections(
   { connections, dropped, address }: ProgramSummary,
   style: Style,
 ): readonly string[] {
   const { opened, openedToReplicas, stayed, stuck, sentToOldLeader, silenced } = connections;
-  if (opened + openedToReplicas === 0)
+  const { openedToNodes = 0, readersStayed = 0, readersAtLeader = 0, readersSilenced = 0 } = connections;
+  if (opened + openedToReplicas + openedToNodes === 0)
     return [style.caution('the program never connected to the cluster address or REPLICA_URL')];
   const old = [
     ...(stayed > 0 ? [`${stayed} stayed at an old leader`] : []),
@@ -94,9 +105,22 @@ function describeConnections(
     ...(sentToOldLeader > 0 ? [`${count(sentToOldLeader, 'new one')} went to an old leader`] : []),
     ...(silenced > 0 ? [`${silenced} went silent at an old leader`] : []),
   ];
+  const readers = [
+    ...(readersStayed > 0 ? [`${count(readersStayed, 'reader')} stayed at the leader`] : []),
+    ...(readersAtLeader > 0 ? [`${count(readersAtLeader, 'reader')} still at the leader`] : []),
+    ...(readersSilenced > 0 ? [`${count(readersSilenced, 'reader')} went silent at a dead node`] : []),
+  ];
   const none = `none stayed at an old leader${address === 'close' ? ' (--address stale lets them stay)' : ''}`;
   return [
     `${opened} to the cluster address, ${openedToReplicas} to the followers`,
-    ...(old.length > 0 ? foldList(old).map((line) => style.caution(line)) : dropped === null ? [] : [none]),
+    ...(openedToNodes > 0
+      ? [`${openedToNodes} to single nodes or Sentinels, counting replab's commands`]
+      : []),
+    ...(old.length > 0
+      ? foldList(old).map((line) => style.caution(line))
+      : dropped === null || opened === 0
+        ? []
+        : [none]),
+    ...(readers.length > 0 ? foldList(readers).map((line) => style.caution(line)) : []),
   ];
 }
