@@ -11,6 +11,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
    * when the change has begun, and throws a ReplabError if the engine cannot do it. `to` null: the engine chooses.
    */
   readonly elect?: ((to: NodeId | null) => Promise<void>) | undefined;
+  /** Whether this node still works on an election, which can outlast the promotion. `leads`: it is the newest leader. */
+  readonly isElecting?: ((leads: boolean) => Promise<boolean>) | undefined;
   /** With `elect`, a leader first sends the rest of its log to the next one. */
   readonly handsOver?: true;
   /** With `elect`, a server with an empty disk starts only after others, which have data, have admitted it. */

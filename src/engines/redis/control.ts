@@ -38,6 +38,7 @@ const changeMarks = [
 export class RedisControl implements LeaderControl {
   readonly handsOver = true;
   readonly steps: FailoverSteps | undefined;
+  readonly isElecting: LeaderControl['isElecting'];
   readonly elect: LeaderControl['elect'];
   readonly baseline: BaselineControl = {
     exportTo: (dir) => exportRedisBaseline(this.#slowLine, this.#own!.dir, dir),
@@ -62,6 +63,7 @@ export class RedisControl implements LeaderControl {
     const sentinel = hasSentinel && !view.isAttached ? new SentinelControl(view, this.#line) : null;
     this.#sentinel = sentinel;
     this.elect = sentinel === null ? undefined : (to) => sentinel.elect(to);
+    this.isElecting = sentinel === null ? undefined : (leads) => sentinel.isElecting(leads);
     this.steps = sentinel !== null || view.isAttached ? undefined : this.#listSteps();
   }
 

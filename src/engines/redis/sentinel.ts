@@ -125,6 +125,20 @@ export class SentinelControl {
     );
   }
 
+  /** A promoted server leads for a second or two before its Sentinel calls it the master. */
+  async isElecting(leads: boolean): Promise<boolean> {
+    const master = await this.#readMaster();
+    return (
+      master.get('flags')!.includes('failover_in_progress') ||
+      (leads && master.get('port') !== this.#serverPort)
+    );
+  }
+
+  /** The port by which the Sentinels know this node's server. */
+  get #serverPort(): string {
+    return String(this.#view.readSetting().hubs[this.#view.id]!['server']);
+  }
+
   async elect(to: NodeId | null): Promise<void> {
     if (to !== null)
       throw new ReplabError('unsupported', {
@@ -140,7 +154,8 @@ export class SentinelControl {
    * refuses writes first. CLIENT PAUSE would also hold the messages of the Sentinels, which would regard it as dead.
    */
   async #handOver(replicas: string): Promise<void> {
-    const own = String(this.#view.readSetting().hubs[this.#view.id]!['server']);
+    // The Sentinel would name the master before this one, which would pass for the successor.
+    if (await this.isElecting(true)) throw new Error('The Sentinels have not finished their last failover');
     const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(handoverMs));
     try {
       const refuseWrites = ['CONFIG', 'SET', 'min-replicas-to-write', '9999'];
@@ -156,7 +171,7 @@ export class SentinelControl {
       for (const endMs = performance.now() + handoverMs; performance.now() < endMs; await wait(15)) {
         const address = await this.#line.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName]);
         const port = readScalar(listItems(address)[1])!;
-        if (port !== own) return void (await caller.call(['REPLICAOF', '127.0.0.1', port]));
+        if (port !== this.#serverPort) return void (await caller.call(['REPLICAOF', '127.0.0.1', port]));
       }
     } finally {
       caller.close();

@@ -138,6 +138,18 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     expect(await ok('wait', 'leader', 'n3', 'n4', '--timeout', '90s')).toMatch(/n[34] leads/);
   }, 240_000);
 
+  test('failover kills a paused leader, and a second one waits until the Sentinels have finished', async () => {
+    const { ok, json } = await redis('--failover', 'sentinel');
+    await ok('pause', 'n1');
+    const first = await json<{ node: string }>('failover', '--kill-old');
+    expect(first).toMatchObject({ replaced: 'n1', killed: true });
+    expect(await json('failover')).toMatchObject({
+      replaced: first.node,
+      node: first.node === 'n2' ? 'n3' : 'n2',
+    });
+    await ok('put', 'x', '1');
+  });
+
   test('Sentinels replace a leader that is cut off, and tell apps the new one', async () => {
     const replab = await redis('--failover', 'sentinel', '--sync', 'all', '--election-timeout', '3s');
     const { ok, say } = replab;
@@ -147,7 +159,12 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await until('a new leader', async () => ['n2', 'n3'].includes((await readLeader(replab)) ?? ''), slowly);
     const leader = (await readLeader(replab))!;
     const url = await ok('url', leader, '--sentinel');
+    const countOpened = async () =>
+      (await replab.json<Snapshot>('status')).addressConnections!.openedToNodes!;
+    const before = await countOpened();
     const sentinel = await connect(url);
+    await sentinel.call(['PING']);
+    expect(await countOpened()).toBe(before + 1);
     const ask = async (): Promise<void> => {
       const [, port] = listItems(await sentinel.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'replab']));
       const master = await connect(url, readScalar(port)!);

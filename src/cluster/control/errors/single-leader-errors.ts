@@ -154,7 +154,7 @@ export const leaderErrors = {
   ),
   'not-taken-over': row<CauseFact | 'leader'>(
     refused,
-    (f) => `Node ${f.node} did not become the leader.`,
+    (f) => (f.node ? `Node ${f.node} did not become the leader.` : 'No other node became the leader.'),
     (f) =>
       `${because(f, detail(f, 'It stopped answering during the handover.'))} ${f.leader ? `${f.leader} is the leader, and nothing is lost.` : 'There is no leader now.'}`,
     (f) => endCause(f, seeStatus(f)),

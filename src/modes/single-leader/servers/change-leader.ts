@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
@@ -239,13 +240,20 @@ async function awaitElection(
 ): Promise<ChangedLeader> {
   const { node, killsOld = false } = change;
   const old = first.leader;
-  const event = world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
-  if (killsOld) await old?.node.kill({ process: false, wipe: false });
-  const asked = (killsOld ? null : old) ?? first.servers.find(({ id }) => id !== old?.id);
-  if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
+  const lost = world.nodes.find(
+    ({ id }) => id === readLeaderRecord(world).node && findServer(first, id) === null,
+  );
   const isChanged = ({ leader }: ServersLook): boolean =>
     leader !== null && leader.id !== old?.id && leader.id === (node ?? leader.id);
-  const failure = await finishStep(asked.control.elect!(node)).then(
+  const isDecided = isChanged(await outwaitElection(world, first));
+  const event = isDecided
+    ? world.events.last
+    : world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
+  const killed =
+    killsOld && (await (old?.node ?? lost)?.kill({ process: false, wipe: false }))?.changed === true;
+  const asked = (killsOld ? null : old) ?? first.servers.find(({ id }) => id !== old?.id);
+  if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
+  const failure = await finishStep(isDecided ? Promise.resolve() : asked.control.elect!(node)).then(
     () => null,
     (error: unknown) => {
       if (error instanceof ReplabError) throw error;
@@ -257,16 +265,33 @@ async function awaitElection(
     return {
       ...describeChange(world, look, look.leader!),
       event,
-      from: asked === old && old.control.handsOver === true ? old.id : null,
-      replaced: old?.id ?? null,
-      killed: killsOld && old !== null,
+      from: asked === old && !isDecided && old.control.handsOver === true ? old.id : null,
+      replaced: old?.id ?? (killed ? lost!.id : null),
+      killed,
     };
   throw new ReplabError('not-taken-over', {
     cluster: world.spec.name,
-    node: node ?? asked.id,
+    node,
     leader: look.leader?.id ?? null,
     detail: failure ?? 'The servers choose their leader themselves, and have not chosen another one',
   });
+}
+
+/** An order during an election would be ignored, or would start a rival one. Returns a look from after the election. */
+async function outwaitElection(world: ChangeWorld, first: ServersLook): Promise<ServersLook> {
+  let look = first;
+  for (const endMs = performance.now() + handoverMs; performance.now() < endMs;) {
+    const { servers, leader } = look;
+    const answers = await Promise.all(
+      servers.map(({ id, control }) =>
+        within(control.isElecting?.(id === leader?.id) ?? Promise.resolve(false), 1000).catch(() => false),
+      ),
+    );
+    if (!answers.includes(true)) break;
+    await wait(50);
+    look = await lookAtAll(world);
+  }
+  return look;
 }
 
 function nameFailure(error: unknown): string {
