@@ -108,7 +108,11 @@ export class ClusterAddresses {
     record.change({ address: { ...record.now.address, [setting.field]: behaviour } });
     if (name === 'address') for (const { routes } of this.#pairs) routes.movesAtMs = null;
     await this.#route(sampler.latest);
-    return { changed: true, event: events.append(null, `${name}-set`, { behaviour }), before };
+    const event =
+      name === 'address'
+        ? events.append(null, 'address-set', { behaviour })
+        : events.append(null, 'replica-address-set', { behaviour });
+    return { changed: true, event, before };
   }
 
   /** A reset is no failover: it leaves no stale route and no silent connection. It also undoes `set`. */
