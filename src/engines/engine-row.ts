@@ -24,7 +24,7 @@ const listTables = `select table_name as name from information_schema.tables
 
 /** Makes a row for a database server, from its driver and its recipes. */
 export function defineServerEngine(
-  engine: ServerEngine & Pick<EngineRow, 'dumps' | 'lacks'>,
+  engine: ServerEngine & Pick<EngineRow, 'dumps' | 'lacks' | 'shardedProduct'>,
 ): EngineRow & ServerEngine {
   return {
     namesSuspects: 'followers',

@@ -32,6 +32,8 @@ export interface Engine {
   readonly title: string;
   /** A sentence that `up` prints about every cluster of this engine. */
   readonly warning?: string;
+  /** The product that users mean by `--shards`, and that replab does not run. */
+  readonly shardedProduct?: string;
   readonly modes: Readonly<Partial<Record<ModeName, EngineMode>>>;
   /** The product that the machine must have, and that errors name. Null: replab brings the program itself. */
   readonly database: Database | null;

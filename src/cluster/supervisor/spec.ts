@@ -11,13 +11,16 @@ import type { ModeFace } from '../../replication/mode.ts';
 import { isNodeId } from '../../replication/node-id.ts';
 import { maxShards } from '../../replication/shard.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import type { EngineMode } from '../servers/kind.ts';
+import type { ClusterKind } from '../servers/kind.ts';
 
 /**
  * Checks a specification, and adds the default values of missing options. Throws `usage` or `bad-setting` if it is not
  * valid.
  */
-export function completeSpec(spec: ClusterSpec, { face: mode, whyNotDurable }: EngineMode): ClusterSpec {
+export function completeSpec(
+  spec: ClusterSpec,
+  { engine, face: mode, whyNotDurable }: ClusterKind,
+): ClusterSpec {
   if (!clusterNamePattern.test(spec.name))
     throw usage(`${JSON.stringify(spec.name)} is not a valid cluster name.`);
   if (spec.durability !== 'normal' && spec.durability !== 'full')
@@ -32,7 +35,12 @@ export function completeSpec(spec: ClusterSpec, { face: mode, whyNotDurable }: E
   const misplaced = regionsFault(spec);
   if (misplaced !== null) throw usage(`Regions: ${misplaced}.`);
 
-  if (shards > 1 && !mode.hasShards) throw usage(`The mode ${mode.name} has no shards.`);
+  if (shards > 1 && !mode.hasShards)
+    throw usage(
+      engine.database === null
+        ? `The mode ${mode.name} has no shards.`
+        : `The engine ${engine.name} has no shards${engine.shardedProduct === undefined ? '' : `: replab does not support ${engine.shardedProduct}`}. Leave out --shards, or use --engine replab with a single leader.`,
+    );
   const fallbacks = Object.fromEntries(mode.options.map((option) => [option.name, defaultOf(option, nodes)]));
   const options = { ...fallbacks, ...spec.options };
   throwMistake(checkOptions(mode, options, nodes), mode);

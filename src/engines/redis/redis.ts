@@ -15,6 +15,7 @@ export const redisEngine = defineServerEngine({
       (await import('./standalone.ts')).requireStandalone(endpoint, signal),
   },
   wire: 'resp',
+  shardedProduct: 'Redis Cluster',
   variables: respVariables,
   // redis-cli sends the user of a URL even if it is empty.
   databaseNames: { pattern: /^(?:\d|1[0-5])$/, expected: 'a number from 0 to 15', fallback: '0' },

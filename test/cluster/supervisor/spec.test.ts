@@ -55,3 +55,13 @@ describe('a cluster’s specification', () => {
     expect(() => complete({ ...spec, ...over })).toThrow(expect.objectContaining({ code }));
   });
 });
+
+test.for([
+  ['redis', 'single-leader', 'The engine redis has no shards: replab does not support Redis Cluster.'],
+  ['postgres', 'multi-leader', 'The engine postgres has no shards.'],
+  ['mariadb', 'single-leader', 'The engine mariadb has no shards.'],
+  ['etcd', 'single-leader', 'The engine etcd has no shards.'],
+  ['replab', 'leaderless', 'The mode leaderless has no shards.'],
+] as const)('the refusal of shards on %s, %s names the cause', ([engine, mode, text]) => {
+  expect(() => complete({ ...spec, engine, mode, shards: 3 })).toThrow(text);
+});
