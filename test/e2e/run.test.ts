@@ -122,16 +122,27 @@ for (const [engine, line, printed] of [
     'replab put x 1 >&2 && psql -Atc "select current_database(), pg_table_is_visible(oid) from pg_class where relname = \'replab_kv\'"; psql "$REPLICA_URL" -Atc "select pg_is_in_recovery()"',
     'app|f\nt\n',
   ],
-  ['mariadb', 'mariadb -Ne "select database(), @@read_only + 0; show tables"', 'app\t0\n'],
+  [
+    'mariadb',
+    'mariadb -Ne "select database(), @@read_only + 0; show tables" && printf %s $MYSQL_GROUP_SUFFIX',
+    'app\t0\n',
+  ],
   [
     'redis',
-    'for url in $REDIS_URL $REPLICA_URL; do redis-cli -u $url role | head -1; done',
+    'for url in $REDIS_URL $REPLICA_URL; do redis-cli -u $url role | head -1; done; printf %s $VALKEYCLI_AUTH',
     'master\nslave\n',
   ],
 ] as const) {
   test.skipIf(!(await isEngineInstalled(engine)))(`the client of ${engine} finds the cluster`, async () => {
     const ran = await shell().run(['run', '--engine', engine, '--nodes=2', ...script(line)], {
-      env: { PGSERVICE: 'production' },
+      env: {
+        PGSERVICE: 'production',
+        PGCHANNELBINDING: 'require',
+        PGGSSENCMODE: 'require',
+        PGSSLROOTCERT: 'system',
+        VALKEYCLI_AUTH: 'other',
+        MYSQL_GROUP_SUFFIX: '_production',
+      },
     });
     expect(ran).toMatchObject({ exit: 0, stdout: printed });
   });

@@ -19,5 +19,8 @@ export const respVariables: ClientVariables = {
     REDIS_PORT: port,
     REDIS_PASSWORD: password || null,
     REDISCLI_AUTH: password || null,
+    // The first wins over REDISCLI_AUTH, and the second does not fit this password.
+    VALKEYCLI_AUTH: null,
+    REDIS_USERNAME: null,
   }),
 };

@@ -71,7 +71,19 @@ export const etcdEngine = defineServerEngine({
   nameHost: nameSecretHost,
   namesSuspects: 'none',
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
-  variables: { url: 'ETCD_ENDPOINTS', list: ({ url }) => ({ ETCDCTL_ENDPOINTS: url }) },
+  variables: {
+    url: 'ETCD_ENDPOINTS',
+    list: ({ url }) => ({
+      ETCDCTL_ENDPOINTS: url,
+      // These lead to other servers, or demand TLS.
+      ETCDCTL_DISCOVERY_SRV: null,
+      ETCDCTL_CACERT: null,
+      ETCDCTL_CERT: null,
+      ETCDCTL_KEY: null,
+      ETCDCTL_INSECURE_TRANSPORT: null,
+      ETCDCTL_INSECURE_SKIP_TLS_VERIFY: null,
+    }),
+  },
   login: { user: null, database: null },
   lacks: {
     'a baseline with users, roles, revisions or older values': 'reset brings back only keys and leases',

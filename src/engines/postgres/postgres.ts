@@ -41,6 +41,14 @@ export const postgresEngine = defineServerEngine({
       // These win over PGHOST, and could lead the program to a real database of the user.
       PGHOSTADDR: null,
       PGSERVICE: null,
+      // These demand an encryption or a login that the cluster does not offer.
+      PGCHANNELBINDING: null,
+      PGGSSENCMODE: null,
+      PGREQUIREAUTH: null,
+      PGREQUIRESSL: null,
+      PGSSLCERTMODE: null,
+      PGSSLNEGOTIATION: null,
+      PGSSLROOTCERT: null,
     }),
   },
   isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
