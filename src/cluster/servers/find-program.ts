@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
-import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { basename, delimiter, dirname, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Installation } from './kind.ts';
@@ -27,12 +27,35 @@ export function findProgram(
   return paths.find(isProgram) ?? null;
 }
 
+/** Homebrew does not put a formula such as `mariadb@11.4` on the path. These are its patterns for `listVersionedDirs`. */
+export function listKegs(formula: string): readonly string[] {
+  return ['/opt/homebrew', '/usr/local'].map((root) => `${root}/opt/${formula}@*`);
+}
+
+/** Each pattern ends with `*` for a version. Returns the `bin` of each such folder, the newest first. */
+export function listVersionedDirs(patterns: readonly string[]): readonly string[] {
+  return patterns
+    .flatMap((pattern) => {
+      const [parent, prefix] = [dirname(pattern), basename(pattern).slice(0, -1)];
+      return tryOr(() => readdirSync(parent), [])
+        .filter((name) => name.startsWith(prefix))
+        .map((name) => ({ version: name.slice(prefix.length), dir: join(parent, name, 'bin') }));
+    })
+    .filter(({ version }) => /^[\d.]+$/.test(version))
+    .toSorted((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }))
+    .map(({ dir }) => dir);
+}
+
 /** The installation of an engine that needs no program besides its server. */
 export async function findLoneServer(
   names: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<Installation | null> {
-  const server = findProgram(names, env);
+  const server = findProgram(
+    names,
+    env,
+    listVersionedDirs(names.flatMap((name) => listKegs(name.replace('-server', '')))),
+  );
   const version = server === null ? null : await readProgramVersion(server);
   return server === null || version === null ? null : { version, server, programs: {} };
 }

@@ -1,4 +1,9 @@
-import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import {
+  findProgram,
+  listKegs,
+  listVersionedDirs,
+  readProgramVersion,
+} from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
@@ -90,6 +95,10 @@ export const mariadbEngine = defineServerEngine({
         `[client]\nhost=${host}\nport=${port}\nprotocol=tcp\nuser=${user}\n[mysql]\ndatabase="${database}"\n`,
       ),
       MARIADB_HOME: null,
+      // These could lead to another server, or select its section of the user's files.
+      MARIADB_HOST: null,
+      MYSQL_GROUP_SUFFIX: null,
+      MARIADB_GROUP_SUFFIX: null,
     }),
   },
   isLoginRefusal: ({ errno }) => errno === 1045,
@@ -120,15 +129,16 @@ export const mariadbEngine = defineServerEngine({
 });
 
 async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {
-  const server = findProgram(['mariadbd'], env);
+  const kegs = listVersionedDirs(listKegs('mariadb'));
+  const server = findProgram(['mariadbd'], env, kegs);
   if (server === null) return null;
   const programs: Record<string, string> = {};
   for (const name of ['mariadb-install-db', 'mariadb-dump', 'mariadb']) {
-    const path = findProgram([name], env);
+    const path = findProgram([name], env, kegs);
     if (path === null) return null;
     programs[name] = path;
   }
-  const binlog = findProgram(['mariadb-binlog'], env);
+  const binlog = findProgram(['mariadb-binlog'], env, kegs);
   if (binlog !== null) programs['mariadb-binlog'] = binlog;
   const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };

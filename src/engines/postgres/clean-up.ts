@@ -1,11 +1,11 @@
-import { readdir, readFile, readlink, realpath, rm } from 'node:fs/promises';
+import { readdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { locatePgFiles } from './data-dir.ts';
 import { runProgram } from '../../cluster/servers/run-program.ts';
 
 /**
- * Removes what a killed server leaves: its backends, its System V segment, and its lock file. The lock file would
+ * Removes what a killed server leaves: its backends, its System V objects, and its lock file. The lock file would
  * block a start if its pid belongs to a zombie or to another process by then.
  */
 export async function cleanUpPostgres(dir: string): Promise<void> {
@@ -16,6 +16,8 @@ export async function cleanUpPostgres(dir: string): Promise<void> {
   await killBackends(await realpath(data).catch(() => data));
   const [key, id] = (lock.split('\n')[6] ?? '').trim().split(/\s+/);
   if (id !== undefined) await removeSegment(Number(key), id).catch(() => {});
+  // On Linux, PostgreSQL keeps its semaphores in its shared memory.
+  if (process.platform !== 'linux') await removeSemaphores(data, Number.parseInt(lock, 10)).catch(() => {});
   await rm(lockFile, { force: true });
 }
 
@@ -47,4 +49,20 @@ async function removeSegment(key: number, id: string): Promise<void> {
   const segments = stdout.split('\n').map((line) => line.split(/\s+/).slice(0, 3));
   if (segments.some((words) => words.includes(hexKey) && words.includes(id)))
     await runProgram(['ipcrm', '-m', id]);
+}
+
+/**
+ * PostgreSQL takes the free keys after the inode of its data directory, so the sets of two servers can alternate. The last
+ * semaphore of each set has the value 537 and the pid of its creator. The `ipcs` of macOS shows neither, but its Perl does.
+ */
+async function removeSemaphores(data: string, pid: number): Promise<void> {
+  const script = `
+    my ($inode, $pid) = @ARGV;
+    for my $key ($inode + 1 .. $inode + 10000) {
+      my $set = IPC::Semaphore->new(unpack('l', pack('L', $key)), 0, 0) or next;
+      my @values = $set->getall or next;
+      $set->remove if $values[-1] == 537 && $set->getpid($#values) == $pid;
+    }`;
+  const { ino } = await stat(data, { bigint: true });
+  await runProgram(['perl', '-MIPC::Semaphore', '-e', script, String(BigInt.asUintN(32, ino)), String(pid)]);
 }
