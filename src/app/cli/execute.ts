@@ -215,6 +215,11 @@ class Line {
         logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
         announce: progress.announce,
+        show: (text) => {
+          const { output } = this;
+          progress.say('');
+          if (!output.json) output.out(`${text(output.style, output.columns?.() || undefined)}\n`);
+        },
         stdin: async (limit) => {
           const bytes = await this.host.stdin(limit);
           this.running &&= { ...this.running, input: bytes };

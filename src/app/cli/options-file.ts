@@ -85,7 +85,8 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
 
 /** Paths and commands begin in the folder of the file, so that it works from any folder. */
 function anchorValue(run: Command, name: string, value: string, folder: string): string {
-  if (resolve(folder) === resolve('.') || (name === 'accepted' && value === 'none')) return value;
+  if (resolve(folder) === resolve('.') || (['accepted', 'serve'].includes(name) && value === 'none'))
+    return value;
   const { placeholder, completes } = run.options[name]!;
   if (placeholder === 'COMMAND') return `cd ${quoteLiterally(resolve(folder))} || exit; ${value}`;
   const isPath =

@@ -136,6 +136,8 @@ export interface Context {
   progress(line: string): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. */
   announce(text: string): void;
+  /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
+  show(text: DocumentResult['text']): void;
   /** Reads all of standard input, and refuses more than the limit. */
   stdin(limit: InputLimit): Promise<Buffer>;
   /** Runs another command line in this process, for this command's cluster unless it names another. */

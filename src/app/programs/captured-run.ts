@@ -1,11 +1,7 @@
-import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
+import { OutputFile } from './output-file.ts';
 import { awaitUserProgram, startUserProgram } from './user-program.ts';
-
-const keptBytes = 16_384;
 
 export interface CapturedRun {
   /** Null: replab has ended the program at its time limit. */
@@ -15,6 +11,8 @@ export interface CapturedRun {
   readonly output: string;
   /** The output since a trap fired, without the middle of a long one. */
   readonly afterTrap?: string;
+  /** The run has failed because the server of `--serve` did not become ready, for this reason. */
+  readonly unready?: string;
 }
 
 export interface ProgramSetting {
@@ -24,52 +22,46 @@ export interface ProgramSetting {
   readonly signal: AbortSignal;
 }
 
+/** A server whose output belongs to a run. */
+export interface RunServer {
+  readonly output: OutputFile;
+  /** Says why the server is not ready; null if it is. */
+  start(late: AbortSignal): Promise<string | null>;
+}
+
 /** Runs a program without input, and ends what it leaves in the background, which would write into the next run. */
 export async function runCaptured(
   words: readonly string[],
   { variables, dir, signal }: ProgramSetting,
   limitMs: number | null,
-  trapFired?: AbortSignal,
+  { trapFired, server }: { readonly trapFired?: AbortSignal; readonly server?: RunServer | null } = {},
 ): Promise<CapturedRun> {
   signal.throwIfAborted();
-  // Unlike pipes, one file keeps the order of both streams, and is complete even if a daemon holds it open.
-  const path = join(dir, 'program-output');
-  const file = openSync(path, 'a+', 0o600);
+  const file = server?.output ?? new OutputFile(dir);
+  const from = file.size;
   let trapAt: number | undefined;
-  const noteTrap = (): void => void (trapAt = fstatSync(file).size);
+  const noteTrap = (): void => void (trapAt = file.size);
   trapFired?.addEventListener('abort', noteTrap);
   try {
-    rmSync(path);
     const beganMs = performance.now();
     const late = limitMs === null ? new AbortController().signal : AbortSignal.timeout(waitable(limitMs));
+    const unready = server ? await server.start(late) : null;
     // `timeout` and shells with job control give ordinary workers a process group of their own.
-    const program = startUserProgram(words, variables, ['ignore', file, file], 'session');
-    const code = await awaitUserProgram(program, AbortSignal.any([signal, late]));
+    const program = unready === null ? startUserProgram(words, variables, file.stdio, 'session') : null;
+    const code = program === null ? 1 : await awaitUserProgram(program, AbortSignal.any([signal, late]));
     const ended = { exit: late.aborted ? null : code, tookMs: Math.round(performance.now() - beganMs) };
-    await program.end();
+    await program?.end();
     signal.throwIfAborted();
-    const output = readSince(file, 0, 0);
     return {
       ...ended,
-      output,
-      ...(trapAt !== undefined && { afterTrap: readSince(file, trapAt, keptBytes / 2) }),
+      ...(unready !== null && { unready }),
+      output: file.read(from),
+      ...(trapAt !== undefined && { afterTrap: file.read(trapAt, 'both-ends') }),
     };
   } finally {
     trapFired?.removeEventListener('abort', noteTrap);
-    closeSync(file);
+    if (!server) file.close();
   }
-}
-
-/** A long text keeps `headBytes` of its start, and its end. A cut takes its whole word, which may be a URL with a password. */
-function readSince(file: number, from: number, headBytes: number): string {
-  const read = (at: number, length: number): string => {
-    const bytes = Buffer.alloc(length);
-    return stripVTControlCharacters(bytes.toString('utf8', 0, readSync(file, bytes, 0, length, at)));
-  };
-  const { size } = fstatSync(file);
-  if (size - from <= keptBytes) return read(from, keptBytes);
-  const tailBytes = keptBytes - headBytes;
-  return `${read(from, headBytes).replace(/\S{1,300}$/, '')}…${read(size - tailBytes, tailBytes).replace(/^\S{1,300}/, '')}`;
 }
 
 /** After a trap, a program may start over, and may first wait some seconds before it connects again. */
@@ -77,6 +69,7 @@ export function deriveLimitMs(clean: readonly CapturedRun[]): number {
   return 3 * Math.max(...clean.map(({ tookMs }) => tookMs)) + 15_000;
 }
 
-export function describeEnd({ exit, tookMs }: CapturedRun): string {
+export function describeEnd({ exit, tookMs, unready }: CapturedRun): string {
+  if (unready !== undefined) return `did not run, because its server ${unready}`;
   return exit === null ? `was still running after ${formatDuration(tookMs)}` : `ended with exit ${exit}`;
 }

@@ -15,12 +15,17 @@ export interface ProgramHost {
   readonly signal: AbortSignal;
   takeSignals(handle: (signal: NodeJS.Signals) => void): () => void;
   progress(line: string): void;
+  announce(text: string): void;
+  show(text: ProgramResult['text']): void;
   logLine(cluster: string): void;
   /** The name for the new cluster. */
   readonly cluster: string;
   /** The caller ends the cluster. */
-  start(name: string): Promise<ProgramCluster>;
+  start(name: string, prepare?: PrepareData): Promise<ProgramCluster>;
 }
+
+/** Runs after `--setup`, so that `reset` returns to the data that it leaves. */
+export type PrepareData = (cluster: ClusterConnection, variables: Variables) => Promise<void>;
 
 /** A cluster that exists only for a program of the user. */
 export interface ProgramCluster {
@@ -29,23 +34,27 @@ export interface ProgramCluster {
   readonly title: string;
   /** Opens a connection while `work` runs. */
   use<T>(work: (cluster: ClusterConnection) => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /** The variables through which the program finds the cluster. */
+  /** The variables through which the program finds the cluster, and with `--serve` a free `PORT`. */
   buildEnv(cluster: ClusterConnection): Promise<Variables>;
   findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]>;
   /** Hides the passwords of URLs, and that of the cluster, in free text. It also works after `end`. */
   readonly hidePasswords: (text: string) => string;
-  /** The page has no such password. */
+  /** The page has no such password. Unless `head` has timelines, it shows the recording of the cluster. */
   writePage(file: string, head: Partial<PageRun>): Promise<void>;
   /** Lets the cluster outlive `end`. False if it is gone. */
   release(): Promise<boolean>;
   end(): Promise<void>;
 }
 
-/** The options that all commands with a program have. */
-export interface HostedOptions {
-  readonly 'leave-up': boolean;
-  readonly report: string | null;
+export interface ServeOptions {
+  readonly serve: string | null;
+  readonly ready: string | null;
   readonly timeout: number | null;
+}
+
+/** The options that all commands with a program have. */
+export interface HostedOptions extends ServeOptions {
+  readonly report: string | null;
 }
 
 /** A part of a command's `DocumentResult`. */

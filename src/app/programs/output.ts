@@ -34,6 +34,12 @@ function maskValues(line: string): string {
   return line.replaceAll(/[\w.-]+/g, (word) => (/\d/.test(word) ? '0' : word));
 }
 
+/** The newest line that looks most like an error, without the lines that `cleanOutput` has too. */
+export function findLastError(output: string, cleanOutput = ''): string | null {
+  const lines = listLines(output);
+  return lines[findErrorLines(lines, cleanOutput).at(-1) ?? -1]?.trim() ?? null;
+}
+
 /** Equal for runs that have failed in the same way. */
 export function nameFailure({ exit, output, afterTrap = output }: CapturedRun, clean: CapturedRun): string {
   const lines = listLines(afterTrap);

@@ -20,7 +20,7 @@ const haltedMs = 3000;
 /** Checks `--init` and `--setup` before the cluster starts. Call the result when it runs. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env }: StartValues,
+  { init, setup, env, prepare }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
 ): Promise<(name: string) => Promise<Snapshot | null>> {
@@ -50,6 +50,7 @@ export async function planBaseline(
       if (files.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
       if (setup !== null) await runSetupCommand(own, cluster, setup, env);
       await awaitAllNodes(own, cluster);
+      if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
       await cluster.request('baseline', {}, relayProgress(context));
       return await cluster.freshSnapshot();
     } finally {

@@ -1,4 +1,4 @@
-/** `run` and `sweep` both start a cluster that exists only for a program of the user. */
+/** `run`, `sweep` and `drill` start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
 import { recordOrThrow } from '../../../cluster/control/attach.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
@@ -6,11 +6,12 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { derivePassword } from '../../../cluster/servers/login.ts';
+import { reservePorts } from '../../../cluster/servers/reserve-ports.ts';
 import { waitable } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { hideInJson, hideUrlPasswords } from '../../../lib/url-password.ts';
 import type { PageRun } from '../../page/page-data.ts';
-import type { ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
+import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
@@ -21,7 +22,7 @@ import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '
 import type { StartValues } from './up-options.ts';
 
 type ProgramValues = StartValues & HostedOptions;
-type ProgramCommand = 'run' | 'sweep';
+type ProgramCommand = 'run' | 'sweep' | 'drill';
 
 export async function hostProgram(
   context: Context,
@@ -34,7 +35,7 @@ export async function hostProgram(
     ...context,
     // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
     cluster: context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`,
-    start: (name) => startForProgram({ ...context, cluster: name }, command, options),
+    start: (name, prepare) => startForProgram({ ...context, cluster: name }, command, options, prepare),
   };
 }
 
@@ -46,6 +47,9 @@ async function checkProgram(
   options: ProgramValues,
 ): Promise<void> {
   refuseProgramInLab(context, command, `\`${command}\``);
+  const needless = ['ready', 'keep-server'].find((name) => context.typed?.options[name] !== undefined);
+  if (options.serve === null && needless !== undefined)
+    throw usageError(command, `--${needless} needs a server. Add \`--serve 'COMMAND'\`.`);
   if (options.report !== null)
     (await import('../status/report-file.ts')).requireReportFile(command, options.report, null);
   // The set-up may build the program.
@@ -66,8 +70,21 @@ async function startForProgram(
   context: Context,
   command: ProgramCommand,
   options: ProgramValues,
+  prepare?: PrepareData,
 ): Promise<ProgramCluster> {
-  const started = await startInTime(context, context.cluster!, options);
+  const reservation = new AbortController();
+  const [port] = await reservePorts(options.serve === null ? 0 : 1, reservation.signal);
+  const buildEnv: ProgramCluster['buildEnv'] = async (cluster) => ({
+    ...(await buildProgramEnv(context, cluster, options.env)),
+    ...(port !== undefined && { PORT: String(port) }),
+  });
+  const started = await startInTime(context, context.cluster!, {
+    ...options,
+    ...(prepare && { prepare: async (cluster) => prepare(cluster, await buildEnv(cluster)) }),
+  }).catch((error: unknown) => {
+    reservation.abort();
+    throw error;
+  });
   const { spec, kind, client } = started;
   let isReleased = false;
   const { token } = recordOrThrow(readRecord(clusterDir(context.root, spec.name)), spec.name, context.root);
@@ -77,12 +94,16 @@ async function startForProgram(
     name: spec.name,
     title: count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`),
     use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
-    buildEnv: (cluster) => buildProgramEnv(context, cluster, options.env),
+    buildEnv,
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
     hidePasswords,
     writePage: (file, head) => writePage(context, command, file, head, hidePasswords),
     release: async () => (isReleased = await started.release()),
-    end: async () => (isReleased ? client.close() : await endStarted(context, started)),
+    async end() {
+      reservation.abort();
+      if (isReleased) client.close();
+      else await endStarted(context, started);
+    },
   };
 }
 
@@ -113,12 +134,18 @@ async function writePage(
   head: Partial<PageRun>,
   hide: (text: string) => string,
 ): Promise<void> {
-  const { describeRecordedRun } = await import('../status/report-page.ts');
   const { writeReportFile } = await import('../status/report-file.ts');
   context.progress('writing the page');
+  const run = head.timelines === undefined ? await readRecordedRun(context) : emptyRun;
+  await writeReportFile(command, file, [hideInJson({ ...run, ...head }, hide)], null);
+}
+
+const emptyRun: PageRun = { title: '', verdict: null, facts: [], again: [], timelines: [], story: [] };
+
+async function readRecordedRun(context: Context): Promise<PageRun> {
+  const { describeRecordedRun } = await import('../status/report-page.ts');
   const found = { dir: clusterDir(context.root, context.cluster!), load: null };
   const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
   // A suite resets before each test, and the page would open on the empty time before the first one.
-  const timelines = run.timelines.map((one) => ({ ...one, scenes: [] }));
-  await writeReportFile(command, file, [hideInJson({ ...run, ...head, timelines }, hide)], null);
+  return { ...run, timelines: run.timelines.map((one) => ({ ...one, scenes: [] })) };
 }

@@ -17,6 +17,7 @@ import {
 import { files, fixed } from '../shared/completes.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
+import { serveOptions, shellOption } from './serve-options.ts';
 import type { StartValues } from './up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
@@ -48,14 +49,13 @@ export const sweepOptions = {
     3,
   ),
   ignore: repeated(text('TABLE[.COLUMN]', 'do not compare this table, column or key; * is any text')),
-  verify: text(
-    'COMMAND',
+  verify: shellOption(
     'judge the data with this shell command, and compare nothing; exit 0 means that they are right',
-    (given) => {
-      // A shell ends a blank line with exit 0, which would accept all data.
-      if (given.trim() !== '') return given;
-      throw new UsageError('a shell command');
-    },
+  ),
+  ...serveOptions,
+  'keep-server': flag('start the server once, and not for each run; it has to reconnect after each reset'),
+  'before-each': shellOption(
+    'run this shell command after each reset, to clean up state outside the database',
   ),
   junit: withCompletion(files, text('FILE', 'write the result as JUnit XML')),
   'leave-up': flag(
@@ -67,9 +67,7 @@ export const sweepOptions = {
   ),
 };
 
-export function requireSweepable({ engine, port, jobs }: StartValues & { readonly jobs: number }): void {
-  if (jobs > 1 && port !== null)
-    throw usageError('sweep', '--jobs starts several clusters, which cannot share one --port.');
+export function requireSweepable({ engine }: StartValues): void {
   if (!sweptEngines.includes(engine ?? builtInEngine))
     throw usageError(
       'sweep',

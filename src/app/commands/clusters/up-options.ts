@@ -1,3 +1,4 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { maxNodes, type Durability, builtInEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
@@ -86,6 +87,8 @@ export const startOptions = {
 export type StartValues = ValuesOf<typeof startOptions> & {
   /** Saves a baseline also without data. A server returns to that much faster than to a new disk. */
   readonly isResetOften?: true;
+  /** The last step before that baseline is saved. */
+  readonly prepare?: (cluster: ClusterConnection) => Promise<void>;
 };
 
 function parseEngine(given: string): string {

@@ -23,11 +23,7 @@ export function isSlideFile(file: string): boolean {
 }
 
 /** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
-export function requireReportFile(
-  command: 'report' | 'lab' | 'run' | 'sweep',
-  file: string | null,
-  scene: number | null,
-): void {
+export function requireReportFile(command: string, file: string | null, scene: number | null): void {
   if (scene !== null && !isSlideFile(file ?? '')) {
     const option = command === 'lab' ? '--report' : '-o';
     throw usageError(command, `--scene needs a slide: \`${option} slide.svg\`. A page has all scenes.`);

@@ -7,11 +7,15 @@ import {
   type ReplabError,
 } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
+import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
+import { capitalize } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import { awaitUserProgram, startUserProgram } from '../user-program.ts';
+import { excerptOutput } from '../output.ts';
+import { UserServer } from '../user-server.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
@@ -24,12 +28,14 @@ import { describeAcceptedFile, describeReads } from './read-report-text.ts';
 import { judgeReadReport } from './read-verdict.ts';
 import { startCheck, type CheckOptions } from './start-check.ts';
 
-type RunValues = HostedOptions & CheckOptions & AcceptOptions;
+type RunValues = HostedOptions & CheckOptions & AcceptOptions & { readonly 'leave-up': boolean };
 
 interface Ended {
   readonly exit: number;
   readonly tookMs: number;
   readonly timedOut: boolean;
+  /** Only with `--serve`. `crash` is null if the server was still up when the command ended. */
+  readonly server?: { readonly crash: string | null; readonly output: string };
 }
 
 interface Review {
@@ -90,6 +96,7 @@ export async function runOnNewCluster(
       closing: (style, isQuiet) =>
         isQuiet &&
         !ended.timedOut &&
+        !ended.server?.crash &&
         unwritten === null &&
         exit === null &&
         !leftUp &&
@@ -122,11 +129,28 @@ async function runUntilEnd(
   command: readonly string[],
   options: RunValues,
 ): Promise<Ended & { readonly before: Snapshot }> {
-  const { timeout } = options;
-  const [variables, before] = await started.use(async (cluster) => {
+  const [variables, before, dir] = await started.use(async (cluster) => {
     await startCheck(cluster, options);
-    return [await started.buildEnv(cluster), await cluster.recentSnapshot()] as const;
+    return [await started.buildEnv(cluster), await cluster.recentSnapshot(), cluster.dir] as const;
   });
+  if (options.serve === null) return { ...(await runInTerminal(host, command, variables, options)), before };
+  const server = new UserServer(options, { variables, dir, signal: host.signal });
+  try {
+    host.progress(server.describeWait());
+    await server.require(host);
+    const ended = await runInTerminal(host, command, variables, options);
+    return { ...ended, before, server: { crash: await server.findCrash(), output: server.output.read() } };
+  } finally {
+    await server.close();
+  }
+}
+
+async function runInTerminal(
+  host: ProgramHost,
+  command: readonly string[],
+  variables: Variables,
+  { timeout }: RunValues,
+): Promise<Ended> {
   host.progress('');
   host.signal.throwIfAborted();
   const beganMs = performance.now();
@@ -137,7 +161,7 @@ async function runUntilEnd(
     const exit = await awaitUserProgram(program, AbortSignal.any([host.signal, late]));
     host.signal.throwIfAborted();
     const tookMs = Math.round(performance.now() - beganMs);
-    return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted, before };
+    return { exit: late.aborted ? exitCodes.timeout : exit, tookMs, timedOut: late.aborted };
   } finally {
     await program.end();
     keepSignals();
@@ -232,6 +256,15 @@ function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly 
   };
 }
 
+function describeServer({ exit, server }: Ended, style: Style): readonly string[] {
+  if (server === undefined || (exit === 0 && server.crash === null)) return [];
+  const lines = excerptOutput(server, 10);
+  return [
+    ...(server.crash === null ? [] : [style.caution(`${capitalize(server.crash)}.`)]),
+    ...(lines.length === 0 ? [] : ['The server printed:', ...lines.map((line) => style.dim(line))]),
+  ];
+}
+
 function describeEnd(
   started: ProgramCluster,
   run: Ended & Omit<Review, 'unwritten'> & { readonly command: readonly string[]; readonly leftUp: boolean },
@@ -241,6 +274,7 @@ function describeEnd(
   return [
     `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${started.title}`,
     ...describeFindings(run, style),
+    ...describeServer(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
     ...(run.leftUp ? [style.caution(`The cluster ${started.name} is still up.`)] : []),

@@ -4,18 +4,18 @@ import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../model/statement-kind.ts';
 import { LookPlan } from '../../../verify/traces/look-plan.ts';
 import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
-import { deriveLimitMs, describeEnd, type ProgramSetting } from '../captured-run.ts';
+import { deriveLimitMs, describeEnd } from '../captured-run.ts';
 import type { Judge } from './judges.ts';
 import type { SweepOptions } from './options.ts';
 import type { Target } from './plan.ts';
 import type { CleanRun } from './result.ts';
 import { runTraced, type WatchedRun } from './runner.ts';
+import type { SweptProgram } from './swept-program.ts';
 
 interface JobParts {
   readonly cluster: ClusterConnection;
-  readonly command: readonly string[];
+  readonly swept: SweptProgram;
   readonly options: SweepOptions;
-  readonly setting: ProgramSetting;
   readonly judge: Judge;
   noteRun(run: WatchedRun): void;
 }
@@ -40,18 +40,18 @@ export class SweepJob {
   }
 
   async reset(): Promise<void> {
-    await this.parts.cluster.request('reset', {});
+    await this.parts.swept.reset(this.parts.cluster);
   }
 
   /** Runs the program on the present data. */
   async run(looks?: 'always' | 'after-trap'): Promise<WatchedRun> {
-    const { cluster, command, setting, options, judge, noteRun } = this.parts;
+    const { cluster, swept, options, judge, noteRun } = this.parts;
     const limitMs =
       options.timeout ??
       (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
     const clean = looks === 'after-trap' ? this.clean : undefined;
     const plan = looks && this.mayLook && judge.start ? new LookPlan(judge.start, clean) : undefined;
-    const run = await runTraced(cluster, command, setting, limitMs, plan);
+    const run = await runTraced(cluster, swept, limitMs, plan);
     noteRun(run);
     return run;
   }
@@ -98,12 +98,18 @@ export class SweepJob {
       options.jobs > 1
         ? ' With --jobs, its copies must not share a port or a file; REPLAB_JOB has the number of each.'
         : '';
+    const keptHint =
+      options['keep-server'] && options.serve !== null
+        ? ' With --keep-server, each run finds the connections of the server closed; --before-each can wait until it has new ones.'
+        : '';
     if (program.exit !== 0)
       return (
         blame(
           `The program ${describeEnd(program)}`,
           `It has to pass under \`replab run\` first.${engineHint}`,
-        ) + jobsHint
+        ) +
+        jobsHint +
+        keptHint
       );
     if (cluster.life() !== life)
       return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';

@@ -1,12 +1,9 @@
-import type { AcceptOptions } from '../accepted.ts';
-import type { HostedOptions } from '../host.ts';
+import type { SeriesOptions } from '../series.ts';
 import type { Selection } from './plan.ts';
 
 /** `replab sweep --help` explains them. */
-export interface SweepOptions extends HostedOptions, AcceptOptions {
+export interface SweepOptions extends SeriesOptions {
   readonly strict: boolean;
-  readonly jobs: number;
-  readonly setup: string | null;
   readonly engine: string | null;
   readonly only: readonly Selection[];
   readonly match: string | null;
@@ -14,5 +11,7 @@ export interface SweepOptions extends HostedOptions, AcceptOptions {
   readonly seed: number;
   readonly ignore: readonly string[];
   readonly verify: string | null;
-  readonly junit: string | null;
+  readonly 'leave-up': boolean;
+  readonly 'keep-server': boolean;
+  readonly 'before-each': string | null;
 }

@@ -4,7 +4,8 @@ import type { TraceStep } from '../../../model/trace.ts';
 import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
 import type { LookPlan } from '../../../verify/traces/look-plan.ts';
 import type { TracedRun } from '../../../verify/traces/traced-run.ts';
-import { runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
+import type { CapturedRun } from '../captured-run.ts';
+import type { SweptProgram } from './swept-program.ts';
 
 const lookMs = 10_000;
 
@@ -15,11 +16,11 @@ export interface WatchedRun extends TracedRun {
 /** Runs a program on the present data of a cluster, under a trace. */
 export async function runTraced(
   cluster: ClusterConnection,
-  command: readonly string[],
-  setting: ProgramSetting,
+  swept: SweptProgram,
   limitMs: number | null,
   plan?: LookPlan,
 ): Promise<WatchedRun> {
+  const { setting } = swept;
   await cluster.request('trace', { isOn: true });
   const trapFired = new AbortController();
   const lost = new AbortController();
@@ -30,12 +31,10 @@ export async function runTraced(
   // With --leave-up, the cluster may outlive a signal, and its trace must then hold no connection.
   const stop = (): Promise<unknown> =>
     cluster.request('trace', { isOn: false }, { signal: AbortSignal.timeout(lookMs) });
-  const program = await runCaptured(command, { ...setting, signal }, limitMs, trapFired.signal).catch(
-    async (error: unknown) => {
-      await stop().catch(() => {});
-      throw error;
-    },
-  );
+  const program = await swept.run(limitMs, signal, trapFired.signal).catch(async (error: unknown) => {
+    await stop().catch(() => {});
+    throw error;
+  });
   await cluster.request('trace', { isOn: false });
   return { program, ...(await following) };
 }

@@ -1,5 +1,10 @@
 import { detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { RowFacts } from './facts.ts';
+
+function quoteOutput(facts: RowFacts): string {
+  return facts.detail ? `It printed "${facts.detail}".` : 'It printed nothing.';
+}
 
 /** The errors about programs of the user that replab starts. */
 export const programErrors = {
@@ -23,6 +28,27 @@ export const programErrors = {
     'The data of --init and --setup did not reach all nodes.',
     (f) => `${f.detail}.`,
     'A set-up must leave all nodes running and connected. With logical replication on PostgreSQL, create the tables with --init, which does so at each node. The cluster is down.',
+  ),
+  'serve-failed': row<'reason' | 'exitCode'>(
+    exitCodes.refused,
+    (f) => `The command of --serve ${f.reason}.`,
+    quoteOutput,
+    (f) =>
+      typeof f.exitCode === 'number'
+        ? 'Correct the command, and keep the server in the foreground. It finds its port in the variable PORT.'
+        : "Let the server listen at the port in the variable PORT, or give a worker `--ready 'COMMAND'`. --timeout allows a slower start.",
+  ),
+  'server-not-kept': row<'reason'>(
+    exitCodes.refused,
+    (f) => `replab has closed all connections to save or reset the data, and ${f.reason}.`,
+    quoteOutput,
+    'Let the server connect again, or leave out --keep-server.',
+  ),
+  'before-each-failed': row<'reason'>(
+    exitCodes.refused,
+    (f) => `The command of --before-each ${f.reason}.`,
+    quoteOutput,
+    'Correct the command. It also runs before the first run, when there is nothing to clean up.',
   ),
   'setup-failed': row<'exitCode'>(
     exitCodes.refused,

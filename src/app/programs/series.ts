@@ -1,0 +1,132 @@
+/** A series is a sweep or a drill: many trials of one program, spread over the clusters of `--jobs`. */
+import { readRecord } from '../../cluster/control/cluster-record.ts';
+import {
+  exitCodeOf,
+  hasErrorCode,
+  ReplabError,
+  summarizeError,
+  toReplabError,
+  usageError,
+} from '../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
+import { clusterDir } from '../../cluster/control/state-dir.ts';
+import { replaceUserFile } from '../../cluster/control/user-file.ts';
+import type { Variables } from '../../cluster/servers/client-variables.ts';
+import { awaitAll } from '../../lib/await-all.ts';
+import type { AcceptOptions } from './accepted.ts';
+import type { ProgramSetting } from './captured-run.ts';
+import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost } from './host.ts';
+
+export interface SeriesOptions extends HostedOptions, AcceptOptions {
+  readonly jobs: number;
+  readonly port: number | null;
+  readonly setup: string | null;
+  readonly junit: string | null;
+}
+
+interface SeriesResult {
+  readonly runs: readonly unknown[];
+  readonly doubts: Set<string>;
+  readonly warnings: string[];
+}
+
+/** Owns the clusters of a series, and keeps a signal or a failed file from hiding its result. */
+export class Series {
+  /** One for each job. */
+  readonly clusters: ProgramCluster[] = [];
+  /** Ends all work of the series. */
+  readonly signal: AbortSignal;
+  readonly #host: ProgramHost;
+  readonly #name: string;
+  readonly #options: SeriesOptions;
+  readonly #result: SeriesResult;
+  readonly #clusterNames: readonly string[];
+  readonly #stop = new AbortController();
+  #interrupted: ExitCode | null = null;
+  #unwritten: ExitCode | null = null;
+
+  /** Throws `usage`. */
+  constructor(host: ProgramHost, name: 'sweep' | 'drill', options: SeriesOptions, result: SeriesResult) {
+    this.#host = host;
+    this.#name = name;
+    this.#options = options;
+    this.#result = result;
+    this.signal = AbortSignal.any([host.signal, this.#stop.signal]);
+    if (options.jobs > 1 && options.port !== null)
+      throw usageError(name, '--jobs starts several clusters, which cannot share one --port.');
+    this.#clusterNames = Array.from({ length: options.jobs }, (_, at) =>
+      at === 0 ? host.cluster : `${host.cluster}-${at + 1}`,
+    );
+    const taken = this.#clusterNames.find((one) => readRecord(clusterDir(host.root, one)).type === 'record');
+    if (taken !== undefined)
+      throw usageError(
+        name,
+        `The cluster ${taken} exists, and a ${name} would erase its data. Leave out -c, or give a new name.`,
+      );
+    // This also removes an old result, which a CI server would show if the cluster does not start.
+    if (options.junit !== null) replaceUserFile(name, options.junit, '');
+  }
+
+  readonly hidePasswords = (text: string): string =>
+    this.clusters.reduce((rest, one) => one.hidePasswords(rest), text);
+
+  /** The setting of the programs of the job with this index. */
+  buildSetting(at: number, dir: string, variables: Variables): ProgramSetting {
+    return { variables: { ...variables, REPLAB_JOB: String(at + 1) }, dir, signal: this.signal };
+  }
+
+  /** Call `end` also if this fails. `prepareJob` gets the index of a job. */
+  async start(prepareJob?: (at: number) => PrepareData): Promise<void> {
+    const names = this.#clusterNames;
+    const start = async (name: string, at: number): Promise<void> =>
+      void this.clusters.push(await this.#host.start(name, prepareJob?.(at)));
+    // A set-up may build the program, so two must not run at once.
+    if (this.#options.setup === null) await awaitAll(names.map(start));
+    else for (const [at, name] of names.entries()) await start(name, at);
+    this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
+  }
+
+  /** A series can take minutes, so a signal or an error ends it with the runs that it has. */
+  async run(work: () => Promise<unknown>): Promise<void> {
+    const giveBack = this.#host.takeSignals((name) => {
+      this.#interrupted ??= name === 'SIGINT' ? exitCodes.interrupted : exitCodes.terminated;
+      this.#stop.abort();
+    });
+    try {
+      await work();
+    } catch (error) {
+      const { doubts, runs } = this.#result;
+      this.#host.signal.throwIfAborted();
+      if (this.signal.aborted) doubts.add(`A signal interrupted the ${this.#name}.`);
+      else if (hasErrorCode(error, 'supervisor-gone', 'stopping'))
+        doubts.add(`The cluster went down during the ${this.#name}.`);
+      else if (error instanceof ReplabError && runs.length > 0)
+        doubts.add(`The ${this.#name} ended early. ${summarizeError(error)}`);
+      else throw error;
+    } finally {
+      giveBack();
+    }
+  }
+
+  /** A file that fails becomes a warning. Returns whether `write` has succeeded. */
+  async writeOrWarn(write: () => unknown): Promise<boolean> {
+    try {
+      await write();
+      return true;
+    } catch (thrown) {
+      this.#host.signal.throwIfAborted();
+      const error = toReplabError(thrown);
+      this.#result.warnings.push(`replab did not write all files. ${summarizeError(error)}`);
+      this.#unwritten ??= exitCodeOf(error);
+      return false;
+    }
+  }
+
+  chooseExit(conclusion: 'ok' | 'violated' | 'inconclusive'): ExitCode {
+    return this.#interrupted ?? (conclusion === 'ok' ? this.#unwritten : null) ?? exitCodes[conclusion];
+  }
+
+  async end(): Promise<void> {
+    await awaitAll(this.clusters.map((one) => one.end()));
+  }
+}

@@ -1,0 +1,86 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { describeEnd, runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
+import type { ProgramHost } from '../host.ts';
+import { findLastError } from '../output.ts';
+import { UserServer } from '../user-server.ts';
+import type { SweepOptions } from './options.ts';
+
+const usualCleanUpMs = 60_000;
+
+/** The user's side of one job: the command, the server of `--serve`, and `--before-each`. */
+export class SweptProgram {
+  readonly setting: ProgramSetting;
+  readonly #host: ProgramHost;
+  readonly #command: readonly string[];
+  readonly #options: SweepOptions;
+  readonly #server: UserServer | null;
+  readonly #keptServer: UserServer | null;
+
+  constructor(host: ProgramHost, command: readonly string[], options: SweepOptions, setting: ProgramSetting) {
+    this.#host = host;
+    this.#command = command;
+    this.#options = options;
+    this.setting = setting;
+    this.#server = options.serve === null ? null : new UserServer(options, setting);
+    this.#keptServer = options['keep-server'] ? this.#server : null;
+  }
+
+  /** Call this before the baseline is saved, so that a reset keeps the rows that the server writes at its start. */
+  async startKeptServer(): Promise<void> {
+    if (this.#keptServer === null) return;
+    this.#host.progress(this.#keptServer.describeWait());
+    await this.#keptServer.require(this.#host);
+  }
+
+  /** Prepares a run on the data of the baseline. */
+  async reset(cluster: ClusterConnection): Promise<void> {
+    const kept = this.#keptServer;
+    if (kept !== null && (!kept.isStarted || (await kept.findCrash()) !== null)) {
+      await kept.stop();
+      // The server must not start on the data of a broken run, and the next reset removes what it writes at its start.
+      await cluster.request('reset', {});
+      await kept.require(this.#host);
+    }
+    await cluster.request('reset', {});
+    await this.prepareRun();
+  }
+
+  async prepareRun(): Promise<void> {
+    const { 'before-each': line, timeout } = this.#options;
+    const run =
+      line === null
+        ? null
+        : await runCaptured(['/bin/sh', '-c', line], this.setting, timeout ?? usualCleanUpMs);
+    const crash = await this.#keptServer?.findCrash();
+    if (crash)
+      throw new ReplabError('server-not-kept', {
+        reason: crash,
+        detail: findLastError(this.#keptServer!.output.read()),
+      });
+    if (run !== null && run.exit !== 0)
+      throw new ReplabError('before-each-failed', {
+        reason: describeEnd(run),
+        detail: findLastError(run.output),
+      });
+  }
+
+  /** Unless the server is kept, its start and its end belong to the run, and so their commits get traps too. */
+  async run(limitMs: number | null, signal: AbortSignal, trapFired: AbortSignal): Promise<CapturedRun> {
+    const server = this.#server;
+    const run = await runCaptured(this.#command, { ...this.setting, signal }, limitMs, { trapFired, server });
+    // A request that hangs in a kept server could write into the next run.
+    if (
+      this.#keptServer === null ||
+      run.exit === null ||
+      run.unready !== undefined ||
+      (await this.#keptServer.findCrash()) !== null
+    )
+      await server?.stop();
+    return run;
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.close();
+  }
+}

@@ -1,0 +1,144 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { setTimeout as wait } from 'node:timers/promises';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { formatDuration, waitable } from '../../lib/duration.ts';
+import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
+import type { ProgramHost, ServeOptions } from './host.ts';
+import { OutputFile } from './output-file.ts';
+import { excerptOutput, findLastError } from './output.ts';
+import { startUserProgram, type UserProgram } from './user-program.ts';
+
+const usualStartMs = 60_000;
+
+/** The server or worker of `--serve`. It can start again after it has stopped. */
+export class UserServer implements RunServer {
+  readonly output: OutputFile;
+  /** Its exit code, if it has ended by itself since its last start. */
+  exit: number | null = null;
+  /** It listened at its port when it became ready. A worker does not. */
+  hasPort = false;
+  readonly #options: ServeOptions;
+  readonly #setting: ProgramSetting;
+  #program: UserProgram | null = null;
+
+  /** The variables of `setting` include `PORT`. */
+  constructor(options: ServeOptions, setting: ProgramSetting) {
+    this.#options = options;
+    this.#setting = setting;
+    this.output = new OutputFile(setting.dir);
+  }
+
+  get isStarted(): boolean {
+    return this.#program !== null;
+  }
+
+  describeWait(): string {
+    return `waiting for the server ${this.#options.ready === null ? `to listen at PORT=${this.#setting.variables['PORT']}` : 'to pass --ready'}`;
+  }
+
+  /** Does nothing if the server was started and not stopped. */
+  async start(late?: AbortSignal): Promise<string | null> {
+    if (this.isStarted) return null;
+    const { variables } = this.#setting;
+    if (await this.#listens()) return `found port ${variables['PORT']} in use, perhaps by an earlier copy`;
+    const program = startUserProgram(
+      ['/bin/sh', '-c', this.#options.serve!],
+      variables,
+      this.output.stdio,
+      'own-group',
+    );
+    const ended = new AbortController();
+    const noteExit = (code: number): void => {
+      if (this.#program === program) this.exit = code;
+      ended.abort();
+    };
+    [this.#program, this.exit] = [program, null];
+    program.exit.then(noteExit, () => noteExit(127));
+    const limitMs = this.#options.timeout ?? usualStartMs;
+    const limit = AbortSignal.timeout(waitable(limitMs));
+    const beganMs = performance.now();
+    const missing = await this.#awaitReady(
+      AbortSignal.any([this.#setting.signal, ended.signal, limit, late ?? limit]),
+    );
+    this.#setting.signal.throwIfAborted();
+    this.hasPort = await this.#listens();
+    if (this.exit !== null) return `ended with exit ${this.exit} before it was ready`;
+    const waitedMs = limit.aborted ? limitMs : performance.now() - beganMs;
+    return missing && `was not ready after ${formatDuration(waitedMs)}: ${missing}`;
+  }
+
+  /** As `start`, but shows the output of a server that does not become ready, and throws `serve-failed`. */
+  async require(host: Pick<ProgramHost, 'announce'>): Promise<void> {
+    const from = this.output.size;
+    const reason = await this.start();
+    if (reason === null) return;
+    const output = this.output.read(from);
+    if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
+    throw new ReplabError('serve-failed', { reason, exitCode: this.exit, detail: findLastError(output) });
+  }
+
+  /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
+  async findCrash(): Promise<string | null> {
+    const isClosed = this.hasPort && !(await this.#listens());
+    if (this.exit !== null) return `the server ended with exit ${this.exit}`;
+    return isClosed ? 'the server no longer listens at its port' : null;
+  }
+
+  async stop(): Promise<void> {
+    const program = this.#program;
+    this.#program = null;
+    await program?.end();
+  }
+
+  async close(): Promise<void> {
+    await this.stop();
+    this.output.close();
+  }
+
+  /** Says what was missing when `signal` ended the wait; null if the server is ready. */
+  async #awaitReady(signal: AbortSignal): Promise<string | null> {
+    const { ready } = this.#options;
+    let missing =
+      ready === null ? `nothing listens at port ${this.#setting.variables['PORT']}` : '--ready did not end';
+    try {
+      for (; ; await wait(ready === null ? 20 : 100, null, { signal })) {
+        if (ready === null) {
+          if (await this.#listens()) return null;
+          continue;
+        }
+        const { exit, output } = await runCaptured(
+          ['/bin/sh', '-c', ready],
+          { ...this.#setting, signal },
+          null,
+        );
+        if (exit === 0) return null;
+        const error = findLastError(output);
+        missing = `--ready ended with exit ${exit}${error === null ? '' : ` (${error})`}`;
+      }
+    } catch (error) {
+      if (signal.aborted) return missing;
+      throw error;
+    }
+  }
+
+  /** A server that binds `localhost` may get only the loopback address of IPv6. */
+  async #listens(): Promise<boolean> {
+    const port = Number(this.#setting.variables['PORT']);
+    return (await isListening('127.0.0.1', port)) || isListening('::1', port);
+  }
+}
+
+async function isListening(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port });
+  const signal = AbortSignal.timeout(1000);
+  try {
+    await once(socket, 'connect', { signal });
+    return true;
+  } catch {
+    // The kernel refuses a closed port at once, and stays silent if the server's backlog is full.
+    return signal.aborted;
+  } finally {
+    socket.destroy();
+  }
+}
