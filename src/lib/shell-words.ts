@@ -116,3 +116,13 @@ export function quoteWord(text: string): string {
 export function quoteLiterally(text: string): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
+
+/** A line of the shell that runs `line` in a folder. */
+export function addFolder(folder: string, line: string): string {
+  return `cd ${quoteLiterally(folder)} || exit; ${line}`;
+}
+
+/** Undoes `addFolder`, for a name that has to be the same on each machine. */
+export function dropFolder(line: string): string {
+  return line.replace(/^cd '?\/.*? \|\| exit; /s, '');
+}

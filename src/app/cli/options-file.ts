@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { describeError, ReplabError } from '../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
-import { quoteLiterally } from '../../lib/shell-words.ts';
+import { addFolder } from '../../lib/shell-words.ts';
 import { findSpelled } from '../../lib/spelling.ts';
 import type { Command } from '../commands/command.ts';
 import { commands } from '../commands/commands.ts';
 import { resolveOptionPath } from '../commands/shared/mode-options.ts';
 import { listPresetSettings } from '../commands/shared/presets.ts';
+import { programCommands } from '../commands/shared/program-commands.ts';
 import { respellAs } from '../commands/spellings.ts';
 import { parseWords, type ParsedCommand } from './parse.ts';
 import { mistakeInFile, readFileEntries, type FileEntry } from './options-yaml.ts';
@@ -29,17 +30,16 @@ export async function applyOptionsFile(
   typed: ParsedCommand,
   path: string,
 ): Promise<UsedOptionsFile> {
-  // One file serves several commands. `run` and `sweep` have all its options, and each leaves out those that it lacks.
-  const [own, sweep] = await Promise.all([commands.run.load(), commands.sweep.load()]);
-  const run = { ...own, options: { ...sweep.options, ...own.options } };
-  const all = readFileEntries(path).map((entry) => checkEntry(run, path, entry));
+  // One file serves several commands, and each leaves out the options that it lacks.
+  const owners = await Promise.all(programCommands.map((name) => commands[name].load()));
+  const options = Object.fromEntries(owners.toReversed().flatMap((one) => Object.entries(one.options)));
+  const run = { ...owners[0]!, options };
+  const all = readFileEntries(path).map((entry) => checkEntry(run, [command, ...owners], path, entry));
   const twice = all.find(
     ({ name }, at) => !run.options[name]!.repeats && all.findIndex((one) => one.name === name) < at,
   );
   if (twice !== undefined) throw mistakeInFile(path, twice.line, `${twice.name} takes only one value.`);
-  const used = all.filter(
-    (entry) => Object.hasOwn(command.options, entry.name) && !isOverridden(run, entry, typed),
-  );
+  const used = all.filter((entry) => entry.takers.includes(command) && !isOverridden(run, entry, typed));
   const names = [...new Set(used.map(({ name }) => name))];
   return {
     path,
@@ -51,9 +51,11 @@ export async function applyOptionsFile(
 
 interface CheckedEntry extends FileEntry {
   readonly words: readonly string[];
+  /** The commands that take this value. The values of `only` differ between a sweep and a drill. */
+  readonly takers: readonly Command[];
 }
 
-function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry {
+function checkEntry(run: Command, readers: readonly Command[], path: string, entry: FileEntry): CheckedEntry {
   const refuse = (message: string): ReplabError => mistakeInFile(path, entry.line, message);
   const known = Object.keys(run.options).filter((one) => one !== 'file');
   const name = findSpelled(entry.name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '-'), known);
@@ -61,8 +63,9 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
     throw mistakeInFile(
       path,
       entry.nameLine,
-      `There is no option ${JSON.stringify(entry.name)}.${didYouMean(closestWord(entry.name, known)) || ' The file takes the options of `replab run` and `replab sweep`.'}`,
+      `There is no option ${JSON.stringify(entry.name)}.${didYouMean(closestWord(entry.name, known)) || ' The file takes the options of `replab run`, `replab drill` and `replab sweep`.'}`,
     );
+  const having = readers.filter(({ options }) => Object.hasOwn(options, name));
   if (entry.value === '') throw refuse(`${name} has no value.`);
   if (run.options[name]!.placeholder === null) {
     const state = respellAs(entry.value, ['on', 'off']);
@@ -72,15 +75,22 @@ function checkEntry(run: Command, path: string, entry: FileEntry): CheckedEntry 
       throw refuse(
         'With `accept` in this file, no finding would ever fail. Give --accept on the command line.',
       );
-    return { ...entry, name, words: state === 'on' ? [`--${name}`] : [] };
+    return { ...entry, name, takers: having, words: state === 'on' ? [`--${name}`] : [] };
   }
   const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
+  const mistakes = having.map((one) => findMistake(one, words));
+  if (!mistakes.includes(null)) throw refuse(mistakes[0]!);
+  return { ...entry, name, words, takers: having.filter((_, at) => mistakes[at] === null) };
+}
+
+function findMistake(command: Command, words: readonly string[]): string | null {
   try {
-    parseWords({ ...run, args: {} }, words);
+    parseWords({ ...command, args: {} }, words);
+    return null;
   } catch (error) {
-    throw error instanceof ReplabError ? refuse(describeError(error).what) : error;
+    if (error instanceof ReplabError) return describeError(error).what;
+    throw error;
   }
-  return { ...entry, name, words };
 }
 
 /** Paths and commands begin in the folder of the file, so that it works from any folder. */
@@ -88,7 +98,7 @@ function anchorValue(run: Command, name: string, value: string, folder: string):
   if (resolve(folder) === resolve('.') || (['accepted', 'serve'].includes(name) && value === 'none'))
     return value;
   const { placeholder, completes } = run.options[name]!;
-  if (placeholder === 'COMMAND') return `cd ${quoteLiterally(resolve(folder))} || exit; ${value}`;
+  if (placeholder === 'COMMAND') return addFolder(resolve(folder), value);
   const isPath =
     completes?.kind === 'files' || (placeholder!.includes('FILE') && existsSync(join(folder, value)));
   return isPath && !isAbsolute(value) ? join(folder, value) : resolveOptionPath(value, folder);

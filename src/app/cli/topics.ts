@@ -17,6 +17,7 @@ const summaries: Readonly<Record<string, string>> = {
   terms: 'the words and signs that replab prints',
   'fault-kinds': 'break the network, processes, disks and clocks',
   testing: 'test your application: from a failing test to its fix',
+  drills: 'take your server through the usual failovers',
   running: 'the variables and signals of run, and replab.yaml',
   failovers: 'test your application while the leader is replaced',
   traps: 'lose a commit of your application, or the reply to it',

@@ -25,6 +25,7 @@ export const commands = {
   lab: { group: 'labs', load: async () => (await import('./labs/lab.ts')).labCommand },
   up: { group: 'clusters', load: async () => (await import('./clusters/up.ts')).upCommand },
   run: { group: 'clusters', load: async () => (await import('./clusters/run.ts')).runProgramCommand },
+  drill: { group: 'clusters', load: async () => (await import('./clusters/drill.ts')).drillCommand },
   sweep: { group: 'clusters', load: async () => (await import('./clusters/sweep.ts')).sweepCommand },
   attach: { group: 'clusters', load: async () => (await import('./clusters/attach.ts')).attachCommand },
   down: { group: 'clusters', load: async () => (await import('./clusters/down.ts')).downCommand },

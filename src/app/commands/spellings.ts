@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
 import type { Arg, Option } from './command.ts';
 import { wordsOfPlaceholder } from './shared/completes.ts';
+import { isProgramCommand } from './shared/program-commands.ts';
 
 /** An argument or an option with a value. */
 export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes'>;
@@ -120,10 +121,8 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
 
 /** Null: the table lacks a row for it, which a test reports. */
 export function findSpelling(command: string, name: string, of: Valued): Spelling | null {
-  // `run` and `sweep` have the options of `up`.
   const own =
-    spellings.get(`${command === 'run' || command === 'sweep' ? 'up' : command}.${name}`) ??
-    spellings.get(`*.${name}`);
+    spellings.get(`${isProgramCommand(command) ? 'up' : command}.${name}`) ?? spellings.get(`*.${name}`);
   if (own !== undefined) return own;
   const isChoice = of.completes?.kind === 'words' && of.completes.fixed !== undefined;
   if (isChoice || wordsOfPlaceholder(of.placeholder).length > 0) return ownWords;

@@ -3,6 +3,7 @@ import { faultyLab, type Opened } from './catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { findClusterName, findFirstCluster } from './named-clusters.ts';
+import { isProgramCommand } from '../commands/shared/program-commands.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
 export type LineFault = (words: readonly string[]) => Promise<string | null>;
@@ -45,11 +46,7 @@ export function lineRefusal(words: readonly string[]): string | null {
   if (name === 'expect-exit') return lineRefusal(innerOf(words));
   if (name === 'up' && words.includes('--foreground'))
     return '`up --foreground` never ends; `up` alone ends with the lab.';
-  if (
-    name === 'run' ||
-    name === 'sweep' ||
-    (name === 'up' && words.some((word) => /^--setup(?:=|$)/.test(word)))
-  )
+  if (isProgramCommand(name) || (name === 'up' && words.some((word) => /^--setup(?:=|$)/.test(word))))
     return `A lab cannot use \`${name === 'up' ? '--setup' : name}\`, because it starts a program.`;
   if (words.includes('--follow')) return '`--follow` never ends.';
   return refusedCommands.includes(name) ? `A lab cannot run \`${name}\`.` : null;

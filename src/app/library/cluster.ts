@@ -21,6 +21,7 @@ import {
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import type {
+  DrillSettings,
   Duration,
   Fault,
   FaultOptions,
@@ -92,6 +93,24 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     signal?: AbortSignal,
   ): Promise<Ran> {
     return run(['run', ...optionWords(settings), '--', ...command], { cluster: name, signal });
+  }
+
+  /** Runs `replab drill` with this probe. Exit 1 and 2 are results. */
+  static drill(
+    probe: readonly string[],
+    { name = freshName(), ...settings }: DrillSettings,
+    signal?: AbortSignal,
+  ): Promise<Ran> {
+    return run(['drill', ...optionWords(settings), '--', ...probe], { cluster: name, signal });
+  }
+
+  /** Runs `replab sweep`. Exit 1 and 2 are results. */
+  static sweep(
+    command: readonly string[],
+    { name = freshName(), ...settings }: ProgramOptions = {},
+    signal?: AbortSignal,
+  ): Promise<Ran> {
+    return run(['sweep', ...optionWords(settings), '--', ...command], { cluster: name, signal });
   }
 
   /** The directory with the state of the cluster: logs of nodes, events, histories. */

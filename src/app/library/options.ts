@@ -26,6 +26,19 @@ export interface ProgramOptions extends ClusterOptions {
   readonly timeout?: Duration;
 }
 
+/** The options of `replab drill`. */
+export interface DrillSettings extends ClusterOptions {
+  /** The shell command of the server. It may also come from `file`. */
+  readonly serve?: string;
+  /** A shell command that ends with exit 0 once the server is ready. */
+  readonly ready?: string;
+  /** The time in which the server has to recover. */
+  readonly within?: Duration;
+  /** The scenarios, such as `stale-dns`. */
+  readonly only?: string | readonly string[];
+  readonly jobs?: number;
+}
+
 interface ClusterFields {
   /** A file with more options, such as `replab.yaml`. The library reads none by itself. */
   readonly file?: string;

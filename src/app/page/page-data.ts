@@ -32,8 +32,32 @@ export interface PageRun {
   readonly again: readonly string[];
   /** One for each cluster of the run. */
   readonly timelines: readonly Timeline[];
+  /** The scenarios of a drill. */
+  readonly cases?: readonly PageCase[];
   /** The text of a lab in the order of reading; empty for other runs. */
   readonly story: readonly StoryPart[];
+}
+
+export interface PageCase {
+  readonly title: string;
+  readonly tone: Tone;
+  readonly text: string;
+  readonly chart: RequestChart | null;
+  /** The output of the user's server. */
+  readonly output: string;
+}
+
+/** Requests of which only the times and the outcomes are known. The time begins at 0. */
+export interface RequestChart {
+  readonly toMs: number;
+  readonly steps: readonly { readonly atMs: number; readonly text: string }[];
+  readonly lanes: readonly { readonly name: string; readonly requests: readonly ChartedRequest[] }[];
+  readonly caption: string;
+}
+
+export interface ChartedRequest extends TimeRange {
+  readonly name: string;
+  readonly outcome: 'passed' | 'failed' | 'open';
 }
 
 export interface PageFact {

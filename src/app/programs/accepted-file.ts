@@ -5,8 +5,13 @@ import { replaceUserFile } from '../../cluster/control/user-file.ts';
 import { mistakeInYaml, readUserYaml, type UserYaml } from '../../cluster/control/user-yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
-const sections = ['sweep', 'stale-reads'] as const;
-export type AcceptedSection = (typeof sections)[number];
+/** The names under which each section has the two fields that say what was tried. */
+const sections = {
+  sweep: { statement: 'statement', trap: 'trap' },
+  'stale-reads': { statement: 'statement', trap: 'trap' },
+  drill: { statement: 'scenario', trap: 'engine' },
+} as const;
+export type AcceptedSection = keyof typeof sections;
 
 export interface AcceptedResult {
   /** A pattern without values. */
@@ -26,13 +31,15 @@ export interface AcceptedEntry extends AcceptedResult {
 /** The values that the entries of a section may have. */
 export interface AcceptedWords {
   readonly results: readonly string[];
+  /** Any text, if absent. */
+  readonly statements?: readonly string[];
   readonly traps: readonly string[];
 }
 
 const version = 1;
 const heading = ' These results do not fail replab. Give each a reason: see `replab help accepting`.';
 
-/** One section of the file of accepted results. It edits the parsed YAML, so that comments and the other section stay. */
+/** One section of the file of accepted results. It edits the parsed YAML, so that comments and the other sections stay. */
 export class AcceptedFile {
   readonly #command: string;
   readonly #path: string;
@@ -59,7 +66,10 @@ export class AcceptedFile {
     const list = document.get(section, true);
     if (isBlank(list)) return;
     if (!isSeq<YAMLMap>(list))
-      throw this.#refuse(list, 'Expected a list, in which each entry begins with `- statement:`.');
+      throw this.#refuse(
+        list,
+        `Expected a list, in which each entry begins with \`- ${sections[section].statement}:\`.`,
+      );
     for (const node of list.items) this.#nodes.set(this.#readEntry(node, words), node);
     // The parser gives the comment of the first entry to the list, but it has to move with its entry.
     if (list.items.length > 0 && list.commentBefore)
@@ -72,11 +82,19 @@ export class AcceptedFile {
 
   add(entry: AcceptedEntry): void {
     const { statement, trap, result, command } = entry;
+    const names = sections[this.#section];
     const places = entry.places?.length ? this.#listInLine(entry.places) : undefined;
     const reason = Object.assign(new Scalar(entry.reason), { type: Scalar.QUOTE_SINGLE });
     this.#nodes.set(
       entry,
-      this.#yaml.document.createNode({ statement, trap, result, places, command, reason }),
+      this.#yaml.document.createNode({
+        [names.statement]: statement,
+        [names.trap]: trap,
+        result,
+        places,
+        command,
+        reason,
+      }),
     );
     this.#hasChanged = true;
   }
@@ -128,22 +146,26 @@ export class AcceptedFile {
       );
     if (!isMap(top) || given !== version)
       throw this.#refuse(node ?? top, `A file of accepted results begins with \`version: ${version}\`.`);
-    for (const { key } of top.items) this.#readWord(key, 'section', ['version', ...sections]);
+    for (const { key } of top.items) this.#readWord(key, 'section', ['version', ...Object.keys(sections)]);
   }
 
-  #readEntry(node: unknown, { results, traps }: AcceptedWords): AcceptedEntry {
-    if (!isMap(node)) throw this.#refuse(node, 'Expected an entry that begins with `- statement:`.');
+  #readEntry(node: unknown, { results, statements, traps }: AcceptedWords): AcceptedEntry {
+    const { statement, trap } = sections[this.#section];
+    if (!isMap(node)) throw this.#refuse(node, `Expected an entry that begins with \`- ${statement}:\`.`);
     const { textOf } = this.#yaml;
     const get = (field: string): unknown => node.get(field, true) ?? null;
-    const required = ['statement', ...(traps.length > 0 ? ['trap'] : []), 'result'];
+    const required = [statement, ...(traps.length > 0 ? [trap] : []), 'result'];
     const fields = [...required, 'places', 'command', 'reason'];
     for (const { key } of node.items) this.#readWord(key, 'field', fields);
     const missing = required.find((field) => isBlank(get(field)));
     if (missing !== undefined) throw this.#refuse(node, `This entry has no ${missing}.`);
     const places = get('places');
     return {
-      statement: textOf(get('statement')),
-      ...(!isBlank(get('trap')) && { trap: this.#readWord(get('trap'), 'trap', traps) }),
+      statement:
+        statements === undefined
+          ? textOf(get(statement))
+          : this.#readWord(get(statement), statement, statements),
+      ...(!isBlank(get(trap)) && { trap: this.#readWord(get(trap), trap, traps) }),
       result: this.#readWord(get('result'), 'result', results),
       ...(!isBlank(places) && { places: (isSeq(places) ? places.items : [places]).map(textOf) }),
       command: textOf(get('command')),

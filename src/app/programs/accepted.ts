@@ -35,7 +35,7 @@ export async function openAccepted(
   { accept, accepted }: AcceptOptions,
   allowed: AcceptedWords,
 ): Promise<AcceptedResults> {
-  const owner = section === 'sweep' ? 'sweep' : 'run';
+  const owner = section === 'stale-reads' ? 'run' : section;
   const path = accepted ?? join(dirname(host.optionsFile ?? '.'), 'replab.accepted.yaml');
   if (accept) requireWritable(owner, path);
   else if (path === 'none' || (accepted === null && !existsSync(path)))
@@ -48,7 +48,8 @@ export async function openAccepted(
   const isOwn = (entry: AcceptedEntry): boolean => entry.command === line || entry.command === '';
   const listSame = (result: AcceptedResult): readonly AcceptedEntry[] => {
     const key = identify(result);
-    return file.entries.filter((entry) => identify(entry) === key);
+    // A statement belongs to one program, but all programs share the scenarios of a drill.
+    return file.entries.filter((entry) => identify(entry) === key && (section !== 'drill' || isOwn(entry)));
   };
   const find = (result: AcceptedResult): AcceptedEntry | undefined =>
     listSame(result).find((entry) => listPlaces(result).every((place) => entry.places?.includes(place)));

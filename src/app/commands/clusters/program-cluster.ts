@@ -15,6 +15,7 @@ import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '..
 import { requireUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
+import type { ProgramCommand } from '../shared/program-commands.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import { refuseProgramInLab } from './setup-command.ts';
@@ -22,7 +23,6 @@ import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '
 import type { StartValues } from './up-options.ts';
 
 type ProgramValues = StartValues & HostedOptions;
-type ProgramCommand = 'run' | 'sweep' | 'drill';
 
 export async function hostProgram(
   context: Context,

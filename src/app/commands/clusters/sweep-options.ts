@@ -15,8 +15,7 @@ import {
   withCompletion,
 } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { pickModeOptions } from '../shared/mode-options.ts';
-import { acceptOptions } from './accept-options.ts';
+import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
 import type { StartValues } from './up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
@@ -26,8 +25,7 @@ export const sweptEngines = engineNames.filter((name) => findEngine(name)!.wire 
 
 export const sweepOptions = {
   strict: flag('answer "not decided" for each doubt and each run that stopped halfway, until you accept it'),
-  ...acceptOptions,
-  jobs: integerOr('spread the runs over this many clusters', 1, 32, 1),
+  ...seriesOptions,
   only: repeated(
     withCompletion(
       fixed(...sweptEffects),
@@ -57,7 +55,6 @@ export const sweepOptions = {
   'before-each': shellOption(
     'run this shell command after each reset, to clean up state outside the database',
   ),
-  junit: withCompletion(files, text('FILE', 'write the result as JUnit XML')),
   'leave-up': flag(
     'stop at the first finding or failed clean run, and keep the cluster running with its data',
   ),
@@ -73,17 +70,6 @@ export function requireSweepable({ engine }: StartValues): void {
       'sweep',
       `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(sweptEngines)}.`,
     );
-}
-
-/** Each node makes a reset slower. A program may still read at a follower, or wait for one. */
-export const sweepNodes = 2;
-
-/** Null stands for the default of `up`, because options from a shared replab.yaml may count on a third node. */
-export function chooseNodeCount(options: StartValues): number | null {
-  const { nodes, mode, preset, shards, regions, env, config } = options;
-  const named = [...env, ...config].map(({ node }) => node);
-  const shaping = [mode, preset, shards, regions, ...named, ...Object.values(pickModeOptions(options))];
-  return nodes ?? (shaping.every((value) => value === null) ? sweepNodes : null);
 }
 
 function parseSelection(given: string): Selection {

@@ -2,14 +2,9 @@ import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import {
-  chooseNodeCount,
-  requireSweepable,
-  sweepNodes,
-  sweepOptions,
-  sweptEngines,
-} from './sweep-options.ts';
-import { startDefaults, offerEngines, startOptions } from './up-options.ts';
+import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
+import { requireSweepable, sweepOptions, sweptEngines } from './sweep-options.ts';
+import { offerEngines, startOptions } from './up-options.ts';
 
 export const sweepCommand = defineCommand({
   name: 'sweep',
@@ -27,10 +22,7 @@ export const sweepCommand = defineCommand({
     ...sweepOptions,
     ...startOptions,
     engine: offerEngines(sweptEngines),
-    nodes: {
-      ...startOptions.nodes,
-      fallback: `${sweepNodes}, or ${startDefaults.nodes} with options of replication`,
-    },
+    nodes: seriesNodesOption,
   }),
   examples: [
     {

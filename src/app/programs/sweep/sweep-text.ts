@@ -1,11 +1,10 @@
-import { escapeControls } from '../../../lib/controls.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import { fold, textWidth } from '../../../lib/fold.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../verify/datasets/clean-runs.ts';
+import { layOutRows } from '../labelled-rows.ts';
 import { listAcceptable, type Acceptance } from './acceptance.ts';
 import { describeFailures } from './failures-text.ts';
 import { excerptOutput, nameFailure } from '../output.ts';
@@ -25,6 +24,7 @@ import {
 import { describeOrigin, describeVariants, listDetails, nameRun } from './run-text.ts';
 
 const labelCells = 17;
+const { labelLines, foldSentences } = layOutRows(labelCells);
 const shownDetails = 5;
 const shownPlaces = 12;
 
@@ -230,19 +230,4 @@ function describeRuns(
     [...lines.map((line) => (line.startsWith('| ') ? style.dim(line) : line)), `again: ${again(run.target)}`],
     { finding: style.bad, open: style.caution, skipped: style.bold, passed: style.good }[weight],
   );
-}
-
-function labelLines(
-  label: string,
-  lines: readonly string[],
-  paint: (text: string) => string,
-): readonly string[] {
-  return lines.map(
-    (line, at) => `${at === 0 ? paint(label.padEnd(labelCells)) : ' '.repeat(labelCells)}${line}`,
-  );
-}
-
-function foldSentences(sentences: readonly string[], columns: number | undefined): readonly string[] {
-  const lines = sentences.map(escapeControls);
-  return columns === undefined ? lines : lines.flatMap((line) => fold(line, textWidth(columns) - labelCells));
 }

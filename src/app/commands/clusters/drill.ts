@@ -1,0 +1,88 @@
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { findEngine } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import { scenarioNames } from '../../programs/drill/scenarios.ts';
+import { defineCommand } from '../command.ts';
+import { choice, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
+import { files } from '../shared/completes.ts';
+import { withModeFlags } from '../shared/mode-options.ts';
+import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
+import { serveOptions } from './serve-options.ts';
+import { startOptions, type StartValues } from './up-options.ts';
+
+// Each scenario sets the behaviour of the addresses itself.
+const { address: _, 'replica-address': __, ...clusterOptions } = startOptions;
+
+export const drillCommand = defineCommand({
+  name: 'drill',
+  summary: 'take your server through the usual failovers, and see if it recovers',
+  notes: [
+    'For each scenario, replab starts your server, breaks the database, and runs the probe again and again. The result is: recovered, crashed, hangs, or never recovered.',
+    'The probe is one request that makes the server write. It has to fail if that write fails, and must not have a time limit. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the variables of `replab run`.',
+    'Exit 0: the server recovered each time. Exit 1: it did not. Exit 2: not decided, for example because the probe proves nothing. `replab help drills` has the scenarios, and the settings with which common libraries pass.',
+  ],
+  args: {
+    command: withCompletion(
+      files,
+      verbatim('PROBE', 'the program that sends one request, and its arguments, after --'),
+    ),
+  },
+  takesModeOptions: true,
+  readsOptionsFile: true,
+  options: withModeFlags({
+    ...serveOptions,
+    within: span('the time in which the server has to recover, once the database is back', 60_000),
+    only: repeated(choice('SCENARIO', 'try only this scenario', scenarioNames)),
+    ...seriesOptions,
+    report: withCompletion(
+      files,
+      text('FILE', 'write an HTML page with the probes of each scenario on a time line'),
+    ),
+    timeout: lasting(
+      'the longest time for the set-up, and for each start of the server (default: 60s for the server)',
+    ),
+    ...clusterOptions,
+    nodes: seriesNodesOption,
+  }),
+  examples: [
+    {
+      run: `replab drill --engine postgres --init schema.sql --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
+      does: 'try all scenarios on a server that takes orders',
+    },
+  ],
+  endless: () => true,
+  removesCluster: () => true,
+  unwindMs: 8000,
+  async run(context, { args: { command }, options }) {
+    const { serve, report } = options;
+    if (serve === null)
+      throw usageError(
+        'drill',
+        "A drill tests a server or a worker that keeps its connections. Start yours with `--serve 'COMMAND'`.",
+      );
+    if (report !== null && !/\.html?$/i.test(report))
+      throw usageError('drill', `The page of a drill needs a name that ends in .html, unlike ${report}.`);
+    const start = shapeCluster({ ...options, address: null, 'replica-address': null });
+    const host = await (
+      await import('./program-cluster.ts')
+    ).hostProgram(context, 'drill', command[0]!, start);
+    const { drillOnNewCluster } = await import('../../programs/drill/drill-on-cluster.ts');
+    return drillOnNewCluster(host, command, { ...start, serve });
+  },
+});
+
+function shapeCluster<T extends StartValues>(options: T): T & { readonly engine: string } {
+  const { mode, shards, nodes } = options;
+  if (mode !== null && mode !== 'single-leader')
+    throw usageError('drill', `A drill needs a single leader, so it does not work with --mode ${mode}.`);
+  if ((shards ?? 1) > 1)
+    throw usageError('drill', 'A drill needs a single leader, so it does not work with --shards.');
+  if (nodes === 1)
+    throw usageError('drill', 'A failover needs a second node, so --nodes has to be at least 2.');
+  const engine = options.engine ?? builtInEngine;
+  const failover = findEngine(engine)!.modes['single-leader']?.face.options.find(
+    ({ name }) => name === 'failover',
+  );
+  // An election needs a third node.
+  return { ...options, engine, nodes: failover?.fallback === 'manual' ? chooseNodeCount(options) : nodes };
+}

@@ -1,0 +1,70 @@
+import { engineNames } from '../../../engines/engines.ts';
+import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
+import type { ProgramHost } from '../host.ts';
+import type { DrillOptions } from './driller.ts';
+import {
+  drillVerdicts,
+  weighScenario,
+  type DrillReport,
+  type ScenarioEntry,
+  type ScenarioRun,
+} from './result.ts';
+import { scenarioNames } from './scenarios.ts';
+
+/** Holds the results of a drill against the file of accepted results. */
+export class DrillAcceptor {
+  readonly #file: AcceptedResults;
+  readonly #engine: string;
+
+  private constructor(file: AcceptedResults, engine: string) {
+    this.#file = file;
+    this.#engine = engine;
+  }
+
+  static async open(
+    host: ProgramHost,
+    serve: string,
+    probe: readonly string[],
+    options: DrillOptions,
+  ): Promise<DrillAcceptor> {
+    const results = Object.values(drillVerdicts).flatMap(({ label, weight }) =>
+      weight === 'failure' ? label : [],
+    );
+    const words = { results, statements: scenarioNames, traps: engineNames };
+    return new DrillAcceptor(
+      await openAccepted(host, 'drill', ['--serve', serve, '--', ...probe], options, words),
+      options.engine,
+    );
+  }
+
+  mark(run: ScenarioRun): ScenarioRun {
+    const entry = this.#file.find(this.#toResult(run));
+    return entry === undefined ? run : { ...run, accepted: { reason: entry.reason } };
+  }
+
+  review(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
+    return { file: this.#file.path, isSaved: false, added: [], gone: this.#listGone(runs).map(toEntry) };
+  }
+
+  save(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
+    const review = this.review(runs);
+    const added = runs.filter((run) => weighScenario(run) === 'failure').map((run) => this.#toResult(run));
+    this.#file.save(added, this.#listGone(runs));
+    return { ...review, isSaved: true, added: added.map(toEntry) };
+  }
+
+  #listGone(runs: readonly ScenarioRun[]): readonly AcceptedResult[] {
+    const present = runs.filter(({ verdict }) => verdict !== 'not-decided').map((run) => this.#toResult(run));
+    const wasTried = ({ statement, trap }: AcceptedResult): boolean =>
+      present.some((one) => one.statement === statement && one.trap === trap);
+    return this.#file.listGone(present, wasTried, false);
+  }
+
+  #toResult({ scenario, verdict }: ScenarioRun): AcceptedResult {
+    return { statement: scenario, trap: this.#engine, result: drillVerdicts[verdict].label };
+  }
+}
+
+function toEntry({ statement, result }: AcceptedResult): ScenarioEntry {
+  return { scenario: statement, result };
+}

@@ -1,0 +1,96 @@
+import { resolve } from 'node:path';
+import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { dropFolder } from '../../../lib/shell-words.ts';
+import { hideInJson } from '../../../lib/url-password.ts';
+import { formatAgain } from '../again-line.ts';
+import type { ProgramHost, ProgramResult } from '../host.ts';
+import { Series } from '../series.ts';
+import { DrillAcceptor } from './acceptance.ts';
+import { formatDrillJunit } from './drill-junit.ts';
+import { buildDrillPage } from './drill-page.ts';
+import { describeDrillEnd, describeScenario } from './drill-text.ts';
+import { Driller, type DrillOptions } from './driller.ts';
+import {
+  concludeDrill,
+  weighScenario,
+  type DrillReport,
+  type DrillResult,
+  type ScenarioRun,
+} from './result.ts';
+import { scenarioNames } from './scenarios.ts';
+
+export async function drillOnNewCluster(
+  host: ProgramHost,
+  command: readonly string[],
+  options: DrillOptions,
+): Promise<ProgramResult> {
+  const { only, junit, report: file } = options;
+  const names = scenarioNames.filter((name) => only.length === 0 || only.includes(name));
+  const serve = dropFolder(options.serve);
+  const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
+  const series = new Series(
+    host,
+    'drill',
+    { ...options, jobs: Math.min(options.jobs, names.length) },
+    result,
+  );
+  const acceptor = await DrillAcceptor.open(host, serve, command, options);
+  const addAgain = (run: ScenarioRun): DrillReport['runs'][number] => ({
+    ...run,
+    again: formatAgain(host, 'drill', { only: [run.scenario] }, command),
+  });
+  const addRun = (run: ScenarioRun): void => {
+    const marked = acceptor.mark(run);
+    result.runs.push(marked);
+    if (run.verdict === 'does-not-apply' && only.length > 0)
+      result.doubts.add(`--only names ${run.scenario}, which does not apply.`);
+    host.show((style, columns) => describeScenario(addAgain(marked), style, columns));
+  };
+  try {
+    await series.start();
+    const beganMs = performance.now();
+    await series.run(() => new Driller({ host, command, options, series, result, addRun }, names).drill());
+    result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));
+    let acceptance = acceptor.review(result.runs);
+    if (options.accept && result.doubts.size === 0)
+      await series.writeOrWarn(() => (acceptance = acceptor.save(result.runs)));
+    else if (options.accept)
+      result.warnings.push('--accept has changed nothing, because the drill is not complete.');
+    const main = series.clusters[0]!;
+    const report: DrillReport = {
+      title: `${serve} on ${main.title}`,
+      tookMs: Math.round(performance.now() - beganMs),
+      withinMs: options.within,
+      runs: result.runs.map((run) => addAgain(acceptor.mark(run))),
+      notTried: names.filter((name) => !result.runs.some(({ scenario }) => scenario === name)),
+      doubts: [...result.doubts],
+      warnings: result.warnings,
+      acceptance,
+    };
+    const forFiles = hideInJson(report, series.hidePasswords);
+    if (junit !== null)
+      await series.writeOrWarn(() => replaceUserFile('drill', junit, formatDrillJunit(forFiles)));
+    const page =
+      file !== null && (await series.writeOrWarn(() => main.writePage(file, buildDrillPage(forFiles))))
+        ? resolve(file)
+        : null;
+    const failures = report.runs.filter((run) => weighScenario(run) === 'failure').length;
+    const json = {
+      schema: 'replab.drill/1',
+      cluster: main.name,
+      serve,
+      command,
+      failures,
+      ...report,
+      report: page,
+    };
+    return {
+      kind: 'document',
+      json,
+      text: (style, columns) => describeDrillEnd(report, style, columns, page),
+      exit: series.chooseExit(concludeDrill(report)),
+    };
+  } finally {
+    await series.end();
+  }
+}

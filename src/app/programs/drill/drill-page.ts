@@ -1,0 +1,50 @@
+import { plain } from '../../../lib/style.ts';
+import type { PageRun, RequestChart } from '../../page/page-data.ts';
+import { describeDrillEnd, headDrill, headScenario, listScenarioLines } from './drill-text.ts';
+import { weighScenario, type DrillReport, type ScenarioCourse } from './result.ts';
+
+const tones = { passed: 'good', failure: 'bad', open: 'warn', accepted: 'plain', skipped: 'plain' } as const;
+
+export function buildDrillPage(report: DrillReport): Partial<PageRun> {
+  return {
+    title: `drill of ${report.title}`,
+    verdict: headDrill(report),
+    summary: describeDrillEnd(report, plain, 100).trim().replaceAll(/^/gm, '  '),
+    timelines: [],
+    cases: report.runs.map((run) => ({
+      title: headScenario(run),
+      tone: tones[weighScenario(run)],
+      text: listScenarioLines(run, plain).join('\n'),
+      chart: run.course && chartCourse(run.course),
+      output: run.output,
+    })),
+  };
+}
+
+function chartCourse({ probes, ownWrites, steps, endMs }: ScenarioCourse): RequestChart {
+  return {
+    toMs: endMs,
+    steps,
+    caption:
+      "Each bar is one request, from its start to its end. The writes of replab go straight to the leader, so they show the database's own outage.",
+    lanes: [
+      {
+        name: 'writes of replab',
+        requests: ownWrites.map(({ isDone, ...range }) => ({
+          ...range,
+          name: 'a write',
+          outcome: isDone ? 'passed' : 'failed',
+        })),
+      },
+      {
+        name: 'your probes',
+        requests: probes.map(({ number, fromMs, toMs, exit }) => ({
+          fromMs,
+          toMs: toMs ?? endMs,
+          name: `probe ${number}`,
+          outcome: exit === null ? 'open' : exit === 0 ? 'passed' : 'failed',
+        })),
+      },
+    ],
+  };
+}

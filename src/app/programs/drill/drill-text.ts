@@ -1,0 +1,93 @@
+import { shortenToCells } from '../../../lib/cells.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import type { Style } from '../../../lib/style.ts';
+import { count } from '../../../lib/text.ts';
+import { layOutRows } from '../labelled-rows.ts';
+import { concludeDrill, weighScenario, type DrillReport, type ScenarioWeight } from './result.ts';
+import { drillScenarios } from './scenarios.ts';
+
+type ShownRun = DrillReport['runs'][number];
+
+const { labelLines, foldSentences } = layOutRows(27);
+
+const looks = {
+  passed: { mark: '✓', paint: 'good', tally: 'recovered' },
+  failure: { mark: '✕', paint: 'bad', tally: 'failed' },
+  accepted: { mark: '~', paint: 'dim', tally: 'accepted' },
+  open: { mark: '?', paint: 'caution', tally: 'not decided' },
+  skipped: { mark: '-', paint: 'dim', tally: 'did not apply' },
+} as const satisfies Record<ScenarioWeight, { mark: string; paint: keyof Style; tally: string }>;
+
+export function describeScenario(run: ShownRun, style: Style, columns?: number): string {
+  const { paint } = looks[weighScenario(run)];
+  return labelLines(headScenario(run), listScenarioLines(run, style, columns), style[paint]).join('\n');
+}
+
+export function headScenario(run: ShownRun): string {
+  return `${looks[weighScenario(run)].mark} ${drillScenarios[run.scenario].title}`;
+}
+
+export function listScenarioLines(run: ShownRun, style: Style, columns?: number): readonly string[] {
+  const { summary, errors = [], fix, notes = [], accepted, again } = run;
+  if (accepted !== undefined)
+    return foldSentences([summary, `accepted: ${accepted.reason || 'without a reason'}`], columns);
+  const quoted = errors.map((error) => shortenToCells(error, 300));
+  return [
+    ...foldSentences([summary], columns),
+    ...foldSentences(quoted, columns && columns - 2).map((line) => style.dim(`| ${line}`)),
+    ...foldSentences(fix === undefined ? [] : [`usual fix: ${fix}`], columns),
+    ...foldSentences(notes, columns).map((line) => style.caution(line)),
+    ...(['failure', 'open'].includes(weighScenario(run)) ? [`again: ${again}`] : []),
+  ];
+}
+
+/** The text below the rows of the scenarios. */
+export function describeDrillEnd(
+  report: DrillReport,
+  style: Style,
+  columns?: number,
+  page: string | null = null,
+): string {
+  const { title, runs, notTried, tookMs, doubts, warnings } = report;
+  const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
+    labelLines(label, foldSentences(sentences, columns), paint);
+  const tallies = Object.entries(looks).flatMap(([weight, { tally }]) => {
+    const { length } = runs.filter((run) => weighScenario(run) === weight);
+    return length === 0 ? [] : `${length} ${tally}`;
+  });
+  if (notTried.length > 0) tallies.push(`${notTried.length} not tried`);
+  const { text, tone } = headDrill(report);
+  return [
+    '',
+    ...row('accepted', describeEntries(report), style.dim),
+    ...row('warning', warnings),
+    ...row('not decided', doubts),
+    ...(page === null ? [] : [`The page of the drill is ${page}.`]),
+    `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
+  ].join('\n');
+}
+
+export function headDrill(report: DrillReport): {
+  readonly text: string;
+  readonly tone: 'good' | 'warn' | 'bad';
+} {
+  const weights = report.runs.map(weighScenario);
+  const conclusion = concludeDrill(report);
+  if (conclusion === 'violated')
+    return { text: count(weights.filter((one) => one === 'failure').length, 'failure'), tone: 'bad' };
+  if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
+  return { text: weights.includes('accepted') ? 'only accepted failures' : 'recovered', tone: 'good' };
+}
+
+function describeEntries({ acceptance: { file, isSaved, added, gone } }: DrillReport): readonly string[] {
+  return [
+    ...added.map(({ scenario, result }) => `new: ${scenario}, ${result}`),
+    ...(added.length === 0 ? [] : [`give each a reason in ${file}`]),
+    ...gone.map(({ scenario, result }) => `no longer occurs: ${scenario}, ${result}`),
+    ...(gone.length === 0
+      ? []
+      : [`${isSaved ? 'replab has removed' : '--accept removes'} that from ${file}`]),
+    ...(isSaved && added.length + gone.length === 0 ? ['no result needs a new entry'] : []),
+  ];
+}

@@ -1,0 +1,215 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { Condition } from '../../../cluster/client/condition.ts';
+import { KeyValueClient } from '../../../cluster/client/key-value.ts';
+import { waitFor } from '../../../cluster/client/wait-for.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { NodeAction } from '../../../cluster/control/message.ts';
+import type { AddressConnections } from '../../../model/address.ts';
+import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
+import { conditionIn } from '../../../modes/conditions.ts';
+import { withLeaders } from '../../../modes/single-leader/client/view.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { ScenarioStop } from './result.ts';
+
+/** Sentinels need more than 10 s to turn an old leader into a follower. */
+const settleMs = 60_000;
+
+/** The database's side of one scenario: its faults, and the facts that the proxy has about the program. */
+export class DrilledCluster {
+  /** The roles from before the fault. */
+  readonly leader: NodeId;
+  readonly followers: readonly NodeId[];
+  /** The cluster replaces a dead leader by itself, and an order would disturb that. */
+  readonly elects: boolean;
+  onStep: (text: string) => void = () => {};
+  readonly #cluster: ClusterConnection;
+  readonly #before: Snapshot;
+
+  private constructor(cluster: ClusterConnection, before: Snapshot) {
+    this.#cluster = cluster;
+    this.#before = before;
+    this.leader = listWriters(before)[0]!;
+    this.followers = cluster.spec.nodes.filter((id) => id !== this.leader);
+    this.elects = before.options['failover'] !== 'manual';
+  }
+
+  /** Brings back the nodes that an earlier scenario has left down. A reset would be slower, and would not fit the server's own files. */
+  static async prepare(
+    cluster: ClusterConnection,
+    [leader, replicas]: readonly [string, string],
+  ): Promise<DrilledCluster> {
+    const { nodes } = await cluster.recentSnapshot();
+    const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
+    await cluster.request('address', { behaviour: 'close' });
+    if (away.length > 0)
+      for (const action of ['kill', 'start'] as const) await cluster.request('node', { action, nodes: away });
+    // With `--rejoin keep` or `--fencing off`, an old leader does not follow by itself.
+    const before = await awaitSettled(cluster, settleMs / 2).catch(async () => {
+      await cluster.request('reset', {});
+      return awaitSettled(cluster);
+    });
+    await cluster.request('address', { behaviour: leader });
+    await cluster.request('address', { behaviour: replicas, of: 'replicas' });
+    return new DrilledCluster(cluster, before);
+  }
+
+  /** Waits for one leader, whose writes all other nodes have. */
+  async settle(): Promise<void> {
+    await awaitSettled(this.#cluster);
+  }
+
+  async order(action: NodeAction, nodes: readonly NodeId[]): Promise<void> {
+    this.onStep(`${action} ${nodes.join(' ')}`);
+    await this.#cluster.request('node', { action, nodes });
+  }
+
+  async bringBack(nodes: readonly NodeId[]): Promise<void> {
+    await this.order('start', nodes);
+    await this.settle();
+  }
+
+  async replaceLeader(): Promise<void> {
+    if (!this.elects) {
+      this.onStep('failover');
+      await this.#cluster.request('promote', { way: 'failover', node: null, force: false });
+    }
+    const { kind } = this.#cluster;
+    await awaitCondition(this.#cluster, conditionIn(kind, 'leader').create(this.followers, kind));
+  }
+
+  /** Promotes the follower that has most connections of the program, unless Sentinels choose. */
+  async switchOver(): Promise<void> {
+    const snapshot = await this.#cluster.recentSnapshot();
+    const [busiest] = listClientLinks(snapshot, this.followers).toSorted(
+      (a, b) => b.connections - a.connections,
+    );
+    const mayChoose = snapshot.nodes[0]!.address.sentinel === undefined;
+    this.onStep('switchover');
+    await this.#cluster.request('promote', {
+      way: 'switchover',
+      node: mayChoose ? busiest!.to : null,
+      force: false,
+    });
+    await this.settle();
+  }
+
+  async requireReadOnly(node: NodeId): Promise<void> {
+    if (await this.write(settleMs, node))
+      throw new ScenarioStop('does-not-apply', 'an old leader passes writes on to the new one');
+  }
+
+  async isOldLeaderVisited(): Promise<boolean> {
+    const { atOldLeader, sentToOldLeader } = await this.countConnections();
+    return atOldLeader > 0 || sentToOldLeader > this.#before.addressConnections!.sentToOldLeader;
+  }
+
+  async moveAddress(): Promise<void> {
+    this.onStep('the address moves');
+    await this.#cluster.request('address', { behaviour: 'stale:0s' });
+  }
+
+  /** Holds back or resets all requests of clients while `work` runs. `hasHit` says whether one has arrived. */
+  async cutClients<T>(
+    way: 'hold' | 'reset',
+    work: (hasHit: () => Promise<boolean>) => Promise<T>,
+  ): Promise<T> {
+    const cluster = this.#cluster;
+    const fault = {
+      kind: 'cut',
+      from: ['client'],
+      to: cluster.spec.nodes,
+      ...(way === 'reset' && { reset: true as const }),
+    } as const;
+    const { id } = await cluster.request('fault', { fault });
+    try {
+      return await work(async () =>
+        (await cluster.recentSnapshot()).faults.some(
+          (one) => one.id === id && one.hit.bytes + one.hit.connections > 0,
+        ),
+      );
+    } finally {
+      await cluster.request('heal', { ids: [id] });
+    }
+  }
+
+  /** Tries a write of replab itself. */
+  async write(withinMs: number, at: NodeId | null = null): Promise<boolean> {
+    const client = new KeyValueClient(this.#cluster);
+    try {
+      await client.write(
+        { kind: 'put', key: 'replab:drill', value: String(Date.now()) },
+        { at, withinMs: withinMs + (this.#cluster.spec.lagMs ?? 0) },
+      );
+      return true;
+    } catch (error) {
+      if (error instanceof ReplabError) return false;
+      throw error;
+    } finally {
+      client.close();
+    }
+  }
+
+  /** The end of the leader's log; null without a leader. */
+  async readPosition(): Promise<{ readonly epoch: string; readonly index: number } | null> {
+    const snapshot = withLeaders(await takeSnapshot(this.#cluster), 'drill');
+    const leader = snapshot.nodes.find(({ id }) => id === listWriters(snapshot)[0]);
+    return leader?.received && leader.epoch
+      ? { epoch: leader.epoch.text, index: leader.received.index }
+      : null;
+  }
+
+  /** Call this before replab's own first write. */
+  async readUse(): Promise<{
+    readonly address: boolean;
+    readonly followers: boolean;
+    readonly connections: number;
+  }> {
+    const now = await this.#cluster.recentSnapshot();
+    const sumBytes = (snapshot: Snapshot): number =>
+      listClientLinks(snapshot, this.followers).reduce((sum, { bytes }) => sum + bytes, 0);
+    return {
+      address: now.addressConnections!.opened > this.#before.addressConnections!.opened,
+      followers: sumBytes(now) > sumBytes(this.#before),
+      connections: Math.max(
+        ...listClientLinks(now, this.#cluster.spec.nodes).map(({ connections }) => connections),
+      ),
+    };
+  }
+
+  async countConnections(): Promise<AddressConnections> {
+    return (await this.#cluster.recentSnapshot()).addressConnections!;
+  }
+}
+
+function listWriters({ health }: Snapshot): readonly NodeId[] {
+  return health.shards[0]!.writers;
+}
+
+function listClientLinks({ links }: Snapshot, nodes: readonly NodeId[]): readonly LinkView[] {
+  return links.filter(({ from, to }) => from === 'client' && nodes.includes(to));
+}
+
+function takeSnapshot(cluster: ClusterConnection): Promise<Snapshot> {
+  return cluster.request('snapshot', { fresh: true, skipsDigests: true });
+}
+
+function awaitSettled(cluster: ClusterConnection, withinMs = settleMs): Promise<Snapshot> {
+  const { kind, spec } = cluster;
+  const caughtUp = conditionIn(kind, 'caught-up').create(spec.nodes, kind);
+  const hasOneLeader: Condition = (snapshot) =>
+    withLeaders(snapshot, 'drill').leaders.length === 1 && listWriters(snapshot).length === 1
+      ? null
+      : { node: null, text: snapshot.health.summary };
+  return awaitCondition(cluster, (snapshot) => hasOneLeader(snapshot) ?? caughtUp(snapshot), withinMs);
+}
+
+async function awaitCondition(
+  cluster: ClusterConnection,
+  condition: Condition,
+  withinMs = settleMs,
+): Promise<Snapshot> {
+  const { snapshot, missing } = await waitFor(() => takeSnapshot(cluster), condition, withinMs);
+  if (missing !== null)
+    throw new ScenarioStop('not-decided', `the database itself did not recover: ${missing.text}`);
+  return snapshot;
+}

@@ -1,0 +1,187 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { hasErrorCode, ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import { shortDuration } from '../../../lib/duration.ts';
+import type { ProgramHost } from '../host.ts';
+import type { Series, SeriesOptions } from '../series.ts';
+import { UserServer } from '../user-server.ts';
+import { DrilledCluster } from './drilled-cluster.ts';
+import { Prober } from './prober.ts';
+import { ScenarioStop, type DrillResult, type ScenarioJudgement, type ScenarioRun } from './result.ts';
+import { ScenarioTrial } from './scenario-trial.ts';
+import { drillScenarios, type ScenarioName } from './scenarios.ts';
+import { watchStandstill } from './standstill.ts';
+
+/** `replab drill --help` explains them. */
+export interface DrillOptions extends SeriesOptions {
+  readonly serve: string;
+  readonly engine: string;
+  readonly within: number;
+  readonly only: readonly ScenarioName[];
+}
+
+interface DrillParts {
+  readonly host: ProgramHost;
+  readonly command: readonly string[];
+  readonly options: DrillOptions;
+  readonly series: Series;
+  readonly result: DrillResult;
+  addRun(run: ScenarioRun): void;
+}
+
+interface Attempt extends Pick<ScenarioRun, 'output' | 'course'> {
+  readonly outcome: ScenarioJudgement | ScenarioStop;
+}
+
+/** A longer gap can fire the timeouts of a client, or let its idle connections expire. */
+const standstillMs = 2000;
+
+const withoutUse = {
+  address: 'the program finds the leader without the cluster address',
+  followers: 'the program reads at no follower',
+};
+
+/** Hands the scenarios to the jobs, and gives each scenario a new server. */
+export class Driller {
+  readonly #parts: DrillParts;
+  readonly #waiting: ScenarioName[];
+  /** Ends the other jobs after a bad probe or an error. */
+  readonly #stop = new AbortController();
+  /** The parts of the cluster that the program has used so far; null before its first probes. */
+  #uses: Record<keyof typeof withoutUse, boolean> | null = null;
+  #probes = 0;
+
+  constructor(parts: DrillParts, names: readonly ScenarioName[]) {
+    this.#parts = parts;
+    this.#waiting = [...names];
+  }
+
+  async drill(): Promise<void> {
+    const { series } = this.#parts;
+    const signal = AbortSignal.any([series.signal, this.#stop.signal]);
+    await awaitAll(
+      series.clusters.map((started, job) =>
+        started
+          .use((cluster) => this.#work(job, cluster, signal), signal)
+          .catch((error: unknown) => {
+            if (this.#stop.signal.aborted) return;
+            this.#stop.abort();
+            throw error;
+          }),
+      ),
+    );
+  }
+
+  async #work(job: number, connection: ClusterConnection, signal: AbortSignal): Promise<void> {
+    for (let name = this.#waiting.shift(); name !== undefined; name = this.#waiting.shift()) {
+      const [scenario, beganMs] = [name, performance.now()];
+      const { outcome, ...seen } = await this.#repeatAfterStandstill(scenario, () =>
+        this.#attempt(scenario, job, connection, signal),
+      );
+      signal.throwIfAborted();
+      const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
+      this.#parts.addRun({
+        scenario,
+        ...judgement,
+        tookMs: Math.round(performance.now() - beganMs),
+        ...seen,
+      });
+      if (outcome instanceof ScenarioStop && outcome.kind === 'bad-probe') return this.#refuseProbe();
+    }
+  }
+
+  async #repeatAfterStandstill(
+    name: ScenarioName,
+    attempt: () => Promise<Attempt>,
+    isFirst = true,
+  ): Promise<Attempt> {
+    const endWatch = watchStandstill();
+    let gapMs = 0;
+    const done = await attempt().finally(() => (gapMs = endWatch()));
+    if (gapMs < standstillMs) return done;
+    const reason = `the machine stood still for ${shortDuration(gapMs)}`;
+    if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason) };
+    this.#parts.result.warnings.push(`replab repeated ${name}, because ${reason}.`);
+    return this.#repeatAfterStandstill(name, attempt, false);
+  }
+
+  async #attempt(
+    name: ScenarioName,
+    job: number,
+    connection: ClusterConnection,
+    signal: AbortSignal,
+  ): Promise<Attempt> {
+    const { host, command, options, series } = this.#parts;
+    const scenario = drillScenarios[name];
+    const progress = (line: string): void => host.progress(`${name}: ${line}`);
+    let server: UserServer | undefined;
+    let prober: Prober | undefined;
+    let trial: ScenarioTrial | undefined;
+    const run = async (): Promise<ScenarioJudgement> => {
+      this.#requireUse(name);
+      progress('preparing the cluster');
+      const cluster = await DrilledCluster.prepare(connection, scenario.addresses);
+      // A URL with several hosts begins with the present leader, so each scenario needs new variables.
+      const setting = {
+        ...series.buildSetting(job, connection.dir, await series.clusters[job]!.buildEnv(connection)),
+        signal,
+      };
+      server = new UserServer(options, setting);
+      progress(server.describeWait());
+      await server.require(host);
+      prober = new Prober(command, setting, cluster, () => (this.#probes += 1));
+      trial = new ScenarioTrial({ scenario, withinMs: options.within, cluster, server, prober, progress });
+      await trial.warmUp();
+      const { address, followers } = await cluster.readUse();
+      this.#uses = { address, followers: followers || this.#uses?.followers === true };
+      this.#requireUse(name);
+      return trial.run().catch(blameDatabase);
+    };
+    try {
+      const outcome = await run().catch((error: unknown) => {
+        signal.throwIfAborted();
+        if (error instanceof ScenarioStop) return error;
+        throw error;
+      });
+      return { outcome, output: server?.output.read(0, 'both-ends') ?? '', course: trial?.course ?? null };
+    } finally {
+      await prober?.end();
+      await server?.close();
+    }
+  }
+
+  #requireUse(name: ScenarioName): void {
+    const { needs } = drillScenarios[name];
+    if (needs !== undefined && this.#uses?.[needs] === false)
+      throw new ScenarioStop('does-not-apply', withoutUse[needs]);
+  }
+
+  #refuseProbe(): void {
+    const { result } = this.#parts;
+    const takenBack = new ScenarioStop(
+      'not-decided',
+      'the probe passed here, but proves nothing',
+    ).toJudgement();
+    const hasPassed = result.runs.some(({ verdict }) => verdict === 'recovered');
+    result.runs = result.runs.map(({ recoveredMs: _, ...run }) =>
+      run.verdict === 'recovered' ? { ...run, ...takenBack } : run,
+    );
+    result.doubts.add(
+      `The drill has stopped, because the probe proves nothing.${hasPassed ? ' The recoveries before that do not count.' : ''}`,
+    );
+    this.#stop.abort();
+  }
+}
+
+/** A fault that the cluster refuses or fails ends only its own scenario. */
+function blameDatabase(error: unknown): never {
+  if (
+    !(error instanceof ReplabError) ||
+    hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'no-such-program')
+  )
+    throw error;
+  throw new ScenarioStop(
+    hasErrorCode(error, 'unsupported') ? 'does-not-apply' : 'not-decided',
+    summarizeError(error),
+  );
+}

@@ -1,0 +1,77 @@
+/** Turns the verdict of a scenario into its sentences. */
+import { exactDuration } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import type { AddressConnections } from '../../../model/address.ts';
+import { hasFailed, type ProbeRun, type Recovery } from './recovery.ts';
+import type { ScenarioJudgement } from './result.ts';
+import type { DrillScenario } from './scenarios.ts';
+
+export type ServerFate = Recovery | { readonly verdict: 'crashed'; readonly how: string };
+
+interface ScenarioFacts {
+  readonly scenario: DrillScenario;
+  readonly withinMs: number;
+  readonly sinceFault: readonly ProbeRun[];
+  readonly connections: AddressConnections;
+  readonly errors: readonly string[];
+}
+
+const keepalive = 'in production, TCP keepalive might end the wait; a proxy cannot trigger it';
+
+export function describeFate(
+  fate: ServerFate,
+  { scenario, withinMs, sinceFault, connections, errors }: ScenarioFacts,
+): ScenarioJudgement {
+  const { verdict } = fate;
+  const { atOldLeader, readersAtLeader = 0 } = connections;
+  const failed = sinceFault.filter(hasFailed).length;
+  const within = exactDuration(withinMs);
+  const isSilent = scenario.addresses.includes('silent');
+  const stays = [
+    ...(atOldLeader > 0 ? [`${countWithVerb(atOldLeader, 'connection', 'stay')} at the old leader`] : []),
+    ...(readersAtLeader > 0
+      ? [`${countWithVerb(readersAtLeader, 'connection', 'for reads stay')} at the new leader`]
+      : []),
+  ];
+  switch (fate.verdict) {
+    case 'recovered': {
+      const time =
+        fate.afterMs < 50
+          ? 'at once'
+          : `${(fate.afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
+      return {
+        verdict,
+        summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
+        recoveredMs: fate.afterMs,
+        notes: stays.map((stay) => `${stay}, which the probe does not notice`),
+      };
+    }
+    case 'crashed':
+      return {
+        verdict,
+        summary: `crashed: ${fate.how}`,
+        errors,
+        fix: 'handle the errors of each connection, also while it is idle',
+      };
+    case 'hangs':
+      return {
+        verdict,
+        summary: `${countWithVerb(fate.hanging, 'request', 'still hang')} after ${within}${fate.othersPass ? '; later ones pass' : ''}`,
+        errors,
+        fix: 'give each query a timeout in the client, and then close its connection',
+        notes: isSilent ? [keepalive] : [],
+      };
+    case 'never-recovered':
+      return {
+        verdict,
+        summary: `never recovered: ${stays[0] ?? `probes still fail after ${within}`}`,
+        errors,
+        fix: scenario.fix,
+        notes: isSilent ? [keepalive] : [],
+      };
+  }
+}
+
+function countWithVerb(number: number, noun: string, verb: string): string {
+  return `${count(number, noun)} ${verb}${number === 1 ? 's' : ''}`;
+}

@@ -1,0 +1,138 @@
+import { formatDuration } from '../../../lib/duration.ts';
+import { findLastError } from '../output.ts';
+import type { UserServer } from '../user-server.ts';
+import type { DrilledCluster } from './drilled-cluster.ts';
+import type { Prober } from './prober.ts';
+import { hasFailed, type ProbeRun } from './recovery.ts';
+import { ScenarioStop } from './result.ts';
+
+/** The first request may have to load or compile the application. */
+const firstProbeMs = 30_000;
+/** With `synchronous_commit=off`, PostgreSQL moves its log up to 200 ms after the commit. */
+const lateLogMs = 300;
+/** For a client whose own timeout is shorter than the usual hold. */
+const shortHoldMs = 20;
+const largestBurst = 32;
+/** The exit codes with which curl and `timeout` give up. */
+const timeoutExits: ReadonlySet<number | null> = new Set([28, 124]);
+
+const fixes = {
+  write:
+    'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
+  repeat: 'put $REPLAB_PROBE into each name that has to be unique',
+};
+
+/** Each check throws ScenarioStop if the probe cannot show whether the server works. */
+export class ProbeChecks {
+  readonly #prober: Prober;
+  readonly #cluster: DrilledCluster;
+  readonly #server: UserServer;
+  readonly #readyAt: number;
+
+  constructor(prober: Prober, cluster: DrilledCluster, server: UserServer) {
+    this.#prober = prober;
+    this.#cluster = cluster;
+    this.#server = server;
+    this.#readyAt = server.output.size;
+  }
+
+  /** Tries the probe without a fault. The burst also fills the pool of the server. */
+  async warmUp(): Promise<void> {
+    const prober = this.#prober;
+    const single = await this.requireWrites(firstProbeMs);
+    if (single !== null && prober.probes.length > 1)
+      throw this.#blame(single, 'the probe cannot be repeated', fixes.repeat);
+    if (single !== null)
+      throw this.#blame(
+        single,
+        'the probe fails without a fault',
+        'try it with `replab run --serve`; $PORT needs single quotes and `sh -c`, and a slow server needs --ready',
+      );
+    const { connections } = await this.#cluster.readUse();
+    prober.burstSize = Math.min(largestBurst, Math.max(prober.burstSize, connections));
+    let burst = await prober.burst(firstProbeMs);
+    if (burst.some(hasFailed)) {
+      prober.holdMs = shortHoldMs;
+      burst = await prober.burst(firstProbeMs);
+    }
+    const bad = burst.find(({ exit }) => exit !== 0);
+    if (bad !== undefined)
+      throw this.#blame(bad, `the probe cannot be repeated ${burst.length} times at once`, fixes.repeat);
+    prober.patienceMs += 2 * Math.max(0, findLongestMs(burst) - prober.holdMs);
+  }
+
+  /** Several probes in a row each have to move the log of the leader. Returns the first that does not pass. */
+  async requireWrites(withinMs?: number): Promise<ProbeRun | null> {
+    let position = await this.#cluster.readPosition();
+    const hasMoved = async (): Promise<boolean> => {
+      const before = position;
+      position = await this.#cluster.readPosition();
+      return position === null || position.index !== before?.index;
+    };
+    for (let done = 0, needed = 3; done < needed; done += 1) {
+      const probe = await this.#prober.single(withinMs);
+      if (probe.exit !== 0) return probe;
+      if (await hasMoved()) continue;
+      // A later move may be a heartbeat, so it needs more proof.
+      needed = 10;
+      if (!(await this.#prober.until(hasMoved, lateLogMs)))
+        throw new ScenarioStop(
+          'bad-probe',
+          'the probe does not write: it passed, but the database took no write',
+          { fix: fixes.write },
+        );
+    }
+    return null;
+  }
+
+  /** The server could make no write since `fromMs`. */
+  requireNoPass(fromMs: number, why: string): void {
+    if (this.#prober.probes.some((probe) => probe.fromMs >= fromMs && probe.exit === 0))
+      throw new ScenarioStop(
+        'bad-probe',
+        `the probe hides errors or does not write: it passed while ${why}`,
+        { fix: fixes.write },
+      );
+  }
+
+  /** Call this after a recovery. It breaks the connections of the server, and then stops the server. */
+  async confirmRecovery(sinceFault: readonly ProbeRun[]): Promise<void> {
+    const prober = this.#prober;
+    // A failover can lose a job, so the probe of a worker needs a time limit.
+    const gaveUp = this.#server.hasPort ? sinceFault.find(({ exit }) => timeoutExits.has(exit)) : undefined;
+    if (gaveUp !== undefined)
+      throw new ScenarioStop(
+        'not-decided',
+        `a probe gave up by itself with exit ${gaveUp.exit}, so its request may still hang`,
+        {
+          fix: 'take the time limit out of the probe, such as -m of curl; --within is the limit',
+        },
+      );
+    // A hidden error would pass in about the time that it took during the fault.
+    if (!sinceFault.some(hasFailed))
+      await this.#cluster.cutClients('reset', async () => {
+        const { fromMs } = await prober.single(findLongestMs(sinceFault) + 500);
+        this.requireNoPass(fromMs, 'the database was out of reach');
+      });
+    await this.#server.stop();
+    if ((await prober.single(findLongestMs(sinceFault.slice(-3)) + prober.patienceMs)).exit === 0)
+      throw new ScenarioStop('bad-probe', 'the probe does not test the server: it also passes without it', {
+        fix: 'send the request to $PORT, or wait until the worker has done the job',
+      });
+  }
+
+  #blame({ number, exit }: ProbeRun, problem: string, fix: string): ScenarioStop {
+    const { failed, passed } = this.#prober.output;
+    const end =
+      exit === null ? `was still running after ${formatDuration(firstProbeMs)}` : `ended with exit ${exit}`;
+    const errors = [findLastError(this.#server.output.read(this.#readyAt)), findLastError(failed, passed)];
+    return new ScenarioStop('bad-probe', `${problem}: probe ${number} ${end}`, {
+      errors: errors.filter((line) => line !== null),
+      fix,
+    });
+  }
+}
+
+function findLongestMs(ended: readonly ProbeRun[]): number {
+  return Math.max(...ended.map(({ fromMs, toMs }) => toMs! - fromMs));
+}

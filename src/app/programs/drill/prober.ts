@@ -1,0 +1,105 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runCaptured, type ProgramSetting } from '../captured-run.ts';
+import type { DrilledCluster } from './drilled-cluster.ts';
+import type { ProbeRun } from './recovery.ts';
+
+const roundMs = 250;
+const pollMs = 20;
+
+/** Runs the probes of one scenario. It never ends one before `end`, because that would turn a hang into a passing failure. */
+export class Prober {
+  readonly probes: ProbeRun[] = [];
+  /** The output of the newest probe of each kind. */
+  readonly output = { passed: '', failed: '' };
+  /** The first probes fit these three to the program. After `patienceMs`, the next probe starts beside an open one. */
+  patienceMs = 1500;
+  burstSize = 8;
+  holdMs = 300;
+  readonly #command: readonly string[];
+  readonly #setting: ProgramSetting;
+  readonly #cluster: DrilledCluster;
+  readonly #takeNumber: () => number;
+  readonly #beganMs = performance.now();
+  readonly #stop = new AbortController();
+  readonly #running: Promise<void>[] = [];
+
+  constructor(
+    command: readonly string[],
+    setting: ProgramSetting,
+    cluster: DrilledCluster,
+    takeNumber: () => number,
+  ) {
+    this.#command = command;
+    this.#setting = { ...setting, signal: AbortSignal.any([setting.signal, this.#stop.signal]) };
+    this.#cluster = cluster;
+    this.#takeNumber = takeNumber;
+  }
+
+  get nowMs(): number {
+    return Math.round(performance.now() - this.#beganMs);
+  }
+
+  /** Throws after a signal, and if a probe cannot start. */
+  async wait(ms = pollMs): Promise<void> {
+    const { signal } = this.#setting;
+    await sleep(Math.max(0, ms), null, { signal }).catch(() => signal.throwIfAborted());
+  }
+
+  async until(holds: () => boolean | Promise<boolean>, withinMs: number): Promise<boolean> {
+    const endMs = this.nowMs + withinMs;
+    for (; !(await holds()); await this.wait()) if (this.nowMs >= endMs) return false;
+    return true;
+  }
+
+  /** The probe is still open if it takes longer than `withinMs`. */
+  async single(withinMs = this.patienceMs): Promise<ProbeRun> {
+    const probe = this.#start(this.#takeNumber(), null);
+    await this.until(() => probe.exit !== null, withinMs);
+    return probe;
+  }
+
+  /** One probe of a steady series. A fixed rate would swamp a small server. */
+  async round(): Promise<void> {
+    const { fromMs } = await this.single();
+    await this.wait(fromMs + roundMs - this.nowMs);
+  }
+
+  /** The proxy holds the requests of a burst back for a moment, so that each needs a connection of its own. */
+  async burst(withinMs = this.patienceMs): Promise<readonly ProbeRun[]> {
+    const probes = await this.#cluster.cutClients('hold', async (hasHit) => {
+      const numbers = Array.from({ length: this.burstSize }, this.#takeNumber);
+      const started = numbers.map((number) => this.#start(number, numbers[0]!));
+      // A probe may need longer to start than the hold lasts.
+      await this.until(() => haveEnded(started) || hasHit(), this.patienceMs / 2);
+      await this.wait(this.holdMs);
+      return started;
+    });
+    await this.until(() => haveEnded(probes), withinMs);
+    return probes;
+  }
+
+  /** Ends the processes of the open probes, which stay open in `probes`. */
+  async end(): Promise<void> {
+    this.#stop.abort();
+    await Promise.all(this.#running);
+  }
+
+  #start(number: number, burst: number | null): ProbeRun {
+    this.#setting.signal.throwIfAborted();
+    const probe: ProbeRun = { number, burst, fromMs: this.nowMs, toMs: null, exit: null };
+    this.probes.push(probe);
+    this.#running.push(this.#run(probe).catch((error: unknown) => this.#stop.abort(error)));
+    return probe;
+  }
+
+  async #run(probe: ProbeRun): Promise<void> {
+    const variables = { ...this.#setting.variables, REPLAB_PROBE: String(probe.number) };
+    const { exit, tookMs, output } = await runCaptured(this.#command, { ...this.#setting, variables }, null);
+    [probe.toMs, probe.exit] = [probe.fromMs + tookMs, exit];
+    this.output[exit === 0 ? 'passed' : 'failed'] = output;
+  }
+}
+
+function haveEnded(probes: readonly ProbeRun[]): boolean {
+  return probes.every(({ exit }) => exit !== null);
+}

@@ -1,0 +1,184 @@
+import { awaitAll } from '../../../lib/await-all.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { findLastError } from '../output.ts';
+import type { UserServer } from '../user-server.ts';
+import type { DrilledCluster } from './drilled-cluster.ts';
+import { describeFate, type ServerFate } from './fate-text.ts';
+import { ProbeChecks } from './probe-checks.ts';
+import type { Prober } from './prober.ts';
+import { judgeRecovery } from './recovery.ts';
+import { ScenarioStop, type ScenarioCourse, type ScenarioJudgement } from './result.ts';
+import type { DrillScenario, ScenarioActor } from './scenarios.ts';
+
+interface TrialParts {
+  readonly scenario: DrillScenario;
+  readonly withinMs: number;
+  readonly cluster: DrilledCluster;
+  /** It is ready. */
+  readonly server: UserServer;
+  readonly prober: Prober;
+  progress(line: string): void;
+}
+
+/** The limits of replab's own writes during the fault and after it. */
+const ownWriteMs = { during: 1000, after: 30_000 };
+/** Few clients wait longer before they connect again. */
+const reconnectMs = 15_000;
+
+/** Takes one server through one scenario. Its methods throw ScenarioStop. */
+export class ScenarioTrial {
+  readonly #parts: TrialParts;
+  readonly #checks: ProbeChecks;
+  readonly #ownWrites: ScenarioCourse['ownWrites'][number][] = [];
+  readonly #steps: ScenarioCourse['steps'][number][] = [];
+  /** The checks after a recovery break the server on purpose, so the course ends before them. */
+  #endMs: number | null = null;
+  #miss: string | null = null;
+
+  constructor(parts: TrialParts) {
+    const { prober, cluster, server, progress } = parts;
+    this.#parts = parts;
+    this.#checks = new ProbeChecks(prober, cluster, server);
+    cluster.onStep = (text) => {
+      this.#steps.push({ atMs: prober.nowMs, text });
+      progress(text);
+    };
+  }
+
+  get course(): ScenarioCourse | null {
+    const { probes, nowMs } = this.#parts.prober;
+    const endMs = this.#endMs ?? nowMs;
+    if (this.#steps.length === 0) return null;
+    return {
+      probes: probes.filter(({ fromMs }) => fromMs < endMs),
+      ownWrites: this.#ownWrites,
+      steps: this.#steps,
+      endMs,
+    };
+  }
+
+  async warmUp(): Promise<void> {
+    this.#parts.progress('trying the probe');
+    await this.#checks.warmUp();
+  }
+
+  async run(): Promise<ScenarioJudgement> {
+    const { scenario, withinMs, cluster, server, prober, progress } = this.#parts;
+    // A failover must not lose the tables that the server has made at its start.
+    await cluster.settle();
+    await this.#requireOwnWrite();
+    const early = await server.findCrash();
+    if (early !== null)
+      throw new ScenarioStop('not-decided', `${early} before the fault`, {
+        fix: 'keep the server in the foreground',
+      });
+    const before = { output: server.output.read(), bytes: server.output.size, probes: prober.probes.length };
+    const backMs = await this.#act();
+    const backBytes = server.output.size;
+    progress(`waiting up to ${exactDuration(withinMs)} for the server to recover`);
+    const [position, fate] = await Promise.all([cluster.readPosition(), this.#awaitFate(backMs)]);
+    const sinceFault = prober.probes.slice(before.probes);
+    // The errors during the outage are expected, and explain only a crash.
+    const output = server.output.read(fate.verdict === 'crashed' ? before.bytes : backBytes);
+    const error =
+      findLastError(output, before.output) ??
+      (fate.verdict === 'hangs' ? null : findLastError(prober.output.failed, prober.output.passed));
+    const connections = await cluster.countConnections();
+    const judgement = describeFate(fate, {
+      scenario,
+      withinMs,
+      sinceFault,
+      connections,
+      errors: error === null ? [] : [error],
+    });
+    if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
+      await this.#requireSoundDatabase(position?.epoch);
+    this.#endMs = prober.nowMs;
+    if (fate.verdict !== 'recovered') return judgement;
+    await this.#checks.confirmRecovery(sinceFault);
+    if (this.#miss !== null) throw new ScenarioStop('not-decided', this.#miss);
+    return judgement;
+  }
+
+  /** Returns the time at which the database was back. An idle pool would escape most faults, so probes go on meanwhile. */
+  async #act(): Promise<number> {
+    const { scenario, prober } = this.#parts;
+    const over = new AbortController();
+    const repeat = async (step: () => Promise<unknown>): Promise<void> => {
+      while (!over.signal.aborted) await step();
+    };
+    // These two fail only when the prober has stopped, which the next step of the trial reports.
+    repeat(() => prober.round()).catch(() => {});
+    repeat(() => awaitAll<unknown>([this.#tryOwnWrite(ownWriteMs.during), prober.wait(250)])).catch(() => {});
+    try {
+      await scenario.act(this.#buildActor());
+      await this.#requireOwnWrite();
+    } finally {
+      over.abort();
+    }
+    this.#steps.push({ atMs: prober.nowMs, text: 'the clock starts' });
+    return prober.nowMs;
+  }
+
+  #buildActor(): ScenarioActor {
+    const { cluster, prober, server, withinMs } = this.#parts;
+    return {
+      cluster,
+      wait: (ms) => prober.wait(ms),
+      burst: () => prober.burst(),
+      awaitHit: async (miss, hasHit) => {
+        if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
+          this.#miss = miss;
+      },
+      withoutWrites: async (why, work) => {
+        const fromMs = prober.nowMs;
+        await work();
+        this.#checks.requireNoPass(fromMs, why);
+      },
+    };
+  }
+
+  async #awaitFate(backMs: number): Promise<ServerFate> {
+    const { prober, server, withinMs } = this.#parts;
+    for (let hasWritten = false; ;) {
+      const { probes, nowMs, patienceMs } = prober;
+      const next =
+        server.exit === null
+          ? judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs })
+          : ({ verdict: 'never-recovered' } as const);
+      if (next === 'single') await prober.round();
+      else if (next === 'burst') await prober.burst();
+      else if (next === 'wait') await prober.wait();
+      // A server may hide just the error that this fault has left it with.
+      else if (next.verdict === 'recovered' && !hasWritten)
+        hasWritten = (await this.#checks.requireWrites(withinMs)) === null;
+      else {
+        const how = await server.findCrash();
+        return how === null ? next : { verdict: 'crashed', how };
+      }
+    }
+  }
+
+  async #tryOwnWrite(withinMs: number): Promise<boolean> {
+    const { prober, cluster } = this.#parts;
+    const fromMs = prober.nowMs;
+    const isDone = await cluster.write(withinMs);
+    this.#ownWrites.push({ fromMs, toMs: prober.nowMs, isDone });
+    return isDone;
+  }
+
+  async #requireOwnWrite(): Promise<void> {
+    if (!(await this.#parts.prober.until(() => this.#tryOwnWrite(ownWriteMs.after / 6), ownWriteMs.after)))
+      throw new ScenarioStop('not-decided', 'the database took no write of replab either', {
+        fix: 'give the cluster enough --nodes to take writes without one of them',
+      });
+  }
+
+  /** A server gets no blame for a second outage. */
+  async #requireSoundDatabase(epoch: string | undefined): Promise<void> {
+    const isWritable = await this.#tryOwnWrite(ownWriteMs.after);
+    const now = (await this.#parts.cluster.readPosition())?.epoch;
+    if (!isWritable || (epoch !== undefined && now !== undefined && now !== epoch))
+      throw new ScenarioStop('not-decided', 'the database failed again after the fault');
+  }
+}

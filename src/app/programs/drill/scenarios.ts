@@ -1,0 +1,124 @@
+/** The failovers of a drill. The options of the command import this file, so it imports only types. */
+import type { DrilledCluster } from './drilled-cluster.ts';
+
+/** Single probes go on while a scenario acts. */
+export interface ScenarioActor {
+  readonly cluster: DrilledCluster;
+  wait(ms: number): Promise<void>;
+  burst(): Promise<unknown>;
+  /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
+  awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
+  /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
+  withoutWrites(why: string, work: () => Promise<void>): Promise<void>;
+}
+
+export interface DrillScenario {
+  readonly title: string;
+  /** The values of `--address` and `--replica-address`. `close` would cure most bugs, as it resets old connections and holds new ones. */
+  readonly addresses: readonly [leader: string, replicas: string];
+  /** The scenario applies only to a program that uses this. */
+  readonly needs?: 'address' | 'followers';
+  /** The time of the recovery counts from this event. The default is the return of the database. */
+  readonly since?: string;
+  /** The usual fix for a server that never recovers. */
+  readonly fix: string;
+  act(actor: ScenarioActor): Promise<void>;
+}
+
+/** Long enough that the first attempts to reconnect fail. */
+const downMs = 2000;
+/** Long enough that a request is on its way when the node goes. */
+const frozenMs = 1000;
+
+const reconnect = 'drop a broken connection, and keep trying to open a new one';
+const dropAtTimeout = 'close a connection whose request has timed out, and limit the time to connect';
+
+/** `stale-dns` comes first, because it is the best test of the probe. */
+const scenarios = {
+  'stale-dns': {
+    title: 'DNS moves late',
+    addresses: ['stale:1h', 'close'],
+    needs: 'address',
+    since: 'the address moved',
+    fix: 'close a connection that gets a read-only error',
+    async act({ cluster, wait, burst, withoutWrites, awaitHit }) {
+      await cluster.switchOver();
+      await cluster.requireReadOnly(cluster.leader);
+      await withoutWrites('the address led to the old leader', async () => {
+        await Promise.all([burst(), wait(downMs)]);
+        // A client that waits long before it connects again would miss the stale address, and pass by luck.
+        await awaitHit('the server did not connect while the address was stale', () =>
+          cluster.isOldLeaderVisited(),
+        );
+      });
+      await cluster.moveAddress();
+    },
+  },
+  vanish: {
+    title: 'the machine vanishes',
+    addresses: ['silent', 'close'],
+    fix: dropAtTimeout,
+    // The node stays paused, so that it is silent also for clients that do not use the cluster address.
+    async act({ cluster, wait }) {
+      await cluster.order('pause', [cluster.leader]);
+      await wait(frozenMs);
+      await cluster.replaceLeader();
+    },
+  },
+  crash: {
+    title: 'the leader crashes',
+    addresses: ['stale:0s', 'close'],
+    fix: reconnect,
+    async act(actor) {
+      await takeLeaderDown(actor, 'kill');
+      await actor.cluster.replaceLeader();
+    },
+  },
+  switchover: {
+    title: 'the leader hands over',
+    addresses: ['close', 'close'],
+    fix: 'open a new connection after a reset or a read-only error',
+    act: ({ cluster }) => cluster.switchOver(),
+  },
+  restart: {
+    title: 'the leader restarts',
+    addresses: ['stale:0s', 'close'],
+    fix: reconnect,
+    async act(actor) {
+      await takeLeaderDown(actor, 'stop');
+      await actor.cluster.bringBack([actor.cluster.leader]);
+    },
+  },
+  'follower-dies': {
+    title: 'the followers vanish',
+    addresses: ['close', 'silent'],
+    needs: 'followers',
+    fix: dropAtTimeout,
+    // The loss of one follower could miss the readers. The followers return, because writes may need them.
+    async act({ cluster, wait }) {
+      await cluster.order('pause', cluster.followers);
+      await wait(frozenMs);
+      await cluster.order('kill', cluster.followers);
+      await cluster.bringBack(cluster.followers);
+    },
+  },
+  'follower-promoted': {
+    title: 'a follower is promoted',
+    addresses: ['close', 'stale'],
+    needs: 'followers',
+    fix: 'open a new connection after a reset, and when a reader finds itself at the leader',
+    act: ({ cluster }) => cluster.switchOver(),
+  },
+} as const satisfies Readonly<Record<string, DrillScenario>>;
+
+export type ScenarioName = keyof typeof scenarios;
+export const drillScenarios: Readonly<Record<ScenarioName, DrillScenario>> = scenarios;
+export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
+
+async function takeLeaderDown(
+  { cluster, wait, withoutWrites }: ScenarioActor,
+  action: 'kill' | 'stop',
+): Promise<void> {
+  await cluster.order(action, [cluster.leader]);
+  await (cluster.elects ? wait(downMs) : withoutWrites('the leader was down', () => wait(downMs)));
+}
