@@ -60,8 +60,9 @@ function drawChart({ toMs, steps, lanes }: RequestChart, title: string): Markup 
       ),
     ];
   });
-  const scale = ticks(0, toMs, 10)
-    .map((ms) => tag('text', { x: x(ms), y: y + lineHeight, 'text-anchor': 'middle' }, `${ms / 1000}s`));
+  const scale = ticks(0, toMs, 10).map((ms) =>
+    tag('text', { x: x(ms), y: y + lineHeight, 'text-anchor': 'middle' }, `${ms / 1000}s`),
+  );
   return tag(
     'svg',
     {
@@ -72,7 +73,7 @@ function drawChart({ toMs, steps, lanes }: RequestChart, title: string): Markup 
     marks,
     parts,
     drawRule(),
-scale,
+    scale,
   );
 }
 

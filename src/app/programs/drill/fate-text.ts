@@ -66,10 +66,24 @@ export function describeFate(
         verdict,
         summary: `never recovered: ${stays[0] ?? `probes still fail after ${within}`}`,
         errors,
-        fix: scenario.fix,
+        fix: chooseReconnectFix(isSilent, connections, errors),
         notes: isSilent ? [keepalive] : [],
       };
   }
+}
+
+function chooseReconnectFix(
+  isSilent: boolean,
+  { atOldLeader, readersAtLeader = 0 }: AddressConnections,
+  errors: readonly string[],
+): string {
+  if (isSilent) return 'close a connection whose request has timed out, and limit the time to connect';
+  if (atOldLeader > 0 || errors.some((error) => /read.?only/i.test(error)))
+    return 'close a connection that gets a read-only error';
+  const reconnect = 'drop a broken connection, and keep trying to open a new one';
+  return readersAtLeader > 0
+    ? `${reconnect}; a reader that needs a follower has to leave the leader`
+    : reconnect;
 }
 
 function countWithVerb(number: number, noun: string, verb: string): string {

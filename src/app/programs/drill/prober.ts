@@ -66,16 +66,20 @@ export class Prober {
 
   /** The proxy holds the requests of a burst back for a moment, so that each needs a connection of its own. */
   async burst(withinMs = this.patienceMs): Promise<readonly ProbeRun[]> {
-    const probes = await this.#cluster.cutClients('hold', async (hasHit) => {
-      const numbers = Array.from({ length: this.burstSize }, this.#takeNumber);
-      const started = numbers.map((number) => this.#start(number, numbers[0]!));
-      // A probe may need longer to start than the hold lasts.
-      await this.until(() => haveEnded(started) || hasHit(), this.patienceMs / 2);
-      await this.wait(this.holdMs);
-      return started;
-    });
+    const probes = await this.hold(this.burstSize, () => this.wait(this.holdMs));
     await this.until(() => haveEnded(probes), withinMs);
     return probes;
+  }
+
+  /** Starts probes together, and runs `work` while their requests wait at the proxy. */
+  hold(count: number, work: () => Promise<void>): Promise<readonly ProbeRun[]> {
+    return this.#cluster.cutClients('hold', async (hasHit) => {
+      const numbers = Array.from({ length: count }, this.#takeNumber);
+      const probes = numbers.map((number) => this.#start(number, count > 1 ? numbers[0]! : null));
+      await this.until(() => haveEnded(probes) || hasHit(), this.patienceMs / 2);
+      await work();
+      return probes;
+    });
   }
 
   /** Ends the processes of the open probes, which stay open in `probes`. */
@@ -94,7 +98,9 @@ export class Prober {
 
   async #run(probe: ProbeRun): Promise<void> {
     const variables = { ...this.#setting.variables, REPLAB_PROBE: String(probe.number) };
-    const { exit, tookMs, output } = await runCaptured(this.#command, { ...this.#setting, variables }, null);
+    const { exit, tookMs, output } = await runCaptured(this.#command, { ...this.#setting, variables }, null, {
+      scope: 'own-group',
+    });
     [probe.toMs, probe.exit] = [probe.fromMs + tookMs, exit];
     this.output[exit === 0 ? 'passed' : 'failed'] = output;
   }

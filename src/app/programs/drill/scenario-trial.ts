@@ -36,13 +36,9 @@ export class ScenarioTrial {
   #miss: string | null = null;
 
   constructor(parts: TrialParts) {
-    const { prober, cluster, server, progress } = parts;
+    const { prober, cluster, server } = parts;
     this.#parts = parts;
     this.#checks = new ProbeChecks(prober, cluster, server);
-    cluster.onStep = (text) => {
-      this.#steps.push({ atMs: prober.nowMs, text });
-      progress(text);
-    };
   }
 
   get course(): ScenarioCourse | null {
@@ -102,14 +98,19 @@ export class ScenarioTrial {
 
   /** Returns the time at which the database was back. An idle pool would escape most faults, so probes go on meanwhile. */
   async #act(): Promise<number> {
-    const { scenario, prober } = this.#parts;
+    const { scenario, cluster, prober, progress } = this.#parts;
     const over = new AbortController();
     const repeat = async (step: () => Promise<unknown>): Promise<void> => {
       while (!over.signal.aborted) await step();
     };
-    // These two fail only when the prober has stopped, which the next step of the trial reports.
-    repeat(() => prober.round()).catch(() => {});
-    repeat(() => awaitAll<unknown>([this.#tryOwnWrite(ownWriteMs.during), prober.wait(250)])).catch(() => {});
+    const write = (): Promise<unknown> =>
+      awaitAll<unknown>([this.#tryOwnWrite(ownWriteMs.during, over.signal), prober.wait(250)]);
+    cluster.onStep = (text) => {
+      // A loop fails only when the prober has stopped, which the next step of the trial reports.
+      if (this.#steps.length === 0) void Promise.allSettled([repeat(() => prober.round()), repeat(write)]);
+      this.#steps.push({ atMs: prober.nowMs, text });
+      progress(text);
+    };
     try {
       await scenario.act(this.#buildActor());
       await this.#requireOwnWrite();
@@ -126,6 +127,7 @@ export class ScenarioTrial {
       cluster,
       wait: (ms) => prober.wait(ms),
       burst: () => prober.burst(),
+      duringRequest: (work) => prober.hold(1, work),
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
           this.#miss = miss;
@@ -159,11 +161,12 @@ export class ScenarioTrial {
     }
   }
 
-  async #tryOwnWrite(withinMs: number): Promise<boolean> {
+  /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */
+  async #tryOwnWrite(withinMs: number, over?: AbortSignal): Promise<boolean> {
     const { prober, cluster } = this.#parts;
     const fromMs = prober.nowMs;
     const isDone = await cluster.write(withinMs);
-    this.#ownWrites.push({ fromMs, toMs: prober.nowMs, isDone });
+    if (over?.aborted !== true) this.#ownWrites.push({ fromMs, toMs: prober.nowMs, isDone });
     return isDone;
   }
 

@@ -1,11 +1,13 @@
 /** The failovers of a drill. The options of the command import this file, so it imports only types. */
 import type { DrilledCluster } from './drilled-cluster.ts';
 
-/** Single probes go on while a scenario acts. */
+/** Single probes go on from the first step of a scenario. */
 export interface ScenarioActor {
   readonly cluster: DrilledCluster;
   wait(ms: number): Promise<void>;
   burst(): Promise<unknown>;
+  /** Some clients fail only if a fault meets a request, and luck must not decide that. */
+  duringRequest(work: () => Promise<void>): Promise<unknown>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
   /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
@@ -20,8 +22,6 @@ export interface DrillScenario {
   readonly needs?: 'address' | 'followers';
   /** The time of the recovery counts from this event. The default is the return of the database. */
   readonly since?: string;
-  /** The usual fix for a server that never recovers. */
-  readonly fix: string;
   act(actor: ScenarioActor): Promise<void>;
 }
 
@@ -30,9 +30,6 @@ const downMs = 2000;
 /** Long enough that a request is on its way when the node goes. */
 const frozenMs = 1000;
 
-const reconnect = 'drop a broken connection, and keep trying to open a new one';
-const dropAtTimeout = 'close a connection whose request has timed out, and limit the time to connect';
-
 /** `stale-dns` comes first, because it is the best test of the probe. */
 const scenarios = {
   'stale-dns': {
@@ -40,7 +37,6 @@ const scenarios = {
     addresses: ['stale:1h', 'close'],
     needs: 'address',
     since: 'the address moved',
-    fix: 'close a connection that gets a read-only error',
     async act({ cluster, wait, burst, withoutWrites, awaitHit }) {
       await cluster.switchOver();
       await cluster.requireReadOnly(cluster.leader);
@@ -57,7 +53,6 @@ const scenarios = {
   vanish: {
     title: 'the machine vanishes',
     addresses: ['silent', 'close'],
-    fix: dropAtTimeout,
     // The node stays paused, so that it is silent also for clients that do not use the cluster address.
     async act({ cluster, wait }) {
       await cluster.order('pause', [cluster.leader]);
@@ -68,7 +63,6 @@ const scenarios = {
   crash: {
     title: 'the leader crashes',
     addresses: ['stale:0s', 'close'],
-    fix: reconnect,
     async act(actor) {
       await takeLeaderDown(actor, 'kill');
       await actor.cluster.replaceLeader();
@@ -77,13 +71,12 @@ const scenarios = {
   switchover: {
     title: 'the leader hands over',
     addresses: ['close', 'close'],
-    fix: 'open a new connection after a reset or a read-only error',
+    since: 'the switchover',
     act: ({ cluster }) => cluster.switchOver(),
   },
   restart: {
     title: 'the leader restarts',
     addresses: ['stale:0s', 'close'],
-    fix: reconnect,
     async act(actor) {
       await takeLeaderDown(actor, 'stop');
       await actor.cluster.bringBack([actor.cluster.leader]);
@@ -93,7 +86,7 @@ const scenarios = {
     title: 'the followers vanish',
     addresses: ['close', 'silent'],
     needs: 'followers',
-    fix: dropAtTimeout,
+    since: 'their return',
     // The loss of one follower could miss the readers. The followers return, because writes may need them.
     async act({ cluster, wait }) {
       await cluster.order('pause', cluster.followers);
@@ -106,7 +99,7 @@ const scenarios = {
     title: 'a follower is promoted',
     addresses: ['close', 'stale'],
     needs: 'followers',
-    fix: 'open a new connection after a reset, and when a reader finds itself at the leader',
+    since: 'the switchover',
     act: ({ cluster }) => cluster.switchOver(),
   },
 } as const satisfies Readonly<Record<string, DrillScenario>>;
@@ -116,9 +109,9 @@ export const drillScenarios: Readonly<Record<ScenarioName, DrillScenario>> = sce
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
 
 async function takeLeaderDown(
-  { cluster, wait, withoutWrites }: ScenarioActor,
+  { cluster, wait, duringRequest, withoutWrites }: ScenarioActor,
   action: 'kill' | 'stop',
 ): Promise<void> {
-  await cluster.order(action, [cluster.leader]);
+  await duringRequest(() => cluster.order(action, [cluster.leader]));
   await (cluster.elects ? wait(downMs) : withoutWrites('the leader was down', () => wait(downMs)));
 }
