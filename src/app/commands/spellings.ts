@@ -83,7 +83,7 @@ function each(keys: string, spelling: Spelling): readonly (readonly [string, Spe
  */
 const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each(
-    'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN TABLE[.COLUMN] COMMAND cas.words',
+    'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN TABLE[.COLUMN] COMMAND PROBE cas.words',
     asTyped,
   ),
   ...each('N K K,… BY DURATION TIME SIZE RATE PERCENT SHARE', ownWords),

@@ -1,4 +1,5 @@
 /** A series is a sweep or a drill: many trials of one program, spread over the clusters of `--jobs`. */
+import { resolve } from 'node:path';
 import { readRecord } from '../../cluster/control/cluster-record.ts';
 import {
   exitCodeOf,
@@ -13,6 +14,7 @@ import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { replaceUserFile } from '../../cluster/control/user-file.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
+import type { PageRun } from '../page/page-data.ts';
 import type { AcceptOptions } from './accepted.ts';
 import type { ProgramSetting } from './captured-run.ts';
 import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost } from './host.ts';
@@ -108,8 +110,29 @@ export class Series {
     }
   }
 
+  /** Writes the files of `--junit` and `--report`. Returns the path of the page, if there is one. */
+  async writeFiles(
+    main: ProgramCluster,
+    formatJunit: () => string,
+    buildPage: () => Partial<PageRun>,
+  ): Promise<string | null> {
+    const { junit, report } = this.#options;
+    if (junit !== null) await this.#writeOrWarn(() => replaceUserFile(this.#name, junit, formatJunit()));
+    return report !== null && (await this.#writeOrWarn(() => main.writePage(report, buildPage())))
+      ? resolve(report)
+      : null;
+  }
+
+  /** Carries out `--accept`. */
+  async accept(isComplete: boolean, save: () => unknown): Promise<void> {
+    if (!this.#options.accept) return;
+    if (isComplete) await this.#writeOrWarn(save);
+    else
+      this.#result.warnings.push(`--accept has changed nothing, because the ${this.#name} is not complete.`);
+  }
+
   /** A file that fails becomes a warning. Returns whether `write` has succeeded. */
-  async writeOrWarn(write: () => unknown): Promise<boolean> {
+  async #writeOrWarn(write: () => unknown): Promise<boolean> {
     try {
       await write();
       return true;

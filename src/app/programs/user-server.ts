@@ -63,7 +63,7 @@ export class UserServer implements RunServer {
     );
     this.#setting.signal.throwIfAborted();
     this.hasPort = await this.#listens();
-    if (this.exit !== null) return `ended with exit ${this.exit} before it was ready`;
+    if (ended.signal.aborted) return `ended with exit ${await program.exit} before it was ready`;
     const waitedMs = limit.aborted ? limitMs : performance.now() - beganMs;
     return missing && `was not ready after ${formatDuration(waitedMs)}: ${missing}`;
   }

@@ -46,7 +46,7 @@ export const drillCommand = defineCommand({
   }),
   examples: [
     {
-      run: `replab drill --engine postgres --init schema.sql --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
+      run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fs -d item=book 127.0.0.1:$PORT/orders'`,
       does: 'try all scenarios on a server that takes orders',
     },
   ],

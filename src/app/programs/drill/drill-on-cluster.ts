@@ -1,5 +1,3 @@
-import { resolve } from 'node:path';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { formatAgain } from '../again-line.ts';
@@ -24,7 +22,7 @@ export async function drillOnNewCluster(
   command: readonly string[],
   options: DrillOptions,
 ): Promise<ProgramResult> {
-  const { only, junit, report: file } = options;
+  const { only } = options;
   const names = scenarioNames.filter((name) => only.length === 0 || only.includes(name));
   const serve = dropFolder(options.serve);
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
@@ -52,10 +50,7 @@ export async function drillOnNewCluster(
     await series.run(() => new Driller({ host, command, options, series, result, addRun }, names).drill());
     result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));
     let acceptance = acceptor.review(result.runs);
-    if (options.accept && result.doubts.size === 0)
-      await series.writeOrWarn(() => (acceptance = acceptor.save(result.runs)));
-    else if (options.accept)
-      result.warnings.push('--accept has changed nothing, because the drill is not complete.');
+    await series.accept(result.doubts.size === 0, () => (acceptance = acceptor.save(result.runs)));
     const main = series.clusters[0]!;
     const report: DrillReport = {
       title: `${serve} on ${main.title}`,
@@ -68,12 +63,11 @@ export async function drillOnNewCluster(
       acceptance,
     };
     const forFiles = hideInJson(report, series.hidePasswords);
-    if (junit !== null)
-      await series.writeOrWarn(() => replaceUserFile('drill', junit, formatDrillJunit(forFiles)));
-    const page =
-      file !== null && (await series.writeOrWarn(() => main.writePage(file, buildDrillPage(forFiles))))
-        ? resolve(file)
-        : null;
+    const page = await series.writeFiles(
+      main,
+      () => formatDrillJunit(forFiles),
+      () => buildDrillPage(forFiles),
+    );
     const failures = report.runs.filter((run) => weighScenario(run) === 'failure').length;
     const json = {
       schema: 'replab.drill/1',

@@ -163,8 +163,8 @@ export class Driller {
       'the probe passed here, but proves nothing',
     ).toJudgement();
     const hasPassed = result.runs.some(({ verdict }) => verdict === 'recovered');
-    result.runs = result.runs.map(({ recoveredMs: _, ...run }) =>
-      run.verdict === 'recovered' ? { ...run, ...takenBack } : run,
+    result.runs = result.runs.map((run) =>
+      run.verdict === 'recovered' ? { ...run, ...takenBack, recoveredMs: undefined } : run,
     );
     result.doubts.add(
       `The drill has stopped, because the probe proves nothing.${hasPassed ? ' The recoveries before that do not count.' : ''}`,

@@ -19,7 +19,7 @@ export interface ScenarioJudgement {
   readonly verdict: DrillVerdict;
   /** One line, which includes the verdict. */
   readonly summary: string;
-  readonly recoveredMs?: number;
+  readonly recoveredMs?: number | undefined;
   /** The lines of the server and of a probe that explain a failure. */
   readonly errors?: readonly string[];
   readonly fix?: string;

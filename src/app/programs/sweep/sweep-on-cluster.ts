@@ -1,5 +1,4 @@
-import { basename, resolve } from 'node:path';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { basename } from 'node:path';
 import { advise } from '../../../lib/advice.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { plain } from '../../../lib/style.ts';
@@ -47,13 +46,14 @@ export async function sweepOnNewCluster(
     });
     return await sweepAndReport({ host, command, options, series, programs, result }, accepted);
   } finally {
-    await awaitAll(Array.from(programs.values(), (one) => one.close())).finally(() => series.end());
+    await awaitAll(Array.from(programs.values(), (one) => one.close()));
+    await series.end();
   }
 }
 
 async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): Promise<ProgramResult> {
   const { host, command, options, series, result } = sweep;
-  const { seed, strict, junit, report: file } = options;
+  const { seed, strict } = options;
   const { clusters, hidePasswords: hide } = series;
   const acceptor = new SweepAcceptor(accepted, hide);
   if (options.verify !== null && options.ignore.length > 0)
@@ -71,25 +71,23 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   const main = clusters.find(({ name }) => name === result.evidenceAt) ?? clusters[0]!;
   const cluster = main.name;
   let acceptance = acceptor.review(result, options);
-  if (options.accept && new Set(result.runs.map(({ target }) => target)).size === result.plan?.targets.length)
-    await series.writeOrWarn(() => (acceptance = acceptor.save(result, acceptance)));
-  else if (options.accept)
-    result.warnings.push('--accept has changed nothing, because the sweep is not complete.');
+  const isComplete = new Set(result.runs.map(({ target }) => target)).size === result.plan?.targets.length;
+  await series.accept(isComplete, () => (acceptance = acceptor.save(result, acceptance)));
   addRunDoubts(result, strict);
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
   const title = `${basename(command[0]!)} on ${main.title}`;
   const report: SweepReport = Object.assign(result, { title, seed, strict, tookMs, acceptance, again });
   host.logLine(cluster);
   const forFiles = hideInReport(report, hide, (target) => formatTrapAgain(sweep, target, hide));
-  if (junit !== null)
-    await series.writeOrWarn(() => replaceUserFile('sweep', junit, formatSweepJunit(forFiles)));
-  const writePage = (path: string): Promise<void> =>
-    main.writePage(path, {
+  const page = await series.writeFiles(
+    main,
+    () => formatSweepJunit(forFiles),
+    () => ({
       title: `sweep of ${title}`,
       verdict: headSweep(report),
       summary: describeSweep(forFiles, plain, 100).replaceAll(/^/gm, '  '),
-    });
-  const page = file !== null && (await series.writeOrWarn(() => writePage(file))) ? resolve(file) : null;
+    }),
+  );
   const hasEvidence = result.runs.some(isNewFinding) || findCleanFailure(result) !== undefined;
   const leftUp = options['leave-up'] && hasEvidence && (await main.release());
   if (leftUp) report.warnings.push(`The cluster ${cluster} is still up, with the data of the last run.`);
