@@ -24,6 +24,7 @@ import { baselineResets, reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { runCost } from './run.ts';
 import { stores } from './stores.ts';
+import { drillCost, keptServerGain } from './drill.ts';
 import { sweepCost, sweepJobs } from './sweep.ts';
 import { tapCost } from './taps.ts';
 import { watch } from './watch.ts';
@@ -43,6 +44,8 @@ export const parts = {
   run: runCost,
   sweep: sweepCost,
   jobs: sweepJobs,
+  drill: drillCost,
+  serve: keptServerGain,
   stores,
   resp,
   writes,

@@ -147,8 +147,8 @@ async function expectDone({ name, run }: Example, { env, say }: Shell): Promise<
   if (run === first!.run) expect({ run, said: stdout + stderr }).not.toEqual({ run, said: '' });
 }
 
-// The examples of `attach` need servers. They run in engines/attach.test.ts.
-const apart: readonly CommandName[] = [...alone, 'attach'];
+// The examples of `attach` and `drill` need servers. They run in engines/attach.test.ts and drill.test.ts.
+const apart: readonly CommandName[] = [...alone, 'attach', 'drill'];
 const byFlags = Map.groupBy(
   await examplesOf(commandNames.filter((name) => !apart.includes(name))),
   ({ run }) => flagsFor(run),

@@ -50,7 +50,11 @@ describe.for(commandNames)('%s', (name) => {
       ['--save', 'no-name'],
     ] as const) {
       const all =
-        name === 'expect-exit' ? ['8', 'status'] : name === 'run' || name === 'sweep' ? ['true'] : words;
+        name === 'expect-exit'
+          ? ['8', 'status']
+          : ['run', 'drill', 'sweep'].includes(name)
+            ? ['true']
+            : words;
       const { exit, err } = await say(name, option, value, ...all);
       expect(exit).toBe(3);
       expect(err).toContain(`${option} is "${value}"; expected `);

@@ -64,6 +64,7 @@ describe('arguments and options', () => {
     }
     expect(taken).toEqual([
       'run command',
+      'drill command',
       'sweep command',
       'put value',
       'cas words',

@@ -35,6 +35,7 @@ function start(what: Command, timeoutMs: number | null) {
       signal,
       progress: () => {},
       announce: () => {},
+      show: () => {},
       chance: createChance(1),
       stdin: () => Promise.reject(new Error('none')),
       invoke: () => Promise.reject(new Error('none')),

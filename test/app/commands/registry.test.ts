@@ -29,7 +29,7 @@ describe.for(commandNames)('%s', (name) => {
     for (const option of Object.keys(options)) {
       expect(option).toMatch(/^[a-z][a-z-]*$/);
       // The global limit would end them before they can tell what their program went through.
-      if (['run', 'sweep'].includes(name) && option === 'timeout') continue;
+      if (['run', 'drill', 'sweep'].includes(name) && option === 'timeout') continue;
       expect(['cluster', 'json', 'timeout', 'quiet', 'help']).not.toContain(option);
     }
   });

@@ -1,0 +1,174 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { drillCommand } from '../../src/app/commands/clusters/drill.ts';
+import { Cluster } from '../../src/app/library/index.ts';
+import type { DrillReport } from '../../src/app/programs/drill/result.ts';
+import { identify } from '../../src/cluster/control/process-identity.ts';
+import { root } from '../support/root.ts';
+import { enterTempDir, tempDir, until } from '../support/until.ts';
+import { wordsOf } from './advice/ways-out.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { shell } from './replab.ts';
+import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
+
+const own = shell();
+const slow = { timeout: 240_000 };
+const writer = serveLine(`${redisCli} incr n`);
+
+async function drill(serve: string, flags: string, probe = sendRequest) {
+  const ran = await own.run([
+    'drill',
+    '--json',
+    '--serve',
+    serve,
+    ...flags.split(' '),
+    '--',
+    'sh',
+    '-c',
+    probe,
+  ]);
+  return { ...(JSON.parse(ran.stdout) as DrillReport), exit: ran.exit };
+}
+
+describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
+  'the server of the example',
+  slow,
+  () => {
+    const drillOrders = (env: Record<string, string>, ...flags: string[]) =>
+      own.run(
+        ['drill', '--init', 'schema.sql', ...flags, ...wordsOf(drillCommand.examples[0]!.run).slice(2)],
+        {
+          cwd: join(root, 'test/example-apps/orders'),
+          env,
+        },
+      );
+
+    test('recovers in each scenario', async () => {
+      const page = join(tempDir(), 'drill.html');
+      const { exit, stdout } = await drillOrders({ READERS: '1' }, '--jobs', '2', '--report', page);
+      expect(stdout).toMatch(/; 7 recovered\n$/);
+      expect(stdout).toMatch(/is promoted +recovered.*\n.* for reads stays? at the new leader/);
+      expect(readFileSync(page, 'utf8').match(/>writes of replab<.*?>your probes</g)).toHaveLength(7);
+      expect(exit).toBe(0);
+    });
+
+    test.concurrent.for([
+      ['crashes', 'restart', /crashed: the server ended with exit 1\n +\| .*terminat/],
+      ['never-reconnects', 'crash', /never recovered: probes still fail after 6s\n +\| .*not queryable/],
+      [
+        'stays-at-old-leader',
+        'stale-dns',
+        /never recovered: \d+ connections? stays? at the old leader\n +\| .*read-only transaction/,
+      ],
+      ['hangs', 'vanish', /\d+ requests? still hangs? after 6s[^]*TCP keepalive/],
+    ] as const)('fails with the bug %s in %s', async ([BUG, only, sentence]) => {
+      const { exit, stdout } = await drillOrders({ BUG }, '--only', only, '--within', '6s');
+      expect(stdout).toMatch(sentence);
+      expect(stdout).toContain(`drill --only ${only} `);
+      expect(exit).toBe(1);
+    });
+  },
+);
+
+describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, () => {
+  test.concurrent.for([
+    ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
+    ['fails without a fault', 'crash', writer, 'false'],
+    ['cannot be repeated', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ]`), sendRequest],
+    ['passed while the address led to the old leader', 'stale-dns', writer, `${sendRequest} || true`],
+    [
+      'passed while the database was out of reach',
+      'switchover',
+      serveLine(`${redisCli} incr n || true`),
+      sendRequest,
+    ],
+    ['also passes without it', 'switchover', writer, `${redisCli} set n "$REPLAB_PROBE"`],
+    ['gave up by itself', 'crash', writer, `${sendRequest} || exit 28`],
+  ] as const)('%s', async ([reason, only, serve, probe]) => {
+    const { exit, runs } = await drill(serve, `--only ${only}`, probe);
+    expect(runs[0]!.summary).toContain(reason);
+    expect(exit).toBe(2);
+  });
+});
+
+describe.skipIf(!hasClients)('a drill', slow, () => {
+  test.concurrent.for([
+    ['redis', '--failover sentinel --only crash', `${redisCli} incr n`],
+    [
+      'mariadb',
+      '--only stale-dns',
+      'mariadb -P "${MYSQL_TCP_PORT:?}" -e "create table if not exists t (n int); insert into t values (1)"',
+    ],
+    ['etcd', '--only crash', 'replab put n 1'],
+  ] as const)('works on %s', async ([engine, flags, line], { skip }) => {
+    skip(!(await isEngineInstalled(engine)));
+    expect(await drill(serveLine(line), `--engine ${engine} ${flags}`)).toMatchObject({
+      exit: 0,
+      runs: [{ verdict: 'recovered' }],
+    });
+  });
+
+  test('finds a crash under a wrapper, and accepts it for this server alone', async () => {
+    enterTempDir();
+    writeFileSync('replab.yaml', 'within: 1s\nonly: [crash, 1:lose-reply]\naddress: silent\n');
+    const serve = `echo "amqp://me:secret@queue"; ${serveLine(`${redisCli} incr n || kill $PPID`)}; sleep 600`;
+    expect(await drill(serve, '--accept --junit j.xml')).toMatchObject({
+      exit: 0,
+      runs: [{ summary: 'crashed: the server no longer listens at its port' }],
+    });
+    const files = readFileSync('replab.accepted.yaml', 'utf8') + readFileSync('j.xml', 'utf8');
+    expect(files).toMatch(
+      /drill:\n {2}- scenario: crash\n {4}engine: replab\n {4}result: crashed[^]*<skipped/,
+    );
+    expect(files).not.toContain('secret');
+    const again = await Promise.all([drill(serve, '-q'), drill(`true; ${serve}`, '-q')]);
+    expect(again.map(({ exit }) => exit)).toEqual([0, 1]);
+  });
+
+  test('of the library is not green for a scenario that does not apply', async () => {
+    const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve: writer, only: 'follower-dies' });
+    expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });
+  });
+
+  test('repeats a scenario after a standstill, and leaves no server after a signal', async () => {
+    enterTempDir();
+    const listServers = () =>
+      existsSync('pids') ? readFileSync('pids', 'utf8').split('\n').filter(Boolean) : [];
+    const probe = 'until rm go; do sleep 0.1; done; false';
+    const { child, ended } = own.start([
+      'drill',
+      '--serve',
+      `echo $$ >>pids; exec ${writer}`,
+      '--',
+      'sh',
+      '-c',
+      probe,
+    ]);
+    await until('the first server', () => listServers().length === 1);
+    child.kill('SIGSTOP');
+    const stoppedMs = Date.now();
+    await until('a gap that counts', () => Date.now() - stoppedMs > 2000);
+    child.kill('SIGCONT');
+    writeFileSync('go', '');
+    await until('the second server', () => listServers().length === 2);
+    child.kill('SIGINT');
+    const { exit, stdout } = await ended;
+    expect(stdout).toMatch(
+      /repeated stale-dns, because the machine stood still[^]*A signal interrupted[^]*7 not tried/,
+    );
+    expect(exit).toBe(130);
+    expect(listServers().map((pid) => identify(Number(pid)))).toEqual([null, null]);
+  });
+});
+
+test.for([
+  ['', /--serve/],
+  ['--serve x --nodes 1', /second node/],
+  ['--serve x --mode leaderless', /single leader/],
+  ['--serve x --report a.svg', /\.html/],
+] as const)('refuses the options "%s"', async ([flags, sentence]) => {
+  const { exit, stderr } = await own.say(`drill ${flags} -- true`.split(/ +/));
+  expect(stderr).toMatch(sentence);
+  expect(exit).toBe(3);
+});

@@ -1,0 +1,75 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { identify } from '../../src/cluster/control/process-identity.ts';
+import { enterTempDir } from '../support/until.ts';
+import { shell } from './replab.ts';
+import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
+
+const own = shell();
+const readLines = (file: string) => readFileSync(file, 'utf8').trim().split('\n');
+const serve = (command: string, server: string, ...flags: string[]) => [
+  command,
+  '--nodes',
+  '1',
+  '--serve',
+  server,
+  ...flags,
+  '--',
+  'sh',
+  '-c',
+  sendRequest,
+];
+
+describe.skipIf(!hasClients)('--serve', () => {
+  test('run waits for the port, shows the output after a failure, and ends the whole tree', async () => {
+    enterTempDir();
+    const ran = await own.run(
+      serve('run', `(env -i sleep 600 & echo $! >pid); ${serveLine('echo no stock; false')}`),
+    );
+    expect(ran.exit).toBe(22);
+    expect(ran.stderr).toContain('The server printed:\n| no stock');
+    expect(identify(Number(readLines('pid')[0]))).toBeNull();
+  });
+
+  test.for([
+    [['echo no such module; exit 3'], /^\| no such module[^]*ended with exit 3 before it was ready/m],
+    [['sleep 600', '--timeout', '200ms'], /not ready after 200ms: nothing listens at port \d+/],
+    [['sleep 600', '--timeout', '200ms', '--ready', 'sleep 600'], /--ready did not end/],
+  ] as const)('a server that does not start is an error: %j', async ([[server, ...flags], sentence]) => {
+    const ran = await own.run(serve('run', server, ...flags));
+    expect(ran.exit).toBe(8);
+    expect(ran.stderr).toMatch(sentence);
+  });
+
+  test.for([[], ['--keep-server']])(
+    'a sweep finds the blind retry of a server (%#)',
+    { timeout: 120_000 },
+    async (flags) => {
+      enterTempDir();
+      const handler = `mkdir state && [ "$(${redisCli} get seed)" = 1 ] && { ${redisCli} incr n || ${redisCli} incr n; }`;
+      const server = `echo start >>starts; ${redisCli} set seed 1; ${serveLine(handler)}`;
+      const { document } = await own.say(
+        serve('sweep', server, ...flags, '--match', 'incr', '--before-each', 'rm -rf state'),
+      );
+      const { count } = document!['programRuns'] as { count: number };
+      expect(document).toMatchObject({
+        exit: 1,
+        doubts: [],
+        runs: [{ verdict: 'twice' }, { verdict: 'passed' }],
+      });
+      expect(readLines('starts')).toHaveLength(flags.length === 0 ? count : 1);
+    },
+  );
+
+  test(
+    'a sweep starts a kept server again after a crash, and takes back the writes of that start',
+    { timeout: 120_000 },
+    async () => {
+      const handler = `[ "$(${redisCli} get starts)" = 1 ] && ${redisCli} set a 1 || kill -9 $PPID`;
+      const { document } = await own.say(
+        serve('sweep', `${redisCli} incr starts; ${serveLine(handler)}`, '--keep-server'),
+      );
+      expect(document).toMatchObject({ runs: [{ verdict: 'failed' }, { verdict: 'failed' }] });
+    },
+  );
+});
