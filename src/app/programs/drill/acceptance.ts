@@ -1,14 +1,9 @@
 import { engineNames } from '../../../engines/engines.ts';
 import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
 import type { ProgramHost } from '../host.ts';
-import type { DrillOptions } from './driller.ts';
-import {
-  drillVerdicts,
-  weighScenario,
-  type DrillReport,
-  type ScenarioEntry,
-  type ScenarioRun,
-} from './result.ts';
+import type { DrillOptions } from './options.ts';
+import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun } from './result.ts';
+import { drillVerdicts } from './verdicts.ts';
 import { scenarioNames } from './scenarios.ts';
 
 /** Holds the results of a drill against the file of accepted results. */

@@ -7,7 +7,8 @@ import { DrillAcceptor } from './acceptance.ts';
 import { formatDrillJunit } from './drill-junit.ts';
 import { buildDrillPage } from './drill-page.ts';
 import { describeDrillEnd, describeScenario } from './drill-text.ts';
-import { Driller, type DrillOptions } from './driller.ts';
+import { Driller } from './driller.ts';
+import type { DrillOptions } from './options.ts';
 import {
   concludeDrill,
   weighScenario,

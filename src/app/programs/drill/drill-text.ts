@@ -4,7 +4,8 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import { layOutRows } from '../labelled-rows.ts';
-import { concludeDrill, weighScenario, type DrillReport, type ScenarioWeight } from './result.ts';
+import { concludeDrill, weighScenario, type DrillReport } from './result.ts';
+import type { ScenarioWeight } from './verdicts.ts';
 import { drillScenarios } from './scenarios.ts';
 
 type ShownRun = DrillReport['runs'][number];

@@ -9,7 +9,7 @@ import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ScenarioStop } from './result.ts';
+import { ScenarioStop } from './verdicts.ts';
 
 /** Sentinels need more than 10 s to turn an old leader into a follower. */
 const settleMs = 60_000;

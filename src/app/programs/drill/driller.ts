@@ -3,22 +3,16 @@ import { hasErrorCode, ReplabError, summarizeError } from '../../../cluster/cont
 import { awaitAll } from '../../../lib/await-all.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import type { ProgramHost } from '../host.ts';
-import type { Series, SeriesOptions } from '../series.ts';
+import type { Series } from '../series.ts';
 import { UserServer } from '../user-server.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
+import type { DrillOptions } from './options.ts';
 import { Prober } from './prober.ts';
-import { ScenarioStop, type DrillResult, type ScenarioJudgement, type ScenarioRun } from './result.ts';
+import type { DrillResult, ScenarioRun } from './result.ts';
+import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 import { ScenarioTrial } from './scenario-trial.ts';
 import { drillScenarios, type ScenarioName } from './scenarios.ts';
 import { watchStandstill } from './standstill.ts';
-
-/** `replab drill --help` explains them. */
-export interface DrillOptions extends SeriesOptions {
-  readonly serve: string;
-  readonly engine: string;
-  readonly within: number;
-  readonly only: readonly ScenarioName[];
-}
 
 interface DrillParts {
   readonly host: ProgramHost;

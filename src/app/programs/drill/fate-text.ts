@@ -3,7 +3,7 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { AddressConnections } from '../../../model/address.ts';
 import { hasFailed, type ProbeRun, type Recovery } from './recovery.ts';
-import type { ScenarioJudgement } from './result.ts';
+import type { ScenarioJudgement } from './verdicts.ts';
 import type { DrillScenario } from './scenarios.ts';
 
 export type ServerFate = Recovery | { readonly verdict: 'crashed'; readonly how: string };

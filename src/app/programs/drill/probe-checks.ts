@@ -4,7 +4,7 @@ import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import type { Prober } from './prober.ts';
 import { hasFailed, type ProbeRun } from './recovery.ts';
-import { ScenarioStop } from './result.ts';
+import { ScenarioStop } from './verdicts.ts';
 
 /** The first request may have to load or compile the application. */
 const firstProbeMs = 30_000;

@@ -7,7 +7,8 @@ import { describeFate, type ServerFate } from './fate-text.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { judgeRecovery } from './recovery.ts';
-import { ScenarioStop, type ScenarioCourse, type ScenarioJudgement } from './result.ts';
+import type { ScenarioCourse } from './result.ts';
+import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 import type { DrillScenario, ScenarioActor } from './scenarios.ts';
 
 interface TrialParts {
