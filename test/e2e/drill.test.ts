@@ -48,7 +48,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
       const page = join(tempDir(), 'drill.html');
       const { exit, stdout } = await drillOrders({ READERS: '1' }, '--jobs', '2', '--report', page);
       expect(stdout).toMatch(/; 7 recovered\n$/);
-      expect(stdout).toMatch(/is promoted +recovered.*\n.* for reads stays? at the new leader/);
+      expect(stdout).toMatch(/is promoted +recovered.*\n.* reading connections? stays? at the new leader/);
       expect(readFileSync(page, 'utf8').match(/>writes of replab<.*?>your probes</g)).toHaveLength(7);
       expect(exit).toBe(0);
     });
@@ -81,6 +81,12 @@ describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, (
       'passed while the database was out of reach',
       'switchover',
       serveLine(`${redisCli} incr n || true`),
+      sendRequest,
+    ],
+    [
+      'even with a new server',
+      'switchover --within 3s',
+      serveLine(`[ "$(${redisCli} incr n)" -lt 15 ]`),
       sendRequest,
     ],
     ['also passes without it', 'switchover', writer, `${redisCli} set n "$REPLAB_PROBE"`],

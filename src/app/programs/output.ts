@@ -9,7 +9,7 @@ const stackLine = /^[\s^~=_⎯-]*$|^\s+(?:at \S|from \S+:\d|File ".*", line \d)|
 const codeLine = /^[\s>]*(?:\d+ ?\||(?:except|raise|throw|rescue|catch|const)\b)/;
 /** The surest first. */
 const errorForms = [
-  /(?:error|exception|fatal|panic)(?: \[\w+\])?: *\S|\([\w:]+(?:Error|Exception)\)|^E {3,12}\w/i,
+  /(?:error|exception|fatal|panic|[a-z]timeout(?=: [a-z]+\S* \w))(?: \[\w+\])?: *\S|\([\w:]+(?:Error|Exception)\)|^E {3,12}\w/i,
   /error|exception|ECONN|\b(?:lost|closed|reset|broke|broken|EOF)\b/i,
 ];
 

@@ -21,8 +21,8 @@ export interface UserProgram {
   readonly exit: Promise<number>;
   /** Signals the program and its children, as a terminal does. */
   signal(name: NodeJS.Signals): void;
-  /** Ends the program, and what it has left in the background. */
-  end(): Promise<void>;
+  /** Ends the program, and what it has left in the background. SIGKILL follows SIGTERM after `graceMs`. */
+  end(graceMs?: number): Promise<void>;
 }
 
 /** Throws `no-such-program`. */
@@ -67,7 +67,7 @@ export function startUserProgram(
         Promise.reject(new ReplabError('no-such-program', { program: words[0]!, detail: messageOf(error) })),
     ),
     signal: (name) => tree.signal(name),
-    end: () => tree.end(),
+    end: (graceMs) => tree.end(graceMs),
   };
 }
 

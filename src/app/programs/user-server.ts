@@ -10,13 +10,15 @@ import { excerptOutput, findLastError } from './output.ts';
 import { startUserProgram, type UserProgram } from './user-program.ts';
 
 const usualStartMs = 60_000;
+/** A server that is killed may leave a lock file, which would stop its next start. */
+const graceMs = 5000;
 
 /** The server or worker of `--serve`. It can start again after it has stopped. */
 export class UserServer implements RunServer {
   readonly output: OutputFile;
   /** Its exit code, if it has ended by itself since its last start. */
   exit: number | null = null;
-  /** It listened at its port when it became ready. A worker does not. */
+  /** It has listened at its port since its last start. A worker does not. */
   hasPort = false;
   readonly #options: ServeOptions;
   readonly #setting: ProgramSetting;
@@ -80,15 +82,16 @@ export class UserServer implements RunServer {
 
   /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
   async findCrash(): Promise<string | null> {
-    const isClosed = this.hasPort && !(await this.#listens());
+    const listens = await this.#listens();
+    this.hasPort ||= listens;
     if (this.exit !== null) return `the server ended with exit ${this.exit}`;
-    return isClosed ? 'the server no longer listens at its port' : null;
+    return this.hasPort && !listens ? 'the server no longer listens at its port' : null;
   }
 
   async stop(): Promise<void> {
     const program = this.#program;
     this.#program = null;
-    await program?.end();
+    await program?.end(graceMs);
   }
 
   async close(): Promise<void> {

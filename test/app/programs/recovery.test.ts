@@ -51,6 +51,14 @@ test.for<[string, Server]>([
   expect(drill(server)).toEqual({ verdict: 'never-recovered' });
 });
 
+test('a server whose requests have all become slow has recovered with the first of them', () => {
+  expect(drill((_, place) => [0, 2000 * (place + 1)], 20_000)).toEqual({
+    verdict: 'recovered',
+    afterMs: 2000,
+    slowMs: 2000,
+  });
+});
+
 test('one open request is a hang, and the number of open probes has a limit', () => {
   expect(drill((ms) => (ms === 0 ? hang : pass))).toEqual({ verdict: 'hangs', hanging: 1, othersPass: true });
   expect(drill(() => hang, 600_000)).toEqual({ verdict: 'hangs', hanging: 64, othersPass: false });

@@ -50,6 +50,8 @@ async function checkProgram(
   const needless = ['ready', 'keep-server'].find((name) => context.typed?.options[name] !== undefined);
   if (options.serve === null && needless !== undefined)
     throw usageError(command, `--${needless} needs a server. Add \`--serve 'COMMAND'\`.`);
+  if (options.serve !== null && options.env.some(({ name }) => name === 'PORT'))
+    throw usageError(command, '--env cannot set PORT, because --serve puts the port of your server there.');
   if (options.report !== null)
     (await import('../status/report-file.ts')).requireReportFile(command, options.report, null);
   // The set-up may build the program.

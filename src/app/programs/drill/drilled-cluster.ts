@@ -4,7 +4,7 @@ import { KeyValueClient } from '../../../cluster/client/key-value.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
-import type { AddressConnections } from '../../../model/address.ts';
+import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
@@ -14,6 +14,22 @@ import { ScenarioStop } from './verdicts.ts';
 /** Sentinels need more than 10 s to turn an old leader into a follower. */
 const settleMs = 60_000;
 
+/** The values of `--address` and `--replica-address`. */
+export type AddressPlan = readonly [
+  leader: 'close' | 'silent' | `stale:${string}`,
+  replicas: AddressBehaviour['kind'],
+];
+
+/** The ways by which the program has reached the cluster since the start of its server. */
+export interface ClusterUse {
+  readonly address: boolean;
+  readonly followers: boolean;
+  /** The addresses of single nodes or Sentinels. */
+  readonly nodes: boolean;
+  /** The most that are open at one node. */
+  readonly connections: number;
+}
+
 /** The database's side of one scenario: its faults, and the facts that the proxy has about the program. */
 export class DrilledCluster {
   /** The roles from before the fault. */
@@ -21,6 +37,7 @@ export class DrilledCluster {
   readonly followers: readonly NodeId[];
   /** The cluster replaces a dead leader by itself, and an order would disturb that. */
   readonly elects: boolean;
+  /** Each fault of a scenario calls this first. */
   onStep: (text: string) => void = () => {};
   readonly #cluster: ClusterConnection;
   readonly #before: Snapshot;
@@ -36,7 +53,8 @@ export class DrilledCluster {
   /** Brings back the nodes that an earlier scenario has left down. A reset would be slower, and would not fit the server's own files. */
   static async prepare(
     cluster: ClusterConnection,
-    [leader, replicas]: readonly [string, string],
+    [leader, replicas]: AddressPlan,
+    warn: (sentence: string) => void,
   ): Promise<DrilledCluster> {
     const { nodes } = await cluster.recentSnapshot();
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
@@ -44,7 +62,9 @@ export class DrilledCluster {
     if (away.length > 0)
       for (const action of ['kill', 'start'] as const) await cluster.request('node', { action, nodes: away });
     // With `--rejoin keep` or `--fencing off`, an old leader does not follow by itself.
-    const before = await awaitSettled(cluster, settleMs / 2).catch(async () => {
+    const before = await awaitSettled(cluster, settleMs / 2).catch(async (error: unknown) => {
+      if (!(error instanceof ScenarioStop)) throw error;
+      warn(`replab reset the data between two scenarios, because ${error.message}.`);
       await cluster.request('reset', {});
       return awaitSettled(cluster);
     });
@@ -159,17 +179,18 @@ export class DrilledCluster {
   }
 
   /** Call this before replab's own first write. */
-  async readUse(): Promise<{
-    readonly address: boolean;
-    readonly followers: boolean;
-    readonly connections: number;
-  }> {
+  async readUse(): Promise<ClusterUse> {
     const now = await this.#cluster.recentSnapshot();
     const sumBytes = (snapshot: Snapshot): number =>
       listClientLinks(snapshot, this.followers).reduce((sum, { bytes }) => sum + bytes, 0);
+    const hasGrown = (name: keyof AddressConnections): boolean =>
+      now.addressConnections![name]! > this.#before.addressConnections![name]!;
+    // A client of several hosts also greets each follower that comes before the leader in its list.
+    const leadsFirst = this.leader === this.#cluster.spec.nodes[0];
     return {
-      address: now.addressConnections!.opened > this.#before.addressConnections!.opened,
-      followers: sumBytes(now) > sumBytes(this.#before),
+      address: hasGrown('opened'),
+      followers: hasGrown('openedToReplicas') || (leadsFirst && sumBytes(now) > sumBytes(this.#before)),
+      nodes: hasGrown('openedToNodes'),
       connections: Math.max(
         ...listClientLinks(now, this.#cluster.spec.nodes).map(({ connections }) => connections),
       ),

@@ -11,7 +11,7 @@ import { Prober } from './prober.ts';
 import type { DrillResult, ScenarioRun } from './result.ts';
 import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 import { ScenarioTrial } from './scenario-trial.ts';
-import { drillScenarios, type ScenarioName } from './scenarios.ts';
+import { drillScenarios, unmetNeeds, type ScenarioName } from './scenarios.ts';
 import { watchStandstill } from './standstill.ts';
 
 interface DrillParts {
@@ -30,11 +30,6 @@ interface Attempt extends Pick<ScenarioRun, 'output' | 'course'> {
 /** A longer gap can fire the timeouts of a client, or let its idle connections expire. */
 const standstillMs = 2000;
 
-const withoutUse = {
-  address: 'the program finds the leader without the cluster address',
-  followers: 'the program reads at no follower',
-};
-
 /** Hands the scenarios to the jobs, and gives each scenario a new server. */
 export class Driller {
   readonly #parts: DrillParts;
@@ -42,7 +37,7 @@ export class Driller {
   /** Ends the other jobs after a bad probe or an error. */
   readonly #stop = new AbortController();
   /** The parts of the cluster that the program has used so far; null before its first probes. */
-  #uses: Record<keyof typeof withoutUse, boolean> | null = null;
+  #uses: Record<keyof typeof unmetNeeds, boolean> | null = null;
   #probes = 0;
 
   constructor(parts: DrillParts, names: readonly ScenarioName[]) {
@@ -105,7 +100,7 @@ export class Driller {
     connection: ClusterConnection,
     signal: AbortSignal,
   ): Promise<Attempt> {
-    const { host, command, options, series } = this.#parts;
+    const { host, command, options, series, result } = this.#parts;
     const scenario = drillScenarios[name];
     const progress = (line: string): void => host.progress(`${name}: ${line}`);
     let server: UserServer | undefined;
@@ -114,8 +109,10 @@ export class Driller {
     const run = async (): Promise<ScenarioJudgement> => {
       this.#requireUse(name);
       progress('preparing the cluster');
-      const cluster = await DrilledCluster.prepare(connection, scenario.addresses);
-      // A URL with several hosts begins with the present leader, so each scenario needs new variables.
+      const cluster = await DrilledCluster.prepare(connection, scenario.addresses, (one) =>
+        result.warnings.push(one),
+      );
+      // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {
         ...series.buildSetting(job, connection.dir, await series.clusters[job]!.buildEnv(connection)),
         signal,
@@ -125,8 +122,7 @@ export class Driller {
       await server.require(host);
       prober = new Prober(command, setting, cluster, () => (this.#probes += 1));
       trial = new ScenarioTrial({ scenario, withinMs: options.within, cluster, server, prober, progress });
-      await trial.warmUp();
-      const { address, followers } = await cluster.readUse();
+      const { address, followers } = await trial.warmUp(this.#uses !== null);
       this.#uses = { address, followers: followers || this.#uses?.followers === true };
       this.#requireUse(name);
       return trial.run().catch(blameDatabase);
@@ -147,7 +143,7 @@ export class Driller {
   #requireUse(name: ScenarioName): void {
     const { needs } = drillScenarios[name];
     if (needs !== undefined && this.#uses?.[needs] === false)
-      throw new ScenarioStop('does-not-apply', withoutUse[needs]);
+      throw new ScenarioStop('does-not-apply', unmetNeeds[needs]);
   }
 
   #refuseProbe(): void {
@@ -174,8 +170,5 @@ function blameDatabase(error: unknown): never {
     hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'no-such-program')
   )
     throw error;
-  throw new ScenarioStop(
-    hasErrorCode(error, 'unsupported') ? 'does-not-apply' : 'not-decided',
-    summarizeError(error),
-  );
+  throw new ScenarioStop('not-decided', summarizeError(error));
 }

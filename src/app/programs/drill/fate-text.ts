@@ -1,5 +1,5 @@
 /** Turns the verdict of a scenario into its sentences. */
-import { exactDuration } from '../../../lib/duration.ts';
+import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { AddressConnections } from '../../../model/address.ts';
 import { hasFailed, type ProbeRun, type Recovery } from './recovery.ts';
@@ -30,7 +30,7 @@ export function describeFate(
   const stays = [
     ...(atOldLeader > 0 ? [`${countWithVerb(atOldLeader, 'connection', 'stay')} at the old leader`] : []),
     ...(readersAtLeader > 0
-      ? [`${countWithVerb(readersAtLeader, 'connection', 'for reads stay')} at the new leader`]
+      ? [`${countWithVerb(readersAtLeader, 'reading connection', 'stay')} at the new leader`]
       : []),
   ];
   switch (fate.verdict) {
@@ -43,7 +43,12 @@ export function describeFate(
         verdict,
         summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
         recoveredMs: fate.afterMs,
-        notes: stays.map((stay) => `${stay}, which the probe does not notice`),
+        notes: [
+          ...stays.map((stay) => `${stay}, which the probe does not notice`),
+          ...(fate.slowMs === undefined
+            ? []
+            : [`each request now takes at least ${shortDuration(fate.slowMs)}`]),
+        ],
       };
     }
     case 'crashed':
@@ -64,7 +69,7 @@ export function describeFate(
     case 'never-recovered':
       return {
         verdict,
-        summary: `never recovered: ${stays[0] ?? `probes still fail after ${within}`}`,
+        summary: `never recovered: ${stays[0] ?? `probes still ${failed > 0 ? 'fail' : 'wait'} after ${within}`}`,
         errors,
         fix: chooseReconnectFix(isSilent, connections, errors),
         notes: isSilent ? [keepalive] : [],
@@ -78,12 +83,16 @@ function chooseReconnectFix(
   errors: readonly string[],
 ): string {
   if (isSilent) return 'close a connection whose request has timed out, and limit the time to connect';
-  if (atOldLeader > 0 || errors.some((error) => /read.?only/i.test(error)))
+  if (atOldLeader > 0 || errors.some(isReadOnlyError))
     return 'close a connection that gets a read-only error';
   const reconnect = 'drop a broken connection, and keep trying to open a new one';
   return readersAtLeader > 0
     ? `${reconnect}; a reader that needs a follower has to leave the leader`
     : reconnect;
+}
+
+export function isReadOnlyError(line: string): boolean {
+  return /read.?only/i.test(line);
 }
 
 function countWithVerb(number: number, noun: string, verb: string): string {

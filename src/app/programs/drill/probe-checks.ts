@@ -13,13 +13,13 @@ const lateLogMs = 300;
 /** For a client whose own timeout is shorter than the usual hold. */
 const shortHoldMs = 20;
 const largestBurst = 32;
-/** The exit codes with which curl and `timeout` give up. */
-const timeoutExits: ReadonlySet<number | null> = new Set([28, 124]);
+/** The exit codes with which these programs give up. */
+const timeoutExits = { curl: 28, timeout: 124 };
 
 const fixes = {
   write:
     'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
-  repeat: 'put $REPLAB_PROBE into each name that has to be unique',
+  repeat: 'put $REPLAB_PROBE into each name that has to be unique, and turn off rate limits',
 };
 
 /** Each check throws ScenarioStop if the probe cannot show whether the server works. */
@@ -37,10 +37,10 @@ export class ProbeChecks {
   }
 
   /** Tries the probe without a fault. The burst also fills the pool of the server. */
-  async warmUp(): Promise<void> {
+  async warmUp(hasPassedBefore: boolean): Promise<void> {
     const prober = this.#prober;
-    const single = await this.requireWrites(firstProbeMs);
-    if (single !== null && prober.probes.length > 1)
+    const single = await this.tryWrites(firstProbeMs);
+    if (single !== null && (hasPassedBefore || prober.probes.length > 1))
       throw this.#blame(single, 'the probe cannot be repeated', fixes.repeat);
     if (single !== null)
       throw this.#blame(
@@ -61,8 +61,8 @@ export class ProbeChecks {
     prober.patienceMs += 2 * Math.max(0, findLongestMs(burst) - prober.holdMs);
   }
 
-  /** Several probes in a row each have to move the log of the leader. Returns the first that does not pass. */
-  async requireWrites(withinMs?: number): Promise<ProbeRun | null> {
+  /** Returns the first of a few probes that does not pass, or null. Each that passes has to move the log of the leader. */
+  async tryWrites(withinMs?: number): Promise<ProbeRun | null> {
     let position = await this.#cluster.readPosition();
     const hasMoved = async (): Promise<boolean> => {
       const before = position;
@@ -87,7 +87,7 @@ export class ProbeChecks {
 
   /** The server could make no write since `fromMs`. */
   requireNoPass(fromMs: number, why: string): void {
-    if (this.#prober.probes.some((probe) => probe.fromMs >= fromMs && probe.exit === 0))
+    if (this.#prober.hasPassedSince(fromMs))
       throw new ScenarioStop(
         'bad-probe',
         `the probe hides errors or does not write: it passed while ${why}`,
@@ -99,7 +99,9 @@ export class ProbeChecks {
   async confirmRecovery(sinceFault: readonly ProbeRun[]): Promise<void> {
     const prober = this.#prober;
     // A failover can lose a job, so the probe of a worker needs a time limit.
-    const gaveUp = this.#server.hasPort ? sinceFault.find(({ exit }) => timeoutExits.has(exit)) : undefined;
+    const gaveUp = sinceFault.find(
+      ({ exit }) => exit === timeoutExits.curl || (exit === timeoutExits.timeout && this.#server.hasPort),
+    );
     if (gaveUp !== undefined)
       throw new ScenarioStop(
         'not-decided',
@@ -119,6 +121,19 @@ export class ProbeChecks {
       throw new ScenarioStop('bad-probe', 'the probe does not test the server: it also passes without it', {
         fix: 'send the request to $PORT, or wait until the worker has done the job',
       });
+  }
+
+  /** A probe that has used something up, such as a stock, fails with a new server too. */
+  async confirmFailure(): Promise<void> {
+    await this.#server.stop();
+    if ((await this.#server.start()) !== null) return;
+    const probe = await this.#prober.single();
+    if (hasFailed(probe))
+      throw this.#blame(
+        probe,
+        'the probe cannot be repeated, even with a new server',
+        `${fixes.repeat}; the server must not depend on one node`,
+      );
   }
 
   #blame({ number, exit }: ProbeRun, problem: string, fix: string): ScenarioStop {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runCaptured, type ProgramSetting } from '../captured-run.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
-import type { ProbeRun } from './recovery.ts';
+import { smallestBurst, type ProbeRun } from './recovery.ts';
 
 const roundMs = 250;
 const pollMs = 20;
@@ -13,7 +13,7 @@ export class Prober {
   readonly output = { passed: '', failed: '' };
   /** The first probes fit these three to the program. After `patienceMs`, the next probe starts beside an open one. */
   patienceMs = 1500;
-  burstSize = 8;
+  burstSize = smallestBurst;
   holdMs = 300;
   readonly #command: readonly string[];
   readonly #setting: ProgramSetting;
@@ -37,6 +37,10 @@ export class Prober {
 
   get nowMs(): number {
     return Math.round(performance.now() - this.#beganMs);
+  }
+
+  hasPassedSince(fromMs: number): boolean {
+    return this.probes.some((probe) => probe.fromMs >= fromMs && probe.exit === 0);
   }
 
   /** Throws after a signal, and if a probe cannot start. */

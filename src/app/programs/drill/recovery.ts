@@ -4,7 +4,7 @@
  * the bug, so bursts come only after the single probes have passed.
  */
 
-/** One run of the user's command. Times count from the start of the scenario. */
+/** One run of the user's command. Times count from the moment at which the server was ready. */
 export interface ProbeRun {
   readonly number: number;
   /** The number of the first probe of its burst; null for a single probe. */
@@ -20,15 +20,16 @@ export interface RecoveryClock {
   readonly backMs: number;
   readonly nowMs: number;
   readonly withinMs: number;
-  /** A probe that takes longer is late. */
+  /** Before the fault, a probe that took longer would have been late. */
   readonly patienceMs: number;
 }
 
 export type Recovery =
-  | { readonly verdict: 'recovered'; readonly afterMs: number }
+  | { readonly verdict: 'recovered'; readonly afterMs: number; readonly slowMs?: number }
   | { readonly verdict: 'hangs'; readonly hanging: number; readonly othersPass: boolean }
   | { readonly verdict: 'never-recovered' };
 
+export const smallestBurst = 8;
 const streak = { singles: 10, bursts: 2 };
 /** Each open probe is a process. */
 const mostOpen = 64;
@@ -49,12 +50,17 @@ export function judgeRecovery(
   const open = probes.filter(({ exit }) => exit === null);
   const failedMs = Math.max(0, ...listEnds(failed));
   const firstPassMs = Math.min(...listEnds(passed).filter((ms) => ms >= failedMs));
-  const delayed = passed.filter((one) => one.fromMs < backMs || tookMs(one) > patienceMs);
-  const afterMs = Math.max(backMs, firstPassMs, ...listEnds(delayed)) - backMs;
   const counted = probes.filter(({ fromMs }) => fromMs >= Math.max(backMs, failedMs));
-  const singles = counted.filter(({ burst, exit }) => burst === null && exit === 0).length;
+  const singlesMs = counted.filter(({ burst, exit }) => burst === null && exit === 0).map(tookMs);
+  const singles = singlesMs.length;
+  // A client of several hosts may wait for the dead one in each request. A burst then takes several such waits.
+  const slowMs = singles > 0 && Math.min(...singlesMs) > patienceMs / 2 ? Math.min(...singlesMs) : 0;
+  const isLate = (probe: ProbeRun): boolean =>
+    tookMs(probe) > patienceMs + Math.min(withinMs, smallestBurst * slowMs);
+  const delayed = passed.filter((one) => one.fromMs < backMs || isLate(one));
+  const afterMs = Math.max(backMs, firstPassMs, ...listEnds(delayed)) - backMs;
   const bursts = new Set(counted.flatMap(({ burst }) => burst ?? [])).size;
-  const late = open.filter((one) => tookMs(one) > patienceMs);
+  const late = open.filter(isLate);
   // A streak that has begun in time may finish after the deadline.
   if (nowMs - backMs > withinMs && (afterMs > withinMs || late.length > 0)) {
     // A server whose requests all run into a timeout always has an open probe, but does not hang.
@@ -70,7 +76,7 @@ export function judgeRecovery(
   if (open.length >= mostOpen) return 'wait';
   if (singles < streak.singles) return 'single';
   if (bursts < streak.bursts) return 'burst';
-  return open.length > 0 ? 'wait' : { verdict: 'recovered', afterMs };
+  return open.length > 0 ? 'wait' : { verdict: 'recovered', afterMs, ...(slowMs > 0 && { slowMs }) };
 }
 
 function listEnds(ended: readonly ProbeRun[]): readonly number[] {

@@ -1,15 +1,16 @@
+import { assert } from '../../../lib/assert.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
-import type { DrilledCluster } from './drilled-cluster.ts';
-import { describeFate, type ServerFate } from './fate-text.ts';
+import type { ClusterUse, DrilledCluster } from './drilled-cluster.ts';
+import { describeFate, isReadOnlyError, type ServerFate } from './fate-text.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { judgeRecovery } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
-import type { DrillScenario, ScenarioActor } from './scenarios.ts';
+import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
 
 interface TrialParts {
   readonly scenario: DrillScenario;
@@ -32,8 +33,9 @@ export class ScenarioTrial {
   readonly #checks: ProbeChecks;
   readonly #ownWrites: ScenarioCourse['ownWrites'][number][] = [];
   readonly #steps: ScenarioCourse['steps'][number][] = [];
-  /** The checks after a recovery break the server on purpose, so the course ends before them. */
-  #endMs: number | null = null;
+  /** The checks after the verdict break the server on purpose, so the course ends before them. */
+  #course: ScenarioCourse | null = null;
+  #use: ClusterUse | undefined;
   #miss: string | null = null;
 
   constructor(parts: TrialParts) {
@@ -44,19 +46,14 @@ export class ScenarioTrial {
 
   get course(): ScenarioCourse | null {
     const { probes, nowMs } = this.#parts.prober;
-    const endMs = this.#endMs ?? nowMs;
     if (this.#steps.length === 0) return null;
-    return {
-      probes: probes.filter(({ fromMs }) => fromMs < endMs),
-      ownWrites: this.#ownWrites,
-      steps: this.#steps,
-      endMs,
-    };
+    return this.#course ?? { probes, ownWrites: this.#ownWrites, steps: this.#steps, endMs: nowMs };
   }
 
-  async warmUp(): Promise<void> {
+  async warmUp(hasPassedBefore: boolean): Promise<ClusterUse> {
     this.#parts.progress('trying the probe');
-    await this.#checks.warmUp();
+    await this.#checks.warmUp(hasPassedBefore);
+    return (this.#use = await this.#parts.cluster.readUse());
   }
 
   async run(): Promise<ScenarioJudgement> {
@@ -90,7 +87,9 @@ export class ScenarioTrial {
     });
     if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
       await this.#requireSoundDatabase(position?.epoch);
-    this.#endMs = prober.nowMs;
+    this.#course = structuredClone(this.course);
+    if (fate.verdict === 'never-recovered' && connections.atOldLeader === 0 && !isReadOnlyError(error ?? ''))
+      await this.#checks.confirmFailure();
     if (fate.verdict !== 'recovered') return judgement;
     await this.#checks.confirmRecovery(sinceFault);
     if (this.#miss !== null) throw new ScenarioStop('not-decided', this.#miss);
@@ -114,6 +113,7 @@ export class ScenarioTrial {
     };
     try {
       await scenario.act(this.#buildActor());
+      assert(this.#steps.length > 0, 'a scenario has called onStep, which starts the probes');
       await this.#requireOwnWrite();
     } finally {
       over.abort();
@@ -123,7 +123,7 @@ export class ScenarioTrial {
   }
 
   #buildActor(): ScenarioActor {
-    const { cluster, prober, server, withinMs } = this.#parts;
+    const { scenario, cluster, prober, server, withinMs } = this.#parts;
     return {
       cluster,
       wait: (ms) => prober.wait(ms),
@@ -136,6 +136,9 @@ export class ScenarioTrial {
       withoutWrites: async (why, work) => {
         const fromMs = prober.nowMs;
         await work();
+        // Only the migration of a client of several hosts may have used the address.
+        if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
+          throw new ScenarioStop('does-not-apply', unmetNeeds.address);
         this.#checks.requireNoPass(fromMs, why);
       },
     };
@@ -154,7 +157,7 @@ export class ScenarioTrial {
       else if (next === 'wait') await prober.wait();
       // A server may hide just the error that this fault has left it with.
       else if (next.verdict === 'recovered' && !hasWritten)
-        hasWritten = (await this.#checks.requireWrites(withinMs)) === null;
+        hasWritten = (await this.#checks.tryWrites(withinMs)) === null;
       else {
         const how = await server.findCrash();
         return how === null ? next : { verdict: 'crashed', how };

@@ -1,7 +1,7 @@
 /** The failovers of a drill. The options of the command import this file, so it imports only types. */
-import type { DrilledCluster } from './drilled-cluster.ts';
+import type { AddressPlan, DrilledCluster } from './drilled-cluster.ts';
 
-/** Single probes go on from the first step of a scenario. */
+/** Single probes go on from the first call of `cluster.onStep`. */
 export interface ScenarioActor {
   readonly cluster: DrilledCluster;
   wait(ms: number): Promise<void>;
@@ -16,14 +16,20 @@ export interface ScenarioActor {
 
 export interface DrillScenario {
   readonly title: string;
-  /** The values of `--address` and `--replica-address`. `close` would cure most bugs, as it resets old connections and holds new ones. */
-  readonly addresses: readonly [leader: string, replicas: string];
+  /** `close` would cure most bugs, as it resets old connections and holds new ones. */
+  readonly addresses: AddressPlan;
   /** The scenario applies only to a program that uses this. */
-  readonly needs?: 'address' | 'followers';
+  readonly needs?: keyof typeof unmetNeeds;
   /** The time of the recovery counts from this event. The default is the return of the database. */
   readonly since?: string;
   act(actor: ScenarioActor): Promise<void>;
 }
+
+/** Why a scenario does not apply to a program that lacks what it `needs`. */
+export const unmetNeeds = {
+  address: 'the program finds the leader without the cluster address',
+  followers: 'the program reads at no follower',
+};
 
 /** Long enough that the first attempts to reconnect fail. */
 const downMs = 2000;

@@ -12,7 +12,7 @@ import { guardGroup, type GuardedGroup } from './group-guard.ts';
 export type ProgramScope = 'group' | 'session' | 'own-group';
 
 /** The time between SIGTERM and SIGKILL. */
-const graceMs = 1000;
+const usualGraceMs = 1000;
 /** The time between two looks for new children. */
 const lookMs = { running: 500, ending: 10 };
 
@@ -41,15 +41,15 @@ export class ProgramTree {
     signalAll(this.#findIn(readProcessTable()), name);
   }
 
-  end(): Promise<void> {
-    return (this.#ending ??= this.#end());
+  end(graceMs = usualGraceMs): Promise<void> {
+    return (this.#ending ??= this.#end(graceMs));
   }
 
-  async #end(): Promise<void> {
+  async #end(graceMs: number): Promise<void> {
     clearInterval(this.#timer);
-    if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone())) {
+    if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone(graceMs))) {
       this.#kill();
-      await this.#waitUntilGone();
+      await this.#waitUntilGone(usualGraceMs);
     }
     this.#group?.end();
   }
@@ -65,8 +65,8 @@ export class ProgramTree {
     signalAll([...stopped], 'SIGKILL');
   }
 
-  async #waitUntilGone(): Promise<boolean> {
-    for (const end = performance.now() + graceMs; performance.now() < end;) {
+  async #waitUntilGone(withinMs: number): Promise<boolean> {
+    for (const end = performance.now() + withinMs; performance.now() < end;) {
       if ((await this.#look(lookMs.ending)).length === 0) return true;
     }
     return false;
