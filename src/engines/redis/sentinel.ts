@@ -171,7 +171,10 @@ export class SentinelControl {
       for (const endMs = performance.now() + handoverMs; performance.now() < endMs; await wait(15)) {
         const address = await this.#line.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName]);
         const port = readScalar(listItems(address)[1])!;
-        if (port !== this.#serverPort) return void (await caller.call(['REPLICAOF', '127.0.0.1', port]));
+        if (port === this.#serverPort) continue;
+        // A Sentinel closes the clients of each server that it demotes, and only that makes them ask for the new master.
+        const closeClients = ['normal', 'pubsub'].map((type) => ['CLIENT', 'KILL', 'TYPE', type]);
+        return void (await this.#server.call(['REPLICAOF', '127.0.0.1', port], ...closeClients));
       }
     } finally {
       caller.close();

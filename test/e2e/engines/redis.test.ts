@@ -143,10 +143,12 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('pause', 'n1');
     const first = await json<{ node: string }>('failover', '--kill-old');
     expect(first).toMatchObject({ replaced: 'n1', killed: true });
+    const client = await connect(await ok('url', first.node));
     expect(await json('failover')).toMatchObject({
       replaced: first.node,
       node: first.node === 'n2' ? 'n3' : 'n2',
     });
+    await expect(client.call(['PING'])).rejects.toThrow(/./);
     await ok('put', 'x', '1');
   });
 
