@@ -27,7 +27,8 @@ export class ProbeChecks {
   readonly #prober: Prober;
   readonly #cluster: DrilledCluster;
   readonly #server: UserServer;
-  readonly #readyAt: number;
+  /** The size of the server's output when it became ready. */
+  #readyAt: number;
 
   constructor(prober: Prober, cluster: DrilledCluster, server: UserServer) {
     this.#prober = prober;
@@ -127,6 +128,7 @@ export class ProbeChecks {
   async confirmFailure(): Promise<void> {
     await this.#server.stop();
     if ((await this.#server.start()) !== null) return;
+    this.#readyAt = this.#server.output.size;
     const probe = await this.#prober.single();
     if (hasFailed(probe))
       throw this.#blame(
