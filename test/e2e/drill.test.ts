@@ -132,6 +132,13 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(again.map(({ exit }) => exit)).toEqual([0, 1]);
   });
 
+  test('finds a query that still hangs although its request has timed out', async () => {
+    const serve = serveLine(`(${redisCli} incr n &) | timeout 1 grep -q .`);
+    const { exit, runs } = await drill(serve, '--only vanish --within 8s');
+    expect(runs[0]!.summary).toMatch(/still hangs? inside the server/);
+    expect(exit).toBe(1);
+  });
+
   test('of the library is not green for a scenario that does not apply', async () => {
     const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve: writer, only: 'follower-dies' });
     expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });

@@ -70,6 +70,13 @@ describe.skipIf(!hasClients)('--serve', () => {
         serve('sweep', `${redisCli} incr starts; ${serveLine(handler)}`, '--keep-server'),
       );
       expect(document).toMatchObject({ runs: [{ verdict: 'failed' }, { verdict: 'failed' }] });
+      expect(String(document!['warnings'])).toContain('In some runs, the server');
     },
   );
+
+  test('a failed run is a doubt if the kept server has not reconnected since the reset', async () => {
+    const server = `${redisCli} -r -1 -i 600 ping & ${serveLine(`${redisCli} set a 1`)}`;
+    const { stdout } = await own.say(serve('sweep', server, '--keep-server', '--only', 'lose-request'));
+    expect(stdout).toContain('may have spent its retry');
+  });
 });

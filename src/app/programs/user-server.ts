@@ -19,7 +19,7 @@ export class UserServer implements RunServer {
   /** Its exit code, if it has ended by itself since its last start. */
   exit: number | null = null;
   /** It has listened at its port since its last start. A worker does not. */
-  hasPort = false;
+  #hasPort = false;
   readonly #options: ServeOptions;
   readonly #setting: ProgramSetting;
   #program: UserProgram | null = null;
@@ -29,6 +29,11 @@ export class UserServer implements RunServer {
     this.#options = options;
     this.#setting = setting;
     this.output = new OutputFile(setting.dir);
+  }
+
+  /** A port does not tell, because a worker can have one for health checks. */
+  get mayBeWorker(): boolean {
+    return this.#options.ready !== null;
   }
 
   get isStarted(): boolean {
@@ -64,7 +69,7 @@ export class UserServer implements RunServer {
       AbortSignal.any([this.#setting.signal, ended.signal, limit, late ?? limit]),
     );
     this.#setting.signal.throwIfAborted();
-    this.hasPort = await this.#listens();
+    this.#hasPort = await this.#listens();
     if (ended.signal.aborted) return `ended with exit ${await program.exit} before it was ready`;
     const waitedMs = limit.aborted ? limitMs : performance.now() - beganMs;
     return missing && `was not ready after ${formatDuration(waitedMs)}: ${missing}`;
@@ -83,9 +88,9 @@ export class UserServer implements RunServer {
   /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
   async findCrash(): Promise<string | null> {
     const listens = await this.#listens();
-    this.hasPort ||= listens;
+    this.#hasPort ||= listens;
     if (this.exit !== null) return `the server ended with exit ${this.exit}`;
-    return this.hasPort && !listens ? 'the server no longer listens at its port' : null;
+    return this.#hasPort && !listens ? 'the server no longer listens at its port' : null;
   }
 
   async stop(): Promise<void> {

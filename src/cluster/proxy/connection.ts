@@ -44,6 +44,7 @@ export class ProxyConnection implements Guest {
   readonly #service: string | null;
   #dialled: Socket | null = null;
   #refused = false;
+  #isTapped = false;
   readonly #forward: Pipe;
   readonly #back: Pipe;
 
@@ -74,6 +75,11 @@ export class ProxyConnection implements Guest {
   /** The dialler has closed its side. The sockets stay until the node closes too, which a paused node does not. */
   get hasDiallerEnded(): boolean {
     return this.#dialler.readableEnded;
+  }
+
+  /** The client has spoken last. That counts only in the protocols of a tap, because others have messages without an answer. */
+  get awaitsAnswer(): boolean {
+    return this.#isTapped && this.#forward.heardAt > this.#back.heardAt;
   }
 
   giveWay(): void {
@@ -142,6 +148,7 @@ export class ProxyConnection implements Guest {
     this.#dialled = dialled;
     // The tap listens first, so that its last bytes come before a reset.
     const tap = this.#link.tap(dialled, this.#service);
+    this.#isTapped = tap !== null;
     tap?.on('broken', (ending) => (ending === 'close' ? this.#linger() : this.#back.passReset()));
     this.#watch(dialled, this.#back, this.#forward, tap);
     this.#back.readFrom(tap ?? dialled);

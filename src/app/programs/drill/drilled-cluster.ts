@@ -56,7 +56,8 @@ export class DrilledCluster {
     [leader, replicas]: AddressPlan,
     warn: (sentence: string) => void,
   ): Promise<DrilledCluster> {
-    const { nodes } = await cluster.recentSnapshot();
+    const { nodes, faults } = await cluster.recentSnapshot();
+    for (const { id, trap } of faults) if (trap !== undefined) await cluster.request('heal', { ids: [id] });
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
     await cluster.request('address', { behaviour: 'close' });
     if (away.length > 0)
@@ -132,12 +133,13 @@ export class DrilledCluster {
   async cutClients<T>(
     way: 'hold' | 'reset',
     work: (hasHit: () => Promise<boolean>) => Promise<T>,
+    to: readonly NodeId[] = this.#cluster.spec.nodes,
   ): Promise<T> {
     const cluster = this.#cluster;
     const fault = {
       kind: 'cut',
       from: ['client'],
-      to: cluster.spec.nodes,
+      to,
       ...(way === 'reset' && { reset: true as const }),
     } as const;
     const { id } = await cluster.request('fault', { fault });
@@ -150,6 +152,19 @@ export class DrilledCluster {
     } finally {
       await cluster.request('heal', { ids: [id] });
     }
+  }
+
+  /** The next commit during `work` gets no reply for the rest of the scenario. This does nothing on an engine without traps. */
+  async trapCommit(work: (hasFired: () => Promise<boolean>) => Promise<unknown>): Promise<void> {
+    const cluster = this.#cluster;
+    if (cluster.kind.engine.wire === undefined) return;
+    const { id } = await cluster.request('fault', {
+      fault: { kind: 'trap', effect: 'hang', nth: 1, match: null },
+    });
+    const hasFired = async (): Promise<boolean> =>
+      (await cluster.recentSnapshot()).faults.some((one) => one.id === id && one.trap!.fired !== null);
+    await work(hasFired);
+    if (!(await hasFired())) await cluster.request('heal', { ids: [id] });
   }
 
   /** Tries a write of replab itself. */

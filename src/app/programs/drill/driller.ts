@@ -10,7 +10,7 @@ import type { DrillOptions } from './options.ts';
 import { Prober } from './prober.ts';
 import type { DrillResult, ScenarioRun } from './result.ts';
 import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
-import { ScenarioTrial } from './scenario-trial.ts';
+import { ScenarioTrial, type TrialRecord } from './scenario-trial.ts';
 import { drillScenarios, unmetNeeds, type ScenarioName } from './scenarios.ts';
 import { watchStandstill } from './standstill.ts';
 
@@ -23,7 +23,7 @@ interface DrillParts {
   addRun(run: ScenarioRun): void;
 }
 
-interface Attempt extends Pick<ScenarioRun, 'output' | 'course'> {
+interface Attempt extends TrialRecord {
   readonly outcome: ScenarioJudgement | ScenarioStop;
 }
 
@@ -133,7 +133,7 @@ export class Driller {
         if (error instanceof ScenarioStop) return error;
         throw error;
       });
-      return { outcome, output: server?.output.read(0, 'both-ends') ?? '', course: trial?.course ?? null };
+      return { outcome, output: '', course: null, ...trial?.record };
     } finally {
       await prober?.end();
       await server?.close();

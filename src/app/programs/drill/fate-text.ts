@@ -6,7 +6,11 @@ import { hasFailed, type ProbeRun, type Recovery } from './recovery.ts';
 import type { ScenarioJudgement } from './verdicts.ts';
 import type { DrillScenario } from './scenarios.ts';
 
-export type ServerFate = Recovery | { readonly verdict: 'crashed'; readonly how: string };
+export type ServerFate =
+  | Recovery
+  | { readonly verdict: 'crashed'; readonly how: string }
+  /** The probes pass, but requests of the server still wait for a dead node. */
+  | { readonly verdict: 'leaks' };
 
 interface ScenarioFacts {
   readonly scenario: DrillScenario;
@@ -14,16 +18,19 @@ interface ScenarioFacts {
   readonly sinceFault: readonly ProbeRun[];
   readonly connections: AddressConnections;
   readonly errors: readonly string[];
+  readonly hasClosedPort: boolean;
 }
 
+const timeoutFix = 'give each query a timeout in the client, and then close its connection';
+const readOnlyFix = 'close a connection that gets a read-only error';
 const keepalive = 'in production, TCP keepalive might end the wait; a proxy cannot trigger it';
 
 export function describeFate(
   fate: ServerFate,
-  { scenario, withinMs, sinceFault, connections, errors }: ScenarioFacts,
+  { scenario, withinMs, sinceFault, connections, errors, hasClosedPort }: ScenarioFacts,
 ): ScenarioJudgement {
-  const { verdict } = fate;
-  const { atOldLeader, readersAtLeader = 0 } = connections;
+  const verdict = fate.verdict === 'leaks' ? 'hangs' : fate.verdict;
+  const { atOldLeader, readersAtLeader = 0, unanswered = 0 } = connections;
   const failed = sinceFault.filter(hasFailed).length;
   const within = exactDuration(withinMs);
   const isSilent = scenario.addresses.includes('silent');
@@ -44,6 +51,9 @@ export function describeFate(
         summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
         recoveredMs: fate.afterMs,
         notes: [
+          ...(hasClosedPort
+            ? ['the port of the server was closed for a time, so it has probably crashed and started again']
+            : []),
           ...stays.map((stay) => `${stay}, which the probe does not notice`),
           ...(fate.slowMs === undefined
             ? []
@@ -58,12 +68,20 @@ export function describeFate(
         errors,
         fix: 'handle the errors of each connection, also while it is idle',
       };
+    case 'leaks':
+      return {
+        verdict,
+        summary: `${countWithVerb(unanswered, 'query', 'still hang')} inside the server after ${within}; probes pass on other connections`,
+        errors,
+        fix: timeoutFix,
+        notes: [keepalive],
+      };
     case 'hangs':
       return {
         verdict,
         summary: `${countWithVerb(fate.hanging, 'request', 'still hang')} after ${within}${fate.othersPass ? '; later ones pass' : ''}`,
         errors,
-        fix: 'give each query a timeout in the client, and then close its connection',
+        fix: errors.some(isReadOnlyError) ? readOnlyFix : timeoutFix,
         notes: isSilent ? [keepalive] : [],
       };
     case 'never-recovered':
@@ -83,8 +101,7 @@ function chooseReconnectFix(
   errors: readonly string[],
 ): string {
   if (isSilent) return 'close a connection whose request has timed out, and limit the time to connect';
-  if (atOldLeader > 0 || errors.some(isReadOnlyError))
-    return 'close a connection that gets a read-only error';
+  if (atOldLeader > 0 || errors.some(isReadOnlyError)) return readOnlyFix;
   const reconnect = 'drop a broken connection, and keep trying to open a new one';
   return readersAtLeader > 0
     ? `${reconnect}; a reader that needs a follower has to leave the leader`

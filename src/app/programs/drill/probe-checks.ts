@@ -101,22 +101,24 @@ export class ProbeChecks {
     const prober = this.#prober;
     // A failover can lose a job, so the probe of a worker needs a time limit.
     const gaveUp = sinceFault.find(
-      ({ exit }) => exit === timeoutExits.curl || (exit === timeoutExits.timeout && this.#server.hasPort),
+      ({ exit }) =>
+        exit === timeoutExits.curl || (exit === timeoutExits.timeout && !this.#server.mayBeWorker),
     );
     if (gaveUp !== undefined)
       throw new ScenarioStop(
         'not-decided',
         `a probe gave up by itself with exit ${gaveUp.exit}, so its request may still hang`,
         {
-          fix: 'take the time limit out of the probe, such as -m of curl; --within is the limit',
+          fix: 'take the time limit out of the probe, such as -m of curl; only a worker, with --ready, may use `timeout`',
         },
       );
     // A hidden error would pass in about the time that it took during the fault.
-    if (!sinceFault.some(hasFailed))
-      await this.#cluster.cutClients('reset', async () => {
-        const { fromMs } = await prober.single(findLongestMs(sinceFault) + 500);
-        this.requireNoPass(fromMs, 'the database was out of reach');
-      });
+    await this.#cluster.cutClients('reset', async () => {
+      const { fromMs } = await prober.single(
+        findLongestMs(sinceFault.filter((one) => !hasFailed(one))) + 500,
+      );
+      this.requireNoPass(fromMs, 'the database was out of reach');
+    });
     await this.#server.stop();
     if ((await prober.single(findLongestMs(sinceFault.slice(-3)) + prober.patienceMs)).exit === 0)
       throw new ScenarioStop('bad-probe', 'the probe does not test the server: it also passes without it', {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeId } from '../../../replication/node-id.ts';
 import { runCaptured, type ProgramSetting } from '../captured-run.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import { smallestBurst, type ProbeRun } from './recovery.ts';
@@ -63,9 +64,10 @@ export class Prober {
   }
 
   /** One probe of a steady series. A fixed rate would swamp a small server. */
-  async round(): Promise<void> {
-    const { fromMs } = await this.single();
-    await this.wait(fromMs + roundMs - this.nowMs);
+  async round(): Promise<ProbeRun> {
+    const probe = await this.single();
+    await this.wait(probe.fromMs + roundMs - this.nowMs);
+    return probe;
   }
 
   /** The proxy holds the requests of a burst back for a moment, so that each needs a connection of its own. */
@@ -76,13 +78,25 @@ export class Prober {
   }
 
   /** Starts probes together, and runs `work` while their requests wait at the proxy. */
-  hold(count: number, work: () => Promise<void>): Promise<readonly ProbeRun[]> {
-    return this.#cluster.cutClients('hold', async (hasHit) => {
-      const numbers = Array.from({ length: count }, this.#takeNumber);
-      const probes = numbers.map((number) => this.#start(number, count > 1 ? numbers[0]! : null));
-      await this.until(() => haveEnded(probes) || hasHit(), this.patienceMs / 2);
-      await work();
-      return probes;
+  hold(count: number, work: () => Promise<void>, to?: readonly NodeId[]): Promise<readonly ProbeRun[]> {
+    return this.#cluster.cutClients(
+      'hold',
+      async (hasHit) => {
+        const numbers = Array.from({ length: count }, this.#takeNumber);
+        const probes = numbers.map((number) => this.#start(number, count > 1 ? numbers[0]! : null));
+        await this.until(() => haveEnded(probes) || hasHit(), this.patienceMs / 2);
+        await work();
+        return probes;
+      },
+      to,
+    );
+  }
+
+  /** Starts a probe whose commit gets no reply. */
+  async hangAtCommit(): Promise<void> {
+    await this.#cluster.trapCommit((hasFired) => {
+      const probe = this.#start(this.#takeNumber(), null);
+      return this.until(() => probe.exit !== null || hasFired(), this.patienceMs);
     });
   }
 

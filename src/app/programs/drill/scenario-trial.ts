@@ -7,10 +7,12 @@ import type { ClusterUse, DrilledCluster } from './drilled-cluster.ts';
 import { describeFate, isReadOnlyError, type ServerFate } from './fate-text.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
-import { judgeRecovery } from './recovery.ts';
-import type { ScenarioCourse } from './result.ts';
+import { hasFailed, judgeRecovery } from './recovery.ts';
+import type { ScenarioCourse, ScenarioRun } from './result.ts';
 import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
+
+export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
 interface TrialParts {
   readonly scenario: DrillScenario;
@@ -33,9 +35,10 @@ export class ScenarioTrial {
   readonly #checks: ProbeChecks;
   readonly #ownWrites: ScenarioCourse['ownWrites'][number][] = [];
   readonly #steps: ScenarioCourse['steps'][number][] = [];
-  /** The checks after the verdict break the server on purpose, so the course ends before them. */
-  #course: ScenarioCourse | null = null;
+  /** The checks after the verdict break the server on purpose, so the record ends before them. */
+  #record: TrialRecord | null = null;
   #use: ClusterUse | undefined;
+  #hasClosedPort = false;
   #miss: string | null = null;
 
   constructor(parts: TrialParts) {
@@ -44,10 +47,20 @@ export class ScenarioTrial {
     this.#checks = new ProbeChecks(prober, cluster, server);
   }
 
-  get course(): ScenarioCourse | null {
-    const { probes, nowMs } = this.#parts.prober;
-    if (this.#steps.length === 0) return null;
-    return this.#course ?? { probes, ownWrites: this.#ownWrites, steps: this.#steps, endMs: nowMs };
+  get record(): TrialRecord {
+    const { prober, server } = this.#parts;
+    const course = {
+      probes: prober.probes,
+      ownWrites: this.#ownWrites,
+      steps: this.#steps,
+      endMs: prober.nowMs,
+    };
+    return (
+      this.#record ?? {
+        output: server.output.read(0, 'both-ends'),
+        course: this.#steps.length === 0 ? null : course,
+      }
+    );
   }
 
   async warmUp(hasPassedBefore: boolean): Promise<ClusterUse> {
@@ -76,18 +89,21 @@ export class ScenarioTrial {
     const output = server.output.read(fate.verdict === 'crashed' ? before.bytes : backBytes);
     const error =
       findLastError(output, before.output) ??
-      (fate.verdict === 'hangs' ? null : findLastError(prober.output.failed, prober.output.passed));
+      (['hangs', 'leaks'].includes(fate.verdict)
+        ? null
+        : findLastError(prober.output.failed, prober.output.passed));
     const connections = await cluster.countConnections();
     const judgement = describeFate(fate, {
       scenario,
       withinMs,
       sinceFault,
       connections,
+      hasClosedPort: this.#hasClosedPort,
       errors: error === null ? [] : [error],
     });
     if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
       await this.#requireSoundDatabase(position?.epoch);
-    this.#course = structuredClone(this.course);
+    this.#record = structuredClone(this.record);
     if (fate.verdict === 'never-recovered' && connections.atOldLeader === 0 && !isReadOnlyError(error ?? ''))
       await this.#checks.confirmFailure();
     if (fate.verdict !== 'recovered') return judgement;
@@ -107,7 +123,7 @@ export class ScenarioTrial {
       awaitAll<unknown>([this.#tryOwnWrite(ownWriteMs.during, over.signal), prober.wait(250)]);
     cluster.onStep = (text) => {
       // A loop fails only when the prober has stopped, which the next step of the trial reports.
-      if (this.#steps.length === 0) void Promise.allSettled([repeat(() => prober.round()), repeat(write)]);
+      if (this.#steps.length === 0) void Promise.allSettled([repeat(() => this.#probe()), repeat(write)]);
       this.#steps.push({ atMs: prober.nowMs, text });
       progress(text);
     };
@@ -128,7 +144,8 @@ export class ScenarioTrial {
       cluster,
       wait: (ms) => prober.wait(ms),
       burst: () => prober.burst(),
-      duringRequest: (work) => prober.hold(1, work),
+      duringRequest: (work, to) => prober.hold(1, work, to),
+      hangAtCommit: () => prober.hangAtCommit(),
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
           this.#miss = miss;
@@ -152,17 +169,32 @@ export class ScenarioTrial {
         server.exit === null
           ? judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs })
           : ({ verdict: 'never-recovered' } as const);
-      if (next === 'single') await prober.round();
+      if (next === 'single') await this.#probe();
       else if (next === 'burst') await prober.burst();
       else if (next === 'wait') await prober.wait();
       // A server may hide just the error that this fault has left it with.
       else if (next.verdict === 'recovered' && !hasWritten)
         hasWritten = (await this.#checks.tryWrites(withinMs)) === null;
       else {
+        const leaks = next.verdict === 'recovered' && (await this.#leaksUntil(backMs + withinMs));
         const how = await server.findCrash();
-        return how === null ? next : { verdict: 'crashed', how };
+        if (how !== null) return { verdict: 'crashed', how };
+        return leaks ? { verdict: 'leaks' } : next;
       }
     }
+  }
+
+  async #probe(): Promise<void> {
+    const { prober, server } = this.#parts;
+    if (hasFailed(await prober.round()) && (await server.findCrash()) !== null) this.#hasClosedPort = true;
+  }
+
+  /** A timeout around a request can leave its query waiting, and then each failover takes a part of the pool or of the workers. */
+  async #leaksUntil(deadlineMs: number): Promise<boolean> {
+    const { cluster, prober, server } = this.#parts;
+    const isOver = async (): Promise<boolean> =>
+      server.exit !== null || (await cluster.countConnections()).unanswered === 0;
+    return !(await prober.until(isOver, Math.max(prober.patienceMs, deadlineMs - prober.nowMs)));
   }
 
   /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */

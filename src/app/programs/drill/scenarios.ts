@@ -1,4 +1,5 @@
 /** The failovers of a drill. The options of the command import this file, so it imports only types. */
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { AddressPlan, DrilledCluster } from './drilled-cluster.ts';
 
 /** Single probes go on from the first call of `cluster.onStep`. */
@@ -7,7 +8,9 @@ export interface ScenarioActor {
   wait(ms: number): Promise<void>;
   burst(): Promise<unknown>;
   /** Some clients fail only if a fault meets a request, and luck must not decide that. */
-  duringRequest(work: () => Promise<void>): Promise<unknown>;
+  duringRequest(work: () => Promise<void>, to?: readonly NodeId[]): Promise<unknown>;
+  /** A server without a pool would otherwise meet the silence only while it connects, and pass without a timeout for queries. */
+  hangAtCommit(): Promise<void>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
   /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
@@ -33,7 +36,7 @@ export const unmetNeeds = {
 
 /** Long enough that the first attempts to reconnect fail. */
 const downMs = 2000;
-/** Long enough that a request is on its way when the node goes. */
+/** The time until an operator would notice a silent node. */
 const frozenMs = 1000;
 
 /** `stale-dns` comes first, because it is the best test of the probe. */
@@ -60,8 +63,9 @@ const scenarios = {
     title: 'the machine vanishes',
     addresses: ['silent', 'close'],
     // The node stays paused, so that it is silent also for clients that do not use the cluster address.
-    async act({ cluster, wait }) {
-      await cluster.order('pause', [cluster.leader]);
+    async act({ cluster, wait, hangAtCommit, duringRequest }) {
+      await hangAtCommit();
+      await duringRequest(() => cluster.order('pause', [cluster.leader]));
       await wait(frozenMs);
       await cluster.replaceLeader();
     },
@@ -70,7 +74,7 @@ const scenarios = {
     title: 'the leader crashes',
     addresses: ['stale:0s', 'close'],
     async act(actor) {
-      await takeLeaderDown(actor, 'kill');
+      await takeLeaderDown(actor, 'kill', () => actor.wait(downMs));
       await actor.cluster.replaceLeader();
     },
   },
@@ -84,8 +88,12 @@ const scenarios = {
     title: 'the leader restarts',
     addresses: ['stale:0s', 'close'],
     async act(actor) {
-      await takeLeaderDown(actor, 'stop');
-      await actor.cluster.bringBack([actor.cluster.leader]);
+      const { cluster, wait } = actor;
+      // Only here do readers fail to connect, because their address falls back to the leader when the followers are down.
+      await takeLeaderDown(actor, 'stop', () =>
+        cluster.cutClients('reset', () => wait(downMs), cluster.followers),
+      );
+      await cluster.bringBack([cluster.leader]);
     },
   },
   'follower-dies': {
@@ -94,8 +102,8 @@ const scenarios = {
     needs: 'followers',
     since: 'their return',
     // The loss of one follower could miss the readers. The followers return, because writes may need them.
-    async act({ cluster, wait }) {
-      await cluster.order('pause', cluster.followers);
+    async act({ cluster, wait, duringRequest }) {
+      await duringRequest(() => cluster.order('pause', cluster.followers), cluster.followers);
       await wait(frozenMs);
       await cluster.order('kill', cluster.followers);
       await cluster.bringBack(cluster.followers);
@@ -115,9 +123,10 @@ export const drillScenarios: Readonly<Record<ScenarioName, DrillScenario>> = sce
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
 
 async function takeLeaderDown(
-  { cluster, wait, duringRequest, withoutWrites }: ScenarioActor,
+  { cluster, duringRequest, withoutWrites }: ScenarioActor,
   action: 'kill' | 'stop',
+  meanwhile: () => Promise<void>,
 ): Promise<void> {
   await duringRequest(() => cluster.order(action, [cluster.leader]));
-  await (cluster.elects ? wait(downMs) : withoutWrites('the leader was down', () => wait(downMs)));
+  await (cluster.elects ? meanwhile() : withoutWrites('the leader was down', meanwhile));
 }

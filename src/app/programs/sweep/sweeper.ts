@@ -127,6 +127,16 @@ export class Sweeper {
       result.doubts.add('The clean run leaves no change in the data that replab compares.');
     const [unmatched = [], ...others] = all.map((clean) => clean.listUnmatched());
     result.warnings.push(...unmatched.filter((sentence) => others.every((some) => some.includes(sentence))));
+    const programs = settings.map(({ job }) => job.parts.swept);
+    for (const crash of new Set(programs.flatMap(({ crashes }) => [...crashes])))
+      result.warnings.push(`In some runs, ${crash}.`);
+    if (
+      programs.some((one) => one.hasRunUnconnected) &&
+      result.runs.some(({ program }) => program.exit !== 0)
+    )
+      result.doubts.add(
+        'The kept server may have spent its retry on a connection that the reset had closed. Let --before-each send a request that makes it reconnect.',
+      );
     if (settings.some(({ job }) => !job.mayLook))
       result.warnings.push(
         'The program failed while replab paused it to read data before an erasure, so replab stopped that. Raise its timeouts.',

@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import { describeEnd, runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
 import type { ProgramHost } from '../host.ts';
 import { findLastError } from '../output.ts';
@@ -11,6 +12,10 @@ const usualCleanUpMs = 60_000;
 /** The user's side of one job: the command, the server of `--serve`, and `--before-each`. */
 export class SweptProgram {
   readonly setting: ProgramSetting;
+  /** The ways in which the server has crashed during a run. */
+  readonly crashes = new Set<string>();
+  /** A reset has closed the connections of the kept server, and a run began before it had a new one. */
+  hasRunUnconnected = false;
   readonly #host: ProgramHost;
   readonly #command: readonly string[];
   readonly #options: SweepOptions;
@@ -42,8 +47,10 @@ export class SweptProgram {
       await cluster.request('reset', {});
       await kept.require(this.#host);
     }
+    const before = kept && (await cluster.recentSnapshot());
     await cluster.request('reset', {});
     await this.prepareRun();
+    this.hasRunUnconnected ||= before !== null && isUnconnected(before, await cluster.recentSnapshot());
   }
 
   async prepareRun(): Promise<void> {
@@ -69,13 +76,10 @@ export class SweptProgram {
   async run(limitMs: number | null, signal: AbortSignal, trapFired: AbortSignal): Promise<CapturedRun> {
     const server = this.#server;
     const run = await runCaptured(this.#command, { ...this.setting, signal }, limitMs, { trapFired, server });
+    const crash = run.unready === undefined ? await server?.findCrash() : null;
+    if (crash) this.crashes.add(crash);
     // A request that hangs in a kept server could write into the next run.
-    if (
-      this.#keptServer === null ||
-      run.exit === null ||
-      run.unready !== undefined ||
-      (await this.#keptServer.findCrash()) !== null
-    )
+    if (this.#keptServer === null || run.exit === null || run.unready !== undefined || crash)
       await server?.stop();
     return run;
   }
@@ -83,4 +87,13 @@ export class SweptProgram {
   async close(): Promise<void> {
     await this.#server?.close();
   }
+}
+
+/** A client that has not noticed the close keeps its socket, so only a new connection counts. */
+function isUnconnected(before: Snapshot, after: Snapshot): boolean {
+  const countOpened = ({ addressConnections: all }: Snapshot): number => all!.opened + all!.openedToNodes!;
+  return (
+    countOpened(after) === countOpened(before) &&
+    before.links.some(({ from, connections }) => from === 'client' && connections > 0)
+  );
 }
