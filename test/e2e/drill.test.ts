@@ -130,6 +130,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(files).not.toContain('secret');
     const again = await Promise.all([drill(serve, '-q'), drill(`true; ${serve}`, '-q')]);
     expect(again.map(({ exit }) => exit)).toEqual([0, 1]);
+    expect(String(again[1].runs[0]!.notes)).toContain('accepted only for another command');
   });
 
   test('finds a query that still hangs although its request has timed out', async () => {
@@ -137,6 +138,19 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     const { exit, runs } = await drill(serve, '--only vanish --within 8s');
     expect(runs[0]!.summary).toMatch(/still hangs? inside the server/);
     expect(exit).toBe(1);
+  });
+
+  test('finds the hang of a server without a pool, which only limits the time to connect', async ({
+    skip,
+  }) => {
+    skip(!(await isEngineInstalled('postgres')));
+    const serve = serveLine(
+      'PGCONNECT_TIMEOUT=2 psql "${DATABASE_URL:?}" -c "insert into orders (item) values (1)"',
+    );
+    const schema = join(root, 'test/example-apps/orders/schema.sql');
+    expect(await drill(serve, `--engine postgres --init ${schema} --only vanish --within 3s`)).toMatchObject({
+      runs: [{ verdict: 'hangs' }],
+    });
   });
 
   test('of the library is not green for a scenario that does not apply', async () => {
@@ -177,6 +191,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
 
 test.for([
   ['', /--serve/],
+  ['--serve', /a shell command/],
   ['--serve x --nodes 1', /second node/],
   ['--serve x --mode leaderless', /single leader/],
   ['--serve x --report a.svg', /\.html/],

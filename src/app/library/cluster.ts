@@ -21,6 +21,7 @@ import {
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import type {
+  Drilled,
   DrillSettings,
   Duration,
   Fault,
@@ -100,8 +101,11 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     probe: readonly string[],
     { name = freshName(), ...settings }: DrillSettings,
     signal?: AbortSignal,
-  ): Promise<Ran> {
-    return run(['drill', ...optionWords(settings), '--', ...probe], { cluster: name, signal });
+  ): Promise<Drilled> {
+    return run(['drill', ...optionWords(settings), '--', ...probe], {
+      cluster: name,
+      signal,
+    }) as Promise<Drilled>;
   }
 
   /** Runs `replab sweep`. Exit 1 and 2 are results. */

@@ -34,6 +34,7 @@ export { ReplabError };
 export { Cluster } from './cluster.ts';
 export type {
   ClusterOptions,
+  Drilled,
   DrillSettings,
   Fault,
   FaultOptions,

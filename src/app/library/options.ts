@@ -1,6 +1,6 @@
 import type { TrapManner } from '../../model/commit.ts';
 import type { HitView } from '../../model/snapshot.ts';
-import type { ListSettings, Settings } from './command-line.ts';
+import type { Document, ListSettings, Ran, Settings } from './command-line.ts';
 import type { TrapHit } from '../../model/trap-outcomes.ts';
 
 /** The options of `replab up`, in camel case: `{ nodes: 3, sync: 1, writeTimeout: '2s' }`. */
@@ -37,6 +37,13 @@ export interface DrillSettings extends ClusterOptions {
   /** The scenarios, such as `stale-dns`. */
   readonly only?: string | readonly string[];
   readonly jobs?: number;
+}
+
+export interface Drilled extends Ran {
+  readonly document: Document & {
+    /** One for each scenario. A `verdict` is a result with dashes, such as `recovered` or `never-recovered`. */
+    readonly runs: readonly Readonly<Record<'scenario' | 'verdict' | 'summary', string>>[];
+  };
 }
 
 interface ClusterFields {

@@ -17,6 +17,8 @@ export interface AcceptOptions {
 export interface AcceptedResults {
   readonly path: string;
   find(result: AcceptedResult): Pick<AcceptedEntry, 'reason' | 'places'> | undefined;
+  /** The commands whose entries have this result. */
+  listCommands(result: AcceptedResult): readonly string[];
   /** The entries that no longer occur. `isWhole`: replab has judged all that the command does. */
   listGone(
     present: readonly AcceptedResult[],
@@ -39,7 +41,7 @@ export async function openAccepted(
   const path = accepted ?? join(dirname(host.optionsFile ?? '.'), 'replab.accepted.yaml');
   if (accept) requireWritable(owner, path);
   else if (path === 'none' || (accepted === null && !existsSync(path)))
-    return { path, find: () => undefined, listGone: () => [], save() {} };
+    return { path, find: () => undefined, listCommands: () => [], listGone: () => [], save() {} };
   else if (!existsSync(path))
     throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
   const { AcceptedFile } = await import('./accepted-file.ts');
@@ -56,6 +58,8 @@ export async function openAccepted(
   return {
     path,
     find,
+    listCommands: (result) =>
+      file.entries.flatMap((entry) => (identify(entry) === identify(result) ? entry.command : [])),
     listGone(present, wasTried, isWhole) {
       const keys = new Set(present.map(identify));
       return file.entries.filter(

@@ -9,6 +9,7 @@ import { OutputFile } from './output-file.ts';
 import { excerptOutput, findLastError } from './output.ts';
 import { startUserProgram, type UserProgram } from './user-program.ts';
 
+const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
@@ -61,7 +62,7 @@ export class UserServer implements RunServer {
       ended.abort();
     };
     [this.#program, this.exit] = [program, null];
-    program.exit.then(noteExit, () => noteExit(127));
+    program.exit.then(noteExit, () => noteExit(notFoundExit));
     const limitMs = this.#options.timeout ?? usualStartMs;
     const limit = AbortSignal.timeout(waitable(limitMs));
     const beganMs = performance.now();
@@ -82,7 +83,7 @@ export class UserServer implements RunServer {
     if (reason === null) return;
     const output = this.output.read(from);
     if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
-    throw new ReplabError('serve-failed', { reason, exitCode: this.exit, detail: findLastError(output) });
+    throw new ReplabError('serve-failed', { reason, advice: this.#advise(), detail: findLastError(output) });
   }
 
   /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
@@ -104,6 +105,19 @@ export class UserServer implements RunServer {
     this.output.close();
   }
 
+  #advise(): string {
+    const engine =
+      'DATABASE_URL' in this.#setting.variables
+        ? ''
+        : ' DATABASE_URL needs `--engine postgres` or `--engine mariadb`.';
+    if (this.exit !== null) return `Correct the command, and keep the server in the foreground.${engine}`;
+    const ready =
+      this.#options.ready === null
+        ? 'Let the server listen at the port in the variable PORT, or give a worker `--ready true`.'
+        : 'Check the shell command of --ready, which has to end with exit 0.';
+    return `${ready} --timeout allows a slower start.${engine}`;
+  }
+
   /** Says what was missing when `signal` ended the wait; null if the server is ready. */
   async #awaitReady(signal: AbortSignal): Promise<string | null> {
     const { ready } = this.#options;
@@ -123,6 +137,7 @@ export class UserServer implements RunServer {
         if (exit === 0) return null;
         const error = findLastError(output);
         missing = `--ready ended with exit ${exit}${error === null ? '' : ` (${error})`}`;
+        if (exit === notFoundExit) return missing;
       }
     } catch (error) {
       if (signal.aborted) return missing;

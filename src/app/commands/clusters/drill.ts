@@ -18,7 +18,7 @@ export const drillCommand = defineCommand({
   summary: 'take your server through the usual failovers, and see if it recovers',
   notes: [
     'For each scenario, replab starts your server, breaks the database, and runs the probe again and again. The result is: recovered, crashed, hangs, or never recovered.',
-    'The probe is one request that makes the server write. It has to fail if that write fails, and must not have a time limit. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the variables of `replab run`.',
+    'The probe is one request that makes the server write. It has to fail if that write fails, and must not have a time limit, except `timeout` for a queue worker. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the variables of `replab run`.',
     'Exit 0: the server recovered each time. Exit 1: it did not. Exit 2: not decided, for example because the probe proves nothing. `replab help drills` has the scenarios, and the settings with which common libraries pass.',
   ],
   args: {
@@ -32,7 +32,7 @@ export const drillCommand = defineCommand({
   options: withModeFlags({
     ...serveOptions,
     within: span('the time in which the server has to recover, once the database is back', 60_000),
-    only: repeated(choice('SCENARIO', 'try only this scenario', scenarioNames)),
+    only: repeated(choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames)),
     ...seriesOptions,
     report: withCompletion(
       files,
@@ -46,7 +46,7 @@ export const drillCommand = defineCommand({
   }),
   examples: [
     {
-      run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fs -d item=book 127.0.0.1:$PORT/orders'`,
+      run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
       does: 'try all scenarios on a server that takes orders',
     },
   ],

@@ -47,7 +47,7 @@ async function checkProgram(
   options: ProgramValues,
 ): Promise<void> {
   refuseProgramInLab(context, command, `\`${command}\``);
-  const needless = ['ready', 'keep-server'].find((name) => context.typed?.options[name] !== undefined);
+  const needless = ['ready', 'keep-server'].find((name) => context.typed?.options[name]?.length);
   if (options.serve === null && needless !== undefined)
     throw usageError(command, `--${needless} needs a server. Add \`--serve 'COMMAND'\`.`);
   if (options.serve !== null && options.env.some(({ name }) => name === 'PORT'))
@@ -55,7 +55,7 @@ async function checkProgram(
   if (options.report !== null)
     (await import('../status/report-file.ts')).requireReportFile(command, options.report, null);
   // The set-up may build the program.
-  if (options.setup !== null && program.includes('/')) return;
+  if (options.setup !== null && program.includes('/') && !/\s-/.test(program)) return;
   try {
     requireUserProgram(program);
   } catch (error) {

@@ -8,7 +8,7 @@ export const serveOptions = {
     (given) => (given === 'none' ? null : parseShellLine(given)),
   ),
   ready: shellOption(
-    'the server is ready when this shell command ends with exit 0 (default: when it listens at PORT)',
+    'the server is ready when this shell command ends with exit 0; `true` suits a worker (default: when it listens at PORT)',
   ),
 };
 
@@ -16,8 +16,8 @@ export function shellOption(summary: string): Option<string | null> {
   return text('COMMAND', summary, parseShellLine);
 }
 
-/** A shell ends a blank line with exit 0, which would count as a success. */
+/** A shell ends a blank line with exit 0, which would count as a success. `--` means that the value is missing. */
 function parseShellLine(given: string): string {
-  if (given.trim() === '') throw new UsageError('a shell command');
+  if (given.trim() === '' || given === '--') throw new UsageError('a shell command');
   return given;
 }

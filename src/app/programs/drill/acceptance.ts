@@ -34,7 +34,11 @@ export class DrillAcceptor {
 
   mark(run: ScenarioRun): ScenarioRun {
     const entry = this.#file.find(this.#toResult(run));
-    return entry === undefined ? run : { ...run, accepted: { reason: entry.reason } };
+    if (entry !== undefined) return { ...run, accepted: { reason: entry.reason } };
+    const others = this.#file
+      .listCommands(this.#toResult(run))
+      .map((line) => `accepted only for another command: ${line}`);
+    return { ...run, notes: [...new Set([...(run.notes ?? []), ...others])] };
   }
 
   review(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {

@@ -64,6 +64,7 @@ export function describeDrillEnd(
     ...row('accepted', describeEntries(report), style.dim),
     ...row('warning', warnings),
     ...row('not decided', doubts),
+    ...(tone === 'bad' ? ['`replab help drills` has the settings with which common libraries pass.'] : []),
     ...(page === null ? [] : [`The page of the drill is ${page}.`]),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
   ].join('\n');

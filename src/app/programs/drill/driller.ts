@@ -147,7 +147,11 @@ export class Driller {
   }
 
   #refuseProbe(): void {
-    const { result } = this.#parts;
+    const { result, series } = this.#parts;
+    if (series.clusters.length > 1)
+      result.warnings.push(
+        'With --jobs, each server needs its own $PORT and its own files; REPLAB_JOB has its number.',
+      );
     const takenBack = new ScenarioStop(
       'not-decided',
       'the probe passed here, but proves nothing',

@@ -17,6 +17,8 @@ const largestBurst = 32;
 const timeoutExits = { curl: 28, timeout: 124 };
 
 const fixes = {
+  start:
+    'the database has tables only after --init or --setup; $PORT needs `sh -c` and single quotes; a slow server needs --ready',
   write:
     'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
   repeat: 'put $REPLAB_PROBE into each name that has to be unique, and turn off rate limits',
@@ -43,12 +45,7 @@ export class ProbeChecks {
     const single = await this.tryWrites(firstProbeMs);
     if (single !== null && (hasPassedBefore || prober.probes.length > 1))
       throw this.#blame(single, 'the probe cannot be repeated', fixes.repeat);
-    if (single !== null)
-      throw this.#blame(
-        single,
-        'the probe fails without a fault',
-        'try it with `replab run --serve`; $PORT needs single quotes and `sh -c`, and a slow server needs --ready',
-      );
+    if (single !== null) throw this.#blame(single, 'the probe fails without a fault', fixes.start);
     const { connections } = await this.#cluster.readUse();
     prober.burstSize = Math.min(largestBurst, Math.max(prober.burstSize, connections));
     let burst = await prober.burst(firstProbeMs);

@@ -1,6 +1,6 @@
 import { assert } from '../../../lib/assert.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
-import { exactDuration } from '../../../lib/duration.ts';
+import { wholeUnits } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import type { ClusterUse, DrilledCluster } from './drilled-cluster.ts';
@@ -70,7 +70,7 @@ export class ScenarioTrial {
   }
 
   async run(): Promise<ScenarioJudgement> {
-    const { scenario, withinMs, cluster, server, prober, progress } = this.#parts;
+    const { scenario, withinMs, cluster, server, prober } = this.#parts;
     // A failover must not lose the tables that the server has made at its start.
     await cluster.settle();
     await this.#requireOwnWrite();
@@ -82,7 +82,6 @@ export class ScenarioTrial {
     const before = { output: server.output.read(), bytes: server.output.size, probes: prober.probes.length };
     const backMs = await this.#act();
     const backBytes = server.output.size;
-    progress(`waiting up to ${exactDuration(withinMs)} for the server to recover`);
     const [position, fate] = await Promise.all([cluster.readPosition(), this.#awaitFate(backMs)]);
     const sinceFault = prober.probes.slice(before.probes);
     // The errors during the outage are expected, and explain only a crash.
@@ -165,6 +164,9 @@ export class ScenarioTrial {
     const { prober, server, withinMs } = this.#parts;
     for (let hasWritten = false; ;) {
       const { probes, nowMs, patienceMs } = prober;
+      this.#parts.progress(
+        `waiting for the server to recover: ${wholeUnits(nowMs - backMs)} of ${wholeUnits(withinMs)}`,
+      );
       const next =
         server.exit === null
           ? judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs })

@@ -29,14 +29,11 @@ export const programErrors = {
     (f) => `${f.detail}.`,
     'A set-up must leave all nodes running and connected. With logical replication on PostgreSQL, create the tables with --init, which does so at each node. The cluster is down.',
   ),
-  'serve-failed': row<'reason' | 'exitCode'>(
+  'serve-failed': row<'reason' | 'advice'>(
     exitCodes.refused,
     (f) => `The command of --serve ${f.reason}.`,
     quoteOutput,
-    (f) =>
-      typeof f.exitCode === 'number'
-        ? 'Correct the command, and keep the server in the foreground. It finds its port in the variable PORT.'
-        : "Let the server listen at the port in the variable PORT, or give a worker `--ready 'COMMAND'`. --timeout allows a slower start.",
+    (f) => `${f.advice}`,
   ),
   'server-not-kept': row<'reason'>(
     exitCodes.refused,
