@@ -192,6 +192,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
 test.for([
   ['', /--serve/],
   ['--serve', /a shell command/],
+  ['--serve x --within 0s', /--within/],
   ['--serve x --nodes 1', /second node/],
   ['--serve x --mode leaderless', /single leader/],
   ['--serve x --report a.svg', /\.html/],

@@ -90,6 +90,8 @@ export class UserServer implements RunServer {
   async findCrash(): Promise<string | null> {
     const listens = await this.#listens();
     this.#hasPort ||= listens;
+    if (this.exit !== null && listens)
+      return `the command of the server ended with exit ${this.exit}, and left its port to a background process`;
     if (this.exit !== null) return `the server ended with exit ${this.exit}`;
     return this.#hasPort && !listens ? 'the server no longer listens at its port' : null;
   }

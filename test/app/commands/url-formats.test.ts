@@ -32,6 +32,7 @@ test.for([
   ['replicas,port', 'x://u:p@h:9/d', '9'],
   ['database', 'x://u:p@h:9/a%20b', 'a b'],
   ['password', 'x://h:9', ''],
+  ['sentinel,password', 'x://u:p@h:1 x://u:p@h:2', 'p'],
 ] as const)('--env A=%s', ([which, lines, value]) => {
   expect(writeNamedUrl(parseNamedUrl(`A=${which}`), lines.split(' '))).toBe(value);
 });

@@ -3,7 +3,7 @@ import { findEngine } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
-import { choice, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
+import { choice, lasting, repeated, text, verbatim, withCompletion, withFallback } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
@@ -31,7 +31,11 @@ export const drillCommand = defineCommand({
   readsOptionsFile: true,
   options: withModeFlags({
     ...serveOptions,
-    within: span('the time in which the server has to recover, once the database is back', 60_000),
+    within: withFallback(
+      lasting('the time in which the server has to recover, once the database is back'),
+      60_000,
+      '60s',
+    ),
     only: repeated(choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames)),
     ...seriesOptions,
     report: withCompletion(

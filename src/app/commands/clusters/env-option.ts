@@ -56,6 +56,7 @@ export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes:
 
 /** The value of a variable, from the lines that `replab url` prints. */
 export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: readonly string[]): string {
+  if (part !== null && part !== 'host' && part !== 'port') return splitLogin(lines[0]!)[part];
   if (part !== null) return lines.map((url) => splitLogin(url)[part]).join(separator);
   const urls = lines.join(separator);
   if (scheme === null) return urls;
@@ -77,7 +78,10 @@ export function parseNamedUrl(given: string): NamedUrl {
     part: null,
     separator: ',',
   };
-  for (const word of which.toLowerCase().split(',')) {
+  const words = which.toLowerCase().split(',');
+  if (words.includes('go') && /hosts|jdbc|:\/\//i.test(which))
+    throw new UsageError('go without another format or a scheme');
+  for (const word of words) {
     const meaning = meanings.get(otherWords.get(word) ?? word);
     if (meaning?.part !== undefined && url.part !== null) throw new UsageError('only one part of the URL');
     if (meaning !== undefined)

@@ -32,7 +32,7 @@ export async function listInitFiles(context: Context, path: string): Promise<rea
     throw usageError(
       'up',
       escapeControls(
-        `The folder ${path} has no .sql or .sql.gz file. Name other files with one --init each.`,
+        `The folder ${path} has no .sql or .sql.gz file. Name other files with one --init each, or run your migrations with --setup.`,
       ),
     );
   for (const one of other) {

@@ -52,9 +52,8 @@ export async function drillOnNewCluster(
     result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));
     let acceptance = acceptor.review(result.runs);
     await series.accept(result.doubts.size === 0, () => (acceptance = acceptor.save(result.runs)));
-    const main = series.clusters[0]!;
     const report: DrillReport = {
-      title: `${serve} on ${main.title}`,
+      title: `${serve} on ${series.clusters[0]!.title}`,
       tookMs: Math.round(performance.now() - beganMs),
       withinMs: options.within,
       runs: result.runs.map((run) => addAgain(acceptor.mark(run))),
@@ -63,29 +62,37 @@ export async function drillOnNewCluster(
       warnings: result.warnings,
       acceptance,
     };
-    const forFiles = hideInJson(report, series.hidePasswords);
-    const page = await series.writeFiles(
-      main,
-      () => formatDrillJunit(forFiles),
-      () => buildDrillPage(forFiles),
-    );
-    const failures = report.runs.filter((run) => weighScenario(run) === 'failure').length;
-    const json = {
-      schema: 'replab.drill/1',
-      cluster: main.name,
-      serve,
-      command,
-      failures,
-      ...report,
-      report: page,
-    };
-    return {
-      kind: 'document',
-      json,
-      text: (style, columns) => describeDrillEnd(report, style, columns, page),
-      exit: series.chooseExit(concludeDrill(report)),
-    };
+    return await publishDrill(series, report, { serve, command });
   } finally {
     await series.end();
   }
+}
+
+async function publishDrill(
+  series: Series,
+  report: DrillReport,
+  program: { readonly serve: string; readonly command: readonly string[] },
+): Promise<ProgramResult> {
+  const main = series.clusters[0]!;
+  const forFiles = hideInJson(report, series.hidePasswords);
+  const page = await series.writeFiles(
+    main,
+    () => formatDrillJunit(forFiles),
+    () => buildDrillPage(forFiles),
+  );
+  const failures = report.runs.filter((run) => weighScenario(run) === 'failure').length;
+  const json = {
+    schema: 'replab.drill/1',
+    cluster: main.name,
+    ...program,
+    failures,
+    ...report,
+    report: page,
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style, columns) => describeDrillEnd(report, style, columns, page),
+    exit: series.chooseExit(concludeDrill(report)),
+  };
 }

@@ -167,11 +167,11 @@ export class Driller {
   }
 }
 
-/** A fault that the cluster refuses or fails ends only its own scenario. */
+/** A fault that fails ends only its own scenario. */
 function blameDatabase(error: unknown): never {
   if (
     !(error instanceof ReplabError) ||
-    hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'no-such-program')
+    hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'unsupported', 'no-such-program')
   )
     throw error;
   throw new ScenarioStop('not-decided', summarizeError(error));

@@ -28,6 +28,8 @@ interface TrialParts {
 const ownWriteMs = { during: 1000, after: 30_000 };
 /** Few clients wait longer before they connect again. */
 const reconnectMs = 15_000;
+/** A server may log much after its last error. */
+const searchedBytes = 512 * 1024;
 
 /** Takes one server through one scenario. Its methods throw ScenarioStop. */
 export class ScenarioTrial {
@@ -85,7 +87,11 @@ export class ScenarioTrial {
     const [position, fate] = await Promise.all([cluster.readPosition(), this.#awaitFate(backMs)]);
     const sinceFault = prober.probes.slice(before.probes);
     // The errors during the outage are expected, and explain only a crash.
-    const output = server.output.read(fate.verdict === 'crashed' ? before.bytes : backBytes);
+    const output = server.output.read(
+      fate.verdict === 'crashed' ? before.bytes : backBytes,
+      'end',
+      searchedBytes,
+    );
     const error =
       findLastError(output, before.output) ??
       (['hangs', 'leaks'].includes(fate.verdict)
@@ -176,7 +182,7 @@ export class ScenarioTrial {
       else if (next === 'wait') await prober.wait();
       // A server may hide just the error that this fault has left it with.
       else if (next.verdict === 'recovered' && !hasWritten)
-        hasWritten = (await this.#checks.tryWrites(withinMs)) === null;
+        hasWritten = (await this.#checks.tryWrites(withinMs + patienceMs)) === null;
       else {
         const leaks = next.verdict === 'recovered' && (await this.#leaksUntil(backMs + withinMs));
         const how = await server.findCrash();
@@ -211,7 +217,7 @@ export class ScenarioTrial {
   async #requireOwnWrite(): Promise<void> {
     if (!(await this.#parts.prober.until(() => this.#tryOwnWrite(ownWriteMs.after / 6), ownWriteMs.after)))
       throw new ScenarioStop('not-decided', 'the database took no write of replab either', {
-        fix: 'give the cluster enough --nodes to take writes without one of them',
+        fix: 'choose --nodes and --sync so that the cluster takes writes without one node',
       });
   }
 
