@@ -32,7 +32,8 @@ async function runRewind(node: ServerNode, source: NodeId, tool: string): Promis
   await node.run([
     tool,
     `--target-pgdata=${data}`,
-    `--source-server=${buildPgConninfo(node, source, `rewind of ${node.id}`)}`,
+    // The source would spend half a second on compiling the query that lists its files.
+    `--source-server=${buildPgConninfo(node, source, `rewind of ${node.id}`)} options='-c jit=off'`,
     '--no-ensure-shutdown',
     ...listPgSyncFlags(node),
   ]);
