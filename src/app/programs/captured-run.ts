@@ -1,7 +1,6 @@
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
 import { OutputFile } from './output-file.ts';
-import type { ProgramScope } from './processes/program-tree.ts';
 import { awaitUserProgram, startUserProgram } from './user-program.ts';
 
 export interface CapturedRun {
@@ -33,8 +32,6 @@ export interface RunServer {
 interface CaptureOptions {
   readonly trapFired?: AbortSignal;
   readonly server?: RunServer | null;
-  /** The default is `session`, because `timeout` and shells with job control give ordinary workers a group of their own. */
-  readonly scope?: ProgramScope;
 }
 
 /** Runs a program without input, and ends what it leaves in the background, which would write into the next run. */
@@ -42,7 +39,7 @@ export async function runCaptured(
   words: readonly string[],
   { variables, dir, signal }: ProgramSetting,
   limitMs: number | null,
-  { trapFired, server, scope = 'session' }: CaptureOptions = {},
+  { trapFired, server }: CaptureOptions = {},
 ): Promise<CapturedRun> {
   signal.throwIfAborted();
   const file = server?.output ?? new OutputFile(dir);
@@ -54,7 +51,8 @@ export async function runCaptured(
     const beganMs = performance.now();
     const late = limitMs === null ? new AbortController().signal : AbortSignal.timeout(waitable(limitMs));
     const unready = server ? await server.start(late) : null;
-    const program = unready === null ? startUserProgram(words, variables, file.stdio, scope) : null;
+    // `timeout` and shells with job control give ordinary workers a process group of their own.
+    const program = unready === null ? startUserProgram(words, variables, file.stdio, 'session') : null;
     const code = program === null ? 1 : await awaitUserProgram(program, AbortSignal.any([signal, late]));
     const ended = { exit: late.aborted ? null : code, tookMs: Math.round(performance.now() - beganMs) };
     await program?.end();

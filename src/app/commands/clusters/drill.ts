@@ -10,8 +10,9 @@ import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-opti
 import { serveOptions } from './serve-options.ts';
 import { startOptions, type StartValues } from './up-options.ts';
 
-// Each scenario sets the behaviour of the addresses itself.
-const { address: _, 'replica-address': __, ...clusterOptions } = startOptions;
+// Each scenario sets the behaviour of the addresses itself, and the page of a drill needs no recording.
+const fixedValues = { address: null, 'replica-address': null, recording: 'off', isNeverReset: true } as const;
+const { address: _, 'replica-address': __, recording: ___, ...clusterOptions } = startOptions;
 
 export const drillCommand = defineCommand({
   name: 'drill',
@@ -66,7 +67,7 @@ export const drillCommand = defineCommand({
       );
     if (report !== null && !/\.html?$/i.test(report))
       throw usageError('drill', `The page of a drill needs a name that ends in .html, unlike ${report}.`);
-    const start = shapeCluster({ ...options, address: null, 'replica-address': null });
+    const start = shapeCluster({ ...options, ...fixedValues });
     const host = await (
       await import('./program-cluster.ts')
     ).hostProgram(context, 'drill', command[0]!, start);

@@ -20,7 +20,7 @@ const haltedMs = 3000;
 /** Checks `--init` and `--setup` before the cluster starts. Call the result when it runs. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env, prepare }: StartValues,
+  { init, setup, env, prepare, isNeverReset }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
 ): Promise<(name: string) => Promise<Snapshot | null>> {
@@ -51,7 +51,8 @@ export async function planBaseline(
       if (setup !== null) await runSetupCommand(own, cluster, setup, env);
       await awaitAllNodes(own, cluster);
       if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
-      await cluster.request('baseline', {}, relayProgress(context));
+      // This step also restores the table of replab, which a set-up may have dropped.
+      if (!isNeverReset || setup !== null) await cluster.request('baseline', {}, relayProgress(context));
       return await cluster.freshSnapshot();
     } finally {
       cluster.close();

@@ -51,24 +51,18 @@ export class DrilledCluster {
   }
 
   /** Brings back the nodes that an earlier scenario has left down. A reset would be slower, and would not fit the server's own files. */
-  static async prepare(
-    cluster: ClusterConnection,
-    [leader, replicas]: AddressPlan,
-    warn: (sentence: string) => void,
-  ): Promise<DrilledCluster> {
-    const { nodes, faults } = await cluster.recentSnapshot();
+  static async prepare(cluster: ClusterConnection, [leader, replicas]: AddressPlan): Promise<DrilledCluster> {
+    const { nodes, faults, options } = await cluster.recentSnapshot();
     for (const { id, trap } of faults) if (trap !== undefined) await cluster.request('heal', { ids: [id] });
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
     await cluster.request('address', { behaviour: 'close' });
-    if (away.length > 0)
-      for (const action of ['kill', 'start'] as const) await cluster.request('node', { action, nodes: away });
-    // With `--rejoin keep` or `--fencing off`, an old leader does not follow by itself.
-    const before = await awaitSettled(cluster, settleMs / 2).catch(async (error: unknown) => {
-      if (!(error instanceof ScenarioStop)) throw error;
-      warn(`replab reset the data between two scenarios, because ${error.message}.`);
-      await cluster.request('reset', {});
-      return awaitSettled(cluster);
-    });
+    // With these settings, an old leader follows only with an empty disk.
+    const wipe = options['rejoin'] === 'keep' || options['fencing'] === 'off';
+    if (away.length > 0) {
+      await cluster.request('node', { action: 'kill', nodes: away, wipe });
+      await cluster.request('node', { action: 'start', nodes: away });
+    }
+    const before = await awaitSettled(cluster);
     await cluster.request('address', { behaviour: leader });
     await cluster.request('address', { behaviour: replicas, of: 'replicas' });
     return new DrilledCluster(cluster, before);
@@ -229,22 +223,18 @@ function takeSnapshot(cluster: ClusterConnection): Promise<Snapshot> {
   return cluster.request('snapshot', { fresh: true, skipsDigests: true });
 }
 
-function awaitSettled(cluster: ClusterConnection, withinMs = settleMs): Promise<Snapshot> {
+function awaitSettled(cluster: ClusterConnection): Promise<Snapshot> {
   const { kind, spec } = cluster;
   const caughtUp = conditionIn(kind, 'caught-up').create(spec.nodes, kind);
   const hasOneLeader: Condition = (snapshot) =>
     withLeaders(snapshot, 'drill').leaders.length === 1 && listWriters(snapshot).length === 1
       ? null
       : { node: null, text: snapshot.health.summary };
-  return awaitCondition(cluster, (snapshot) => hasOneLeader(snapshot) ?? caughtUp(snapshot), withinMs);
+  return awaitCondition(cluster, (snapshot) => hasOneLeader(snapshot) ?? caughtUp(snapshot));
 }
 
-async function awaitCondition(
-  cluster: ClusterConnection,
-  condition: Condition,
-  withinMs = settleMs,
-): Promise<Snapshot> {
-  const { snapshot, missing } = await waitFor(() => takeSnapshot(cluster), condition, withinMs);
+async function awaitCondition(cluster: ClusterConnection, condition: Condition): Promise<Snapshot> {
+  const { snapshot, missing } = await waitFor(() => takeSnapshot(cluster), condition, settleMs);
   if (missing !== null)
     throw new ScenarioStop('not-decided', `the database itself did not recover: ${missing.text}`);
   return snapshot;

@@ -1,5 +1,10 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { hasErrorCode, ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
+import {
+  hasErrorCode,
+  ReplabError,
+  summarizeError,
+  usageError,
+} from '../../../cluster/control/errors/errors.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import type { ProgramHost } from '../host.ts';
@@ -100,7 +105,7 @@ export class Driller {
     connection: ClusterConnection,
     signal: AbortSignal,
   ): Promise<Attempt> {
-    const { host, command, options, series, result } = this.#parts;
+    const { host, command, options, series } = this.#parts;
     const scenario = drillScenarios[name];
     const progress = (line: string): void => host.progress(`${name}: ${line}`);
     let server: UserServer | undefined;
@@ -109,9 +114,7 @@ export class Driller {
     const run = async (): Promise<ScenarioJudgement> => {
       this.#requireUse(name);
       progress('preparing the cluster');
-      const cluster = await DrilledCluster.prepare(connection, scenario.addresses, (one) =>
-        result.warnings.push(one),
-      );
+      const cluster = await DrilledCluster.prepare(connection, scenario.addresses);
       // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {
         ...series.buildSetting(job, connection.dir, await series.clusters[job]!.buildEnv(connection)),
@@ -169,9 +172,14 @@ export class Driller {
 
 /** A fault that fails ends only its own scenario. */
 function blameDatabase(error: unknown): never {
+  if (hasErrorCode(error, 'unsupported'))
+    throw usageError(
+      'drill',
+      `${summarizeError(error)} Leave out the option that prevents it, such as --log logical.`,
+    );
   if (
     !(error instanceof ReplabError) ||
-    hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'unsupported', 'no-such-program')
+    hasErrorCode(error, 'supervisor-gone', 'stopping', 'internal', 'no-such-program')
   )
     throw error;
   throw new ScenarioStop('not-decided', summarizeError(error));

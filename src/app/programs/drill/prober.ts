@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { runCaptured, type ProgramSetting } from '../captured-run.ts';
+import type { ProgramSetting } from '../captured-run.ts';
+import { OutputFile } from '../output-file.ts';
+import { startUserProgram, type UserProgram } from '../user-program.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import { smallestBurst, type ProbeRun } from './recovery.ts';
 
@@ -22,7 +24,7 @@ export class Prober {
   readonly #takeNumber: () => number;
   readonly #beganMs = performance.now();
   readonly #stop = new AbortController();
-  readonly #running: Promise<void>[] = [];
+  readonly #programs: UserProgram[] = [];
 
   constructor(
     command: readonly string[],
@@ -100,27 +102,33 @@ export class Prober {
     });
   }
 
-  /** Ends the processes of the open probes, which stay open in `probes`. */
+  /** Ends the processes of all probes together, because each search for them is slow. An open probe stays open in `probes`. */
   async end(): Promise<void> {
     this.#stop.abort();
-    await Promise.all(this.#running);
+    await Promise.all(this.#programs.map((one) => one.end()));
   }
 
   #start(number: number, burst: number | null): ProbeRun {
     this.#setting.signal.throwIfAborted();
     const probe: ProbeRun = { number, burst, fromMs: this.nowMs, toMs: null, exit: null };
     this.probes.push(probe);
-    this.#running.push(this.#run(probe).catch((error: unknown) => this.#stop.abort(error)));
+    this.#run(probe).catch((error: unknown) => this.#stop.abort(error));
     return probe;
   }
 
   async #run(probe: ProbeRun): Promise<void> {
     const variables = { ...this.#setting.variables, REPLAB_PROBE: String(probe.number) };
-    const { exit, tookMs, output } = await runCaptured(this.#command, { ...this.#setting, variables }, null, {
-      scope: 'own-group',
-    });
-    [probe.toMs, probe.exit] = [probe.fromMs + tookMs, exit];
-    this.output[exit === 0 ? 'passed' : 'failed'] = output;
+    const file = new OutputFile(this.#setting.dir);
+    try {
+      const program = startUserProgram(this.#command, variables, file.stdio, 'own-group');
+      this.#programs.push(program);
+      const exit = await program.exit;
+      if (this.#stop.signal.aborted) return;
+      [probe.toMs, probe.exit] = [this.nowMs, exit];
+      this.output[exit === 0 ? 'passed' : 'failed'] = file.read();
+    } finally {
+      file.close();
+    }
   }
 }
 
