@@ -47,6 +47,7 @@ export interface ProgramCluster {
 }
 
 export interface ServeOptions {
+  readonly engine: string | null;
   readonly serve: string | null;
   readonly ready: string | null;
   readonly timeout: number | null;

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
 import type { ProgramHost, ServeOptions } from './host.ts';
 import { OutputFile } from './output-file.ts';
@@ -109,7 +110,7 @@ export class UserServer implements RunServer {
 
   #advise(): string {
     const engine =
-      'DATABASE_URL' in this.#setting.variables
+      (this.#options.engine ?? builtInEngine) !== builtInEngine
         ? ''
         : ' DATABASE_URL needs `--engine postgres` or `--engine mariadb`.';
     if (this.exit !== null) return `Correct the command, and keep the server in the foreground.${engine}`;
@@ -139,7 +140,6 @@ export class UserServer implements RunServer {
         if (exit === 0) return null;
         const error = findLastError(output);
         missing = `--ready ended with exit ${exit}${error === null ? '' : ` (${error})`}`;
-        if (exit === notFoundExit) return missing;
       }
     } catch (error) {
       if (signal.aborted) return missing;

@@ -19,6 +19,9 @@ export interface EntranceOptions {
   linkTo(node: NodeId): Link | null;
 }
 
+/** The size of QUIT in RESP. A pool may close an idle connection with such a goodbye, and then no query waits. */
+const goodbyeBytes = 14;
+
 interface Waiting extends Guest {
   readonly socket: Socket;
   readonly timer: NodeJS.Timeout;
@@ -149,7 +152,7 @@ export class Entrance {
     const { bytesRead } = socket;
     const guest = {
       heardAt,
-      awaitsAnswer: () => awaitsAnswer || socket.bytesRead > bytesRead,
+      awaitsAnswer: () => awaitsAnswer || socket.bytesRead > bytesRead + goodbyeBytes,
       waits: false,
       giveWay: () => resetSocket(socket),
     };

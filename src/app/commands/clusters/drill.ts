@@ -3,7 +3,7 @@ import { findEngine } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
-import { choice, lasting, repeated, text, verbatim, withCompletion, withFallback } from '../params.ts';
+import { choice, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
@@ -32,11 +32,7 @@ export const drillCommand = defineCommand({
   readsOptionsFile: true,
   options: withModeFlags({
     ...serveOptions,
-    within: withFallback(
-      lasting('the time in which the server has to recover, once the database is back'),
-      60_000,
-      '60s',
-    ),
+    within: span('the time in which the server has to recover, once the database is back', 60_000),
     only: repeated(choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames)),
     ...seriesOptions,
     report: withCompletion(
@@ -65,6 +61,8 @@ export const drillCommand = defineCommand({
         'drill',
         "A drill tests a server or a worker that keeps its connections. Start yours with `--serve 'COMMAND'`.",
       );
+    if (options.within === 0)
+      throw usageError('drill', '--within has to be more than 0, because each probe takes time.');
     if (report !== null && !/\.html?$/i.test(report))
       throw usageError('drill', `The page of a drill needs a name that ends in .html, unlike ${report}.`);
     const start = shapeCluster({ ...options, ...fixedValues });

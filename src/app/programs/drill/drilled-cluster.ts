@@ -148,17 +148,19 @@ export class DrilledCluster {
     }
   }
 
-  /** The next commit during `work` gets no reply for the rest of the scenario. This does nothing on an engine without traps. */
-  async trapCommit(work: (hasFired: () => Promise<boolean>) => Promise<unknown>): Promise<void> {
+  /** The next commit during `work` gets no reply for the rest of the scenario. False if there was none, or the engine has no traps. */
+  async trapCommit(work: (hasFired: () => Promise<boolean>) => Promise<unknown>): Promise<boolean> {
     const cluster = this.#cluster;
-    if (cluster.kind.engine.wire === undefined) return;
+    if (cluster.kind.engine.wire === undefined) return false;
     const { id } = await cluster.request('fault', {
       fault: { kind: 'trap', effect: 'hang', nth: 1, match: null },
     });
     const hasFired = async (): Promise<boolean> =>
       (await cluster.recentSnapshot()).faults.some((one) => one.id === id && one.trap!.fired !== null);
     await work(hasFired);
-    if (!(await hasFired())) await cluster.request('heal', { ids: [id] });
+    if (await hasFired()) return true;
+    await cluster.request('heal', { ids: [id] });
+    return false;
   }
 
   /** Tries a write of replab itself. */

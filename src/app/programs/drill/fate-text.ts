@@ -18,7 +18,8 @@ interface ScenarioFacts {
   readonly sinceFault: readonly ProbeRun[];
   readonly connections: AddressConnections;
   readonly errors: readonly string[];
-  readonly hasClosedPort: boolean;
+  /** The trial's own notes on a recovery. */
+  readonly caveats: readonly string[];
 }
 
 const timeoutFix = 'give each query a timeout in the client, and then close its connection';
@@ -27,7 +28,7 @@ const keepalive = 'in production, TCP keepalive might end the wait; a proxy cann
 
 export function describeFate(
   fate: ServerFate,
-  { scenario, withinMs, sinceFault, connections, errors, hasClosedPort }: ScenarioFacts,
+  { scenario, withinMs, sinceFault, connections, errors, caveats }: ScenarioFacts,
 ): ScenarioJudgement {
   const verdict = fate.verdict === 'leaks' ? 'hangs' : fate.verdict;
   const { atOldLeader, readersAtLeader = 0, unanswered = 0 } = connections;
@@ -51,9 +52,7 @@ export function describeFate(
         summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
         recoveredMs: fate.afterMs,
         notes: [
-          ...(hasClosedPort
-            ? ['the port of the server was closed for a time, so it has probably crashed and started again']
-            : []),
+          ...caveats,
           ...stays.map((stay) => `${stay}, which the probe does not notice`),
           ...(fate.slowMs === undefined
             ? []

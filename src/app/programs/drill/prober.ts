@@ -94,9 +94,9 @@ export class Prober {
     );
   }
 
-  /** Starts a probe whose commit gets no reply. */
-  async hangAtCommit(): Promise<void> {
-    await this.#cluster.trapCommit((hasFired) => {
+  /** Starts a probe whose commit gets no reply. False if that has not worked. */
+  hangAtCommit(): Promise<boolean> {
+    return this.#cluster.trapCommit((hasFired) => {
       const probe = this.#start(this.#takeNumber(), null);
       return this.until(() => probe.exit !== null || hasFired(), this.patienceMs);
     });

@@ -40,7 +40,7 @@ export class ScenarioTrial {
   /** The checks after the verdict break the server on purpose, so the record ends before them. */
   #record: TrialRecord | null = null;
   #use: ClusterUse | undefined;
-  #hasClosedPort = false;
+  readonly #caveats = new Set<string>();
   #miss: string | null = null;
 
   constructor(parts: TrialParts) {
@@ -103,7 +103,7 @@ export class ScenarioTrial {
       withinMs,
       sinceFault,
       connections,
-      hasClosedPort: this.#hasClosedPort,
+      caveats: [...this.#caveats],
       errors: error === null ? [] : [error],
     });
     if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
@@ -150,7 +150,12 @@ export class ScenarioTrial {
       wait: (ms) => prober.wait(ms),
       burst: () => prober.burst(),
       duringRequest: (work, to) => prober.hold(1, work, to),
-      hangAtCommit: () => prober.hangAtCommit(),
+      hangAtCommit: async () => {
+        if (!(await prober.hangAtCommit()) && this.#use!.connections === 0)
+          this.#caveats.add(
+            'the server keeps no connection, so this has tested its timeout to connect, but not that for queries',
+          );
+      },
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
           this.#miss = miss;
@@ -194,7 +199,10 @@ export class ScenarioTrial {
 
   async #probe(): Promise<void> {
     const { prober, server } = this.#parts;
-    if (hasFailed(await prober.round()) && (await server.findCrash()) !== null) this.#hasClosedPort = true;
+    if (hasFailed(await prober.round()) && (await server.findCrash()) !== null)
+      this.#caveats.add(
+        'the port of the server was closed for a time, so it has probably crashed and started again',
+      );
   }
 
   /** A timeout around a request can leave its query waiting, and then each failover takes a part of the pool or of the workers. */

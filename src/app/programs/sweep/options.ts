@@ -4,7 +4,6 @@ import type { Selection } from './plan.ts';
 /** `replab sweep --help` explains them. */
 export interface SweepOptions extends SeriesOptions {
   readonly strict: boolean;
-  readonly engine: string | null;
   readonly only: readonly Selection[];
   readonly match: string | null;
   readonly sample: number;
