@@ -37,7 +37,8 @@ export const accepted: readonly Accepted[] = [
     why: '56eacdda added the wal log, which has this kind of digest.',
   },
   {
-    difference: /^\w+ library: type (ReplabError \.code|.*\.moved\[\]\.why): can now be '[\w'|-]+'$/,
+    difference:
+      /^\w+ library: (type|value) (ReplabError (\.prototype)?\.code|.*\.moved\[\]\.why): can now be '[\w'|-]+'$/,
     why: 'Each release may add error codes.',
   },
   {
