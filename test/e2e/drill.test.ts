@@ -153,6 +153,20 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     });
   });
 
+  test.concurrent('breaks the connections of readers during a restart', async () => {
+    const { runs } = await drill(
+      `${writer} & redis-cli -u "\${REPLICA_URL:?}" -r -1 -i 0.1 ping`,
+      '--only restart',
+    );
+    expect(runs[0]!.verdict).toBe('crashed');
+  });
+
+  test.concurrent('skips stale-dns if only the start of the server uses the cluster address', async () => {
+    const serve = `${redisCli} ping; ${serveLine('redis-cli -e -u "${A:?}" incr n || redis-cli -e -u "${B:?}" incr n')}`;
+    const { runs } = await drill(serve, '--nodes 2 --env A=n1 --env B=n2 --only stale-dns --within 1s');
+    expect(runs[0]!.verdict).toBe('does-not-apply');
+  });
+
   test('of the library is not green for a scenario that does not apply', async () => {
     const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve: writer, only: 'follower-dies' });
     expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });

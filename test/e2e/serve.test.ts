@@ -74,6 +74,20 @@ describe.skipIf(!hasClients)('--serve', () => {
     },
   );
 
+  test.for([
+    ['false', /--before-each ended with exit 1/],
+    [sendRequest, /leave out --keep-server/],
+  ] as const)(
+    'a sweep stops if --before-each fails, or if the kept server is then down (%#)',
+    async ([line, sentence]) => {
+      const ran = await own.run(
+        serve('sweep', serveLine('kill -9 $PPID'), '--keep-server', '--before-each', line),
+      );
+      expect(ran.stderr).toMatch(sentence);
+      expect(ran.exit).toBe(8);
+    },
+  );
+
   test('a failed run is a doubt if the kept server has not reconnected since the reset', async () => {
     const server = `${redisCli} -r -1 -i 600 ping & ${serveLine(`${redisCli} set a 1`)}`;
     const { stdout } = await own.say(serve('sweep', server, '--keep-server', '--only', 'lose-request'));

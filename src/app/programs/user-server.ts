@@ -20,7 +20,7 @@ export class UserServer implements RunServer {
   readonly output: OutputFile;
   /** Its exit code, if it has ended by itself since its last start. */
   exit: number | null = null;
-  /** It has listened at its port since its last start. A worker does not. */
+  /** It has listened at its port since its last start. Most workers do not. */
   #hasPort = false;
   readonly #options: ServeOptions;
   readonly #setting: ProgramSetting;

@@ -60,7 +60,7 @@ export class ProbeChecks {
   }
 
   /** Returns the first of a few probes that does not pass, or null. Each that passes has to move the log of the leader. */
-  async tryWrites(withinMs?: number): Promise<ProbeRun | null> {
+  async tryWrites(withinMs: number): Promise<ProbeRun | null> {
     let position = await this.#cluster.readPosition();
     const hasMoved = async (): Promise<boolean> => {
       const before = position;

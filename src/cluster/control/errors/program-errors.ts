@@ -33,7 +33,7 @@ export const programErrors = {
     exitCodes.refused,
     (f) => `The command of --serve ${f.reason}.`,
     quoteOutput,
-    (f) => `${f.advice}`,
+    (f) => f.advice ?? 'Correct the command.',
   ),
   'server-not-kept': row<'reason'>(
     exitCodes.refused,
