@@ -151,7 +151,10 @@ export class ScenarioTrial {
       burst: () => prober.burst(),
       duringRequest: (work, to) => prober.hold(1, work, to),
       hangAtCommit: async () => {
-        if (!(await prober.hangAtCommit()) && this.#use!.connections === 0)
+        if (await prober.hangAtCommit()) return;
+        // HikariCP checks a connection that was idle for 500 ms, and that check has a timeout which its queries lack.
+        await prober.single();
+        if (this.#use!.connections === 0)
           this.#caveats.add(
             'the server keeps no connection, so this has tested its timeout to connect, but not that for queries',
           );
