@@ -7,6 +7,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { TrapView } from '../../model/commit.ts';
+import type { GateRule, GateView } from '../../model/client-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 
@@ -286,6 +287,9 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
+  /** Lets the requests at the gate of the proxy pass, and gives the gate a new rule, or none. */
+  gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
+  'gate-view': { params: Record<string, never>; result: GateView; item: never };
   /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */
   trace: { params: { readonly isOn: boolean }; result: Record<string, never>; item: never };
   'trace-next': { params: Record<string, never>; result: TracePage; item: never };

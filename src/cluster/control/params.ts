@@ -62,6 +62,8 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'load-start': { plan, withinMs: jsonInteger },
   'load-stop': { id: textOrNull },
   drops: {},
+  gate: { rule: v.nullable(v.object({ nodes: texts, nth: v.nullable(jsonCount) })) },
+  'gate-view': {},
   trace: { isOn: v.boolean() },
   'trace-next': {},
   'reads-start': { allow: v.array(v.string()) },

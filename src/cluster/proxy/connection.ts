@@ -5,6 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { LostInFlight } from './message.ts';
 import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
+import { courtesyBytes } from './client-gate.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
@@ -23,6 +24,8 @@ export interface ConnectionLink extends PipeLink {
   upstreamHost(): string;
   /** Null if the proxy does not read the connection. */
   tap(dialled: Socket, service: string | null): Tap | null;
+  /** As `ClientGate.noteRequest`; null on a link between nodes. */
+  readonly noteRequest: ((dialled: Socket, service: string | null) => boolean) | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -45,6 +48,8 @@ export class ProxyConnection implements Guest {
   #dialled: Socket | null = null;
   #refused = false;
   #isTapped = false;
+  /** The newest request, with the `heardAt` of the reply before it. */
+  #request = { after: -1, wasHeld: false };
   readonly #forward: Pipe;
   readonly #back: Pipe;
 
@@ -56,6 +61,8 @@ export class ProxyConnection implements Guest {
     this.#forward = new Pipe(link.forward, scanners.forward, link, this);
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
+    // The gate listens first, so that it can stop a request before the pipe writes it.
+    if (link.noteRequest !== null) dialler.on('data', (chunk: Buffer) => this.#noteChunk(chunk));
     this.#forward.readFrom(dialler);
     this.#back.writeTo(dialler, () => resetSocket(dialler));
     if (this.#resetIfCut()) return;
@@ -77,8 +84,9 @@ export class ProxyConnection implements Guest {
     return this.#dialler.readableEnded;
   }
 
-  /** The client has spoken last. That counts only in the protocols of a tap, because others have messages without an answer. */
+  /** The client has spoken last. Without a tap, that counts only after the gate, because some messages get no answer. */
   get awaitsAnswer(): boolean {
+    if (this.#request.wasHeld && this.#request.after === this.#back.heardAt) return true;
     return this.#isTapped && this.#forward.heardAt > this.#back.heardAt;
   }
 
@@ -125,6 +133,12 @@ export class ProxyConnection implements Guest {
     if (this.#dialled !== null) resetSocket(this.#dialled);
     this.#link.forget(this);
     return this.#dialler;
+  }
+
+  #noteChunk({ length }: Buffer): void {
+    const after = this.#back.heardAt;
+    if (length <= courtesyBytes || after === this.#request.after || this.#dialled === null) return;
+    this.#request = { after, wasHeld: this.#link.noteRequest!(this.#dialled, this.#service) };
   }
 
   /** Resets this connection if a fault resets one of its flows. Returns whether it did. */

@@ -7,6 +7,7 @@ import type { ProxyConnection } from './connection.ts';
 import { KeptPort } from './kept-port.ts';
 import type { Link } from './link.ts';
 import type { EntranceRoute, OpenEntrance } from './message.ts';
+import { courtesyBytes } from './client-gate.ts';
 import { resetSocket } from './socket.ts';
 
 export interface EntranceOptions {
@@ -18,9 +19,6 @@ export interface EntranceOptions {
   /** The link from the entrance's place to a node; null while the node takes no new clients. */
   linkTo(node: NodeId): Link | null;
 }
-
-/** The size of QUIT in RESP. A pool may close an idle connection with such a goodbye, and then no query waits. */
-const goodbyeBytes = 14;
 
 interface Waiting extends Guest {
   readonly socket: Socket;
@@ -152,7 +150,8 @@ export class Entrance {
     const { bytesRead } = socket;
     const guest = {
       heardAt,
-      awaitsAnswer: () => awaitsAnswer || socket.bytesRead > bytesRead + goodbyeBytes,
+      // A pool may close an idle connection with a goodbye, and then no query waits.
+      awaitsAnswer: () => awaitsAnswer || socket.bytesRead > bytesRead + courtesyBytes,
       waits: false,
       giveWay: () => resetSocket(socket),
     };

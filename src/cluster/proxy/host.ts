@@ -3,6 +3,7 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { GateRule, GateView } from '../../model/client-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type {
@@ -65,6 +66,9 @@ export interface Proxy {
   /** Closes all links from and to a node that was removed, and frees their ports. */
   closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
+  /** Null opens the gate of requests. */
+  setGate(rule: GateRule | null): Promise<void>;
+  viewGate(): Promise<GateView>;
   switchTrace(isOn: boolean): Promise<void>;
   readTrace(): Promise<TracePage>;
   readonly reads: ProxyReads;
@@ -132,6 +136,8 @@ export async function startProxy({
     discard: (node) => ask('discard', node),
     closeLinks: async (node) => void (await ask('closeLinks', node)),
     counters: () => ask('counters', null),
+    setGate: async (rule) => void (await ask('setGate', rule)),
+    viewGate: () => ask('viewGate', null),
     switchTrace: async (isOn) => void (await ask('switchTrace', isOn)),
     readTrace: () => ask('readTrace', null),
     reads: createProxyReads(worker, ask),

@@ -15,6 +15,7 @@ import { Shaping, type FlowState } from './flow-state.ts';
 import type { Hit } from './hit.ts';
 import { KeptPort } from './kept-port.ts';
 import type { LostInFlight, OpenLink, UpstreamPorts } from './message.ts';
+import type { ClientGate } from './client-gate.ts';
 import { roomFor, wholeRoom } from './room.ts';
 import { chunkScanner, frameScanner, type Scanner } from './scanner.ts';
 import { Tap } from './tap.ts';
@@ -44,6 +45,7 @@ export interface LinkDependencies {
   readonly timers: TimerQueue;
   readonly clients: Crowd<Guest>;
   readonly commits: CommitWatch;
+  readonly gate: ClientGate;
   /** `openedToNodes` counts the clients that came through no entrance. */
   readonly counts: { openedToNodes: number };
   upstreamOf(node: NodeId): UpstreamPorts | null;
@@ -51,7 +53,7 @@ export interface LinkDependencies {
 
 export function createLink(
   { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false, wire }: OpenLink,
-  { timers, clients, commits, counts, upstreamOf }: LinkDependencies,
+  { timers, clients, commits, gate, counts, upstreamOf }: LinkDependencies,
 ): Link {
   const clear = { state: 'pass', hits: [], shaping: null } as const;
   const id: LinkId = { from, to };
@@ -75,6 +77,9 @@ export function createLink(
       wire !== undefined && carriesData(service)
         ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
         : null,
+    noteRequest: isClientPlace(from)
+      ? (dialled, service) => carriesData(service) && gate.noteRequest(to, dialled)
+      : null,
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);

@@ -11,6 +11,7 @@ import { sumLosses } from './connection.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
+import type { ClientGate } from './client-gate.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance, sumEntrances } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link, type LinkDependencies } from './link.ts';
@@ -41,7 +42,7 @@ export interface Links {
   close(): void;
 }
 
-export function createLinks(commits: CommitWatch): Links {
+export function createLinks(commits: CommitWatch, gate: ClientGate): Links {
   const links = new Map<string, Link>();
   const entrances: Entrance[] = [];
   const hubs = new Hubs(links);
@@ -60,7 +61,7 @@ export function createLinks(commits: CommitWatch): Links {
     async open({ links: ids, mostClients, recording }) {
       recorder ??= recording && new LinkRecorder(recording);
       clients ??= new Crowd(mostClients);
-      const shared = { timers, clients, commits, counts, upstreamOf };
+      const shared = { timers, clients, commits, gate, counts, upstreamOf };
       assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
@@ -83,7 +84,7 @@ export function createLinks(commits: CommitWatch): Links {
 
     openHubs(params) {
       assert(clients !== null, 'hubs are opened after the links');
-      return hubs.open(params, { timers, clients, commits, counts, upstreamOf });
+      return hubs.open(params, { timers, clients, commits, gate, counts, upstreamOf });
     },
 
     identify: (node, pids) => hubs.identify(node, pids),

@@ -5,6 +5,7 @@ import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { AddressBehaviour, AddressConnections } from '../../model/address.ts';
 import type { TrapView } from '../../model/commit.ts';
+import type { GateRule, GateView } from '../../model/client-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';
@@ -130,6 +131,8 @@ export interface ProxyMethods {
   discard: { params: NodeId; result: LostInFlight };
   closeLinks: { params: NodeId; result: null };
   counters: { params: null; result: ProxyCounters };
+  setGate: { params: GateRule | null; result: null };
+  viewGate: { params: null; result: GateView };
   switchTrace: { params: boolean; result: null };
   readTrace: { params: null; result: TracePage };
   startReads: { params: readonly string[]; result: null };

@@ -5,6 +5,7 @@ import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { messageOf } from '../../lib/text.ts';
 import { ReadChecker } from './read-checker.ts';
+import { ClientGate } from './client-gate.ts';
 import { Tracer } from './tracer.ts';
 
 /**
@@ -16,7 +17,8 @@ const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
 let tracer: Tracer | null = null;
 const reads = new ReadChecker(commits, send);
-const links = createLinks(commits);
+const gate = new ClientGate();
+const links = createLinks(commits, gate);
 
 type Handlers = {
   readonly [M in ProxyMethod]: (
@@ -47,6 +49,11 @@ const handlers: Handlers = {
     return null;
   },
   counters: links.counters,
+  setGate(rule) {
+    gate.set(rule);
+    return null;
+  },
+  viewGate: () => gate.view(),
   switchTrace(isOn) {
     tracer?.stop();
     if (isOn) tracer = new Tracer(commits);

@@ -64,6 +64,8 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     drops: handlers.drops,
     'load-end': handlers['load-end'],
     'load-stop': handlers['load-stop'],
+    gate: handlers.gate,
+    'gate-view': handlers['gate-view'],
     trace: () => refuseTraps(cluster),
     'trace-next': () => refuseTraps(cluster),
     'reads-start': refuse('check the reads of its clients'),

@@ -93,6 +93,25 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     },
     'load-stop': ({ id }) => loads.stop(id),
     drops: async () => ({ unsaved: (await cluster.operator.settleDrops?.()) ?? [] }),
+    ...createTrafficHandlers(cluster, whileUp),
+    ...createReadCheckHandlers(cluster, whileUp),
+    loads: () => Promise.resolve({ loads: loads.running() }),
+    down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
+  };
+}
+
+/** The methods with which a drill and a sweep follow the requests of a program. */
+function createTrafficHandlers(
+  cluster: RunningCluster,
+  whileUp: () => Promise<void>,
+): Pick<Handlers, 'gate' | 'gate-view' | 'trace' | 'trace-next'> {
+  return {
+    async gate({ rule }) {
+      await whileUp();
+      await cluster.proxy.setGate(rule);
+      return {};
+    },
+    'gate-view': () => whileUp().then(() => cluster.proxy.viewGate()),
     async trace({ isOn }) {
       await whileUp();
       requireWire(cluster.kind.engine, cluster.spec.name);
@@ -100,9 +119,6 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       return {};
     },
     'trace-next': () => whileUp().then(() => cluster.proxy.readTrace()),
-    ...createReadCheckHandlers(cluster, whileUp),
-    loads: () => Promise.resolve({ loads: loads.running() }),
-    down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
   };
 }
 
