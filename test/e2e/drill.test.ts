@@ -153,6 +153,16 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     });
   });
 
+  test('finds that hang also without a trap, at the leader and at a follower', async ({ skip }) => {
+    skip(!(await isEngineInstalled('mariadb')));
+    const ask = (port: string, sql: string) => `mariadb --connect-timeout=1 -P "\${${port}:?}" -e "${sql}"`;
+    const serve = serveLine(
+      `${ask('REPLICA_PORT', 'select current_timestamp')} && ${ask('MYSQL_TCP_PORT', 'create table if not exists t (n int); insert into t values (1)')}`,
+    );
+    const { runs } = await drill(serve, '--engine mariadb --only vanish --only follower-dies --within 3s');
+    expect(runs.map(({ verdict }) => verdict)).toEqual(['hangs', 'hangs']);
+  });
+
   test.concurrent('breaks the connections of readers during a restart', async () => {
     const { runs } = await drill(
       `${writer} & redis-cli -u "\${REPLICA_URL:?}" -r -1 -i 0.1 ping`,

@@ -5,6 +5,7 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
 import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
+import type { GateRule, GateView } from '../../../model/client-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
@@ -161,6 +162,17 @@ export class DrilledCluster {
     if (await hasFired()) return true;
     await cluster.request('heal', { ids: [id] });
     return false;
+  }
+
+  /** The requests that `rule` names wait at the proxy while `work` runs. */
+  async gateRequests<T>(rule: GateRule, work: (view: () => Promise<GateView>) => Promise<T>): Promise<T> {
+    const cluster = this.#cluster;
+    await cluster.request('gate', { rule });
+    try {
+      return await work(() => cluster.request('gate-view', {}));
+    } finally {
+      await cluster.request('gate', { rule: null });
+    }
   }
 
   /** Tries a write of replab itself. */

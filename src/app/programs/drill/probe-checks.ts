@@ -2,12 +2,10 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
-import type { Prober } from './prober.ts';
+import { firstProbeMs, type Prober } from './prober.ts';
 import { hasFailed, type ProbeRun } from './recovery.ts';
 import { ScenarioStop } from './verdicts.ts';
 
-/** The first request may have to load or compile the application. */
-const firstProbeMs = 30_000;
 /** With `synchronous_commit=off`, PostgreSQL moves its log up to 200 ms after the commit. */
 const lateLogMs = 300;
 /** For a client whose own timeout is shorter than the usual hold. */

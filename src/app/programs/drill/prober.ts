@@ -6,6 +6,8 @@ import { startUserProgram, type UserProgram } from '../user-program.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import { smallestBurst, type ProbeRun } from './recovery.ts';
 
+/** The first request may have to load or compile the application. */
+export const firstProbeMs = 30_000;
 const roundMs = 250;
 const pollMs = 20;
 
@@ -100,6 +102,28 @@ export class Prober {
       const probe = this.#start(this.#takeNumber(), null);
       return this.until(() => probe.exit !== null || hasFired(), this.patienceMs);
     });
+  }
+
+  /**
+   * Runs `work` while the last request that a probe needs of these nodes waits at the proxy. The first probe counts the
+   * requests. A probe that passes in spite of its request did not need that one, so the next stops at an earlier one.
+   */
+  async holdLastRequest(nodes: readonly NodeId[], work: () => Promise<unknown>): Promise<void> {
+    let usualMs = 0;
+    const tryAt = (nth: number | null): Promise<number | 'done'> =>
+      this.#cluster.gateRequests({ nodes, nth }, async (view) => {
+        const probe = this.#start(this.#takeNumber(), null);
+        const waits = async (): Promise<boolean> =>
+          this.nowMs - probe.fromMs > 2 * usualMs + roundMs && (await view()).held > 0;
+        await this.until(() => probe.exit !== null || waits(), firstProbeMs);
+        if (probe.exit !== 0) return work().then(() => 'done');
+        usualMs = Math.max(usualMs, probe.toMs! - probe.fromMs);
+        // A loop in the background can make thousands of requests, so large numbers fall in larger steps.
+        return Math.min((await view()).mostRequests, Math.floor(0.9 * (nth ?? Infinity)));
+      });
+    let next = await tryAt(null);
+    while (next !== 'done' && next > 0) next = await tryAt(next);
+    if (next !== 'done') await work();
   }
 
   /** Ends the processes of all probes together, because each search for them is slow. An open probe stays open in `probes`. */

@@ -149,15 +149,12 @@ export class ScenarioTrial {
       cluster,
       wait: (ms) => prober.wait(ms),
       burst: () => prober.burst(),
-      duringRequest: (work, to) => prober.hold(1, work, to),
-      hangAtCommit: async () => {
-        if (await prober.hangAtCommit()) return;
-        // HikariCP checks a connection that was idle for 500 ms, and that check has a timeout which its queries lack.
-        await prober.single();
-        if (this.#use!.connections === 0)
-          this.#caveats.add(
-            'the server keeps no connection, so this has tested its timeout to connect, but not that for queries',
-          );
+      duringRequest: (work) => prober.hold(1, work),
+      freeze: async (nodes) => {
+        const pause = (): Promise<unknown> => prober.hold(1, () => cluster.order('pause', nodes), nodes);
+        // A trap knows which request is the write. The gate has to find a request by trial.
+        const isTrapped = nodes.includes(cluster.leader) && (await prober.hangAtCommit());
+        return isTrapped ? pause() : prober.holdLastRequest(nodes, pause);
       },
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))

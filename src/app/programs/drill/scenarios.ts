@@ -8,9 +8,12 @@ export interface ScenarioActor {
   wait(ms: number): Promise<void>;
   burst(): Promise<unknown>;
   /** Some clients fail only if a fault meets a request, and luck must not decide that. */
-  duringRequest(work: () => Promise<void>, to?: readonly NodeId[]): Promise<unknown>;
-  /** A server without a pool would otherwise meet the silence only while it connects, and pass without a timeout for queries. */
-  hangAtCommit(): Promise<void>;
+  duringRequest(work: () => Promise<void>): Promise<unknown>;
+  /**
+   * Pauses the nodes in the middle of a query. A server that opens or checks a connection for each request would otherwise
+   * meet the silence only at that step, and pass without a timeout for queries.
+   */
+  freeze(nodes: readonly NodeId[]): Promise<unknown>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
   /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
@@ -25,6 +28,8 @@ export interface DrillScenario {
   readonly needs?: keyof typeof unmetNeeds;
   /** The time of the recovery counts from this event. The default is the return of the database. */
   readonly since?: string;
+  /** The old leader stays down, so the next scenario on this cluster has to repair it first. */
+  readonly losesLeader?: true;
   act(actor: ScenarioActor): Promise<void>;
 }
 
@@ -62,10 +67,10 @@ const scenarios = {
   vanish: {
     title: 'the machine vanishes',
     addresses: ['silent', 'close'],
+    losesLeader: true,
     // The node stays paused, so that it is silent also for clients that do not use the cluster address.
-    async act({ cluster, wait, hangAtCommit, duringRequest }) {
-      await hangAtCommit();
-      await duringRequest(() => cluster.order('pause', [cluster.leader]));
+    async act({ cluster, wait, freeze }) {
+      await freeze([cluster.leader]);
       await wait(frozenMs);
       await cluster.replaceLeader();
     },
@@ -73,6 +78,7 @@ const scenarios = {
   crash: {
     title: 'the leader crashes',
     addresses: ['stale:0s', 'close'],
+    losesLeader: true,
     async act(actor) {
       await takeLeaderDown(actor, 'kill', () => actor.wait(downMs));
       await actor.cluster.replaceLeader();
@@ -102,8 +108,8 @@ const scenarios = {
     needs: 'followers',
     since: 'their return',
     // The loss of one follower could miss the readers. The followers return, because writes may need them.
-    async act({ cluster, wait, duringRequest }) {
-      await duringRequest(() => cluster.order('pause', cluster.followers), cluster.followers);
+    async act({ cluster, wait, freeze }) {
+      await freeze(cluster.followers);
       await wait(frozenMs);
       await cluster.order('kill', cluster.followers);
       await cluster.bringBack(cluster.followers);
