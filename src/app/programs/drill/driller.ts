@@ -47,7 +47,10 @@ export class Driller {
 
   constructor(parts: DrillParts, names: readonly ScenarioName[]) {
     this.#parts = parts;
-    this.#waiting = [...names];
+    // One job shows the likely failures first. Several jobs can each end with a scenario that needs a repair, and save that.
+    const rank = (name: ScenarioName): number =>
+      Number(parts.series.clusters.length > 1 && drillScenarios[name].losesLeader === true);
+    this.#waiting = names.toSorted((a, b) => rank(a) - rank(b));
   }
 
   async drill(): Promise<void> {
@@ -57,6 +60,7 @@ export class Driller {
       series.clusters.map((started, job) =>
         started
           .use((cluster) => this.#work(job, cluster, signal), signal)
+          .then(() => started.end())
           .catch((error: unknown) => {
             if (this.#stop.signal.aborted) return;
             this.#stop.abort();
