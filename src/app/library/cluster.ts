@@ -29,6 +29,7 @@ import type {
   UrlOptions,
   ClusterOptions,
   ProgramOptions,
+  SweepSettings,
   Trap,
   TrapOptions,
   UpOptions,
@@ -111,7 +112,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   /** Runs `replab sweep`. Exit 1 and 2 are results. */
   static sweep(
     command: readonly string[],
-    { name = freshName(), ...settings }: ProgramOptions = {},
+    { name = freshName(), ...settings }: SweepSettings = {},
     signal?: AbortSignal,
   ): Promise<Ran> {
     return run(['sweep', ...optionWords(settings), '--', ...command], { cluster: name, signal });

@@ -39,6 +39,7 @@ export type {
   Fault,
   FaultOptions,
   ProgramOptions,
+  SweepSettings,
   Trap,
   TrapOptions,
   UpOptions,

@@ -16,8 +16,15 @@ export interface ClusterOptions extends ListSettings, ClusterFields {
   readonly init?: string | readonly string[];
 }
 
+interface ServeFields {
+  /** The shell command of a server or worker. It may also come from `file`. */
+  readonly serve?: string;
+  /** A shell command that ends with exit 0 once the server is ready. */
+  readonly ready?: string;
+}
+
 /** The options of `replab run`. */
-export interface ProgramOptions extends ClusterOptions {
+export interface ProgramOptions extends ClusterOptions, ServeFields {
   /** If the program fails, the cluster keeps running, also after this process. */
   readonly leaveUp?: boolean;
   /** The file for the page of the run. */
@@ -26,12 +33,17 @@ export interface ProgramOptions extends ClusterOptions {
   readonly timeout?: Duration;
 }
 
+/** The options of `replab sweep`. */
+export interface SweepSettings extends ClusterOptions, ServeFields {
+  /** The server stays between the runs. */
+  readonly keepServer?: boolean;
+  /** A shell command that cleans up before each run. */
+  readonly beforeEach?: string;
+  readonly jobs?: number;
+}
+
 /** The options of `replab drill`. */
-export interface DrillSettings extends ClusterOptions {
-  /** The shell command of the server. It may also come from `file`. */
-  readonly serve?: string;
-  /** A shell command that ends with exit 0 once the server is ready. */
-  readonly ready?: string;
+export interface DrillSettings extends ClusterOptions, ServeFields {
   /** The time in which the server has to recover. */
   readonly within?: Duration;
   /** The scenarios, such as `stale-dns`. */
