@@ -38,7 +38,7 @@ export const accepted: readonly Accepted[] = [
   },
   {
     difference:
-      /^\w+ library: (type|value) (ReplabError (\.prototype)?\.code|.*\.moved\[\]\.why): can now be '[\w'|-]+'$/,
+      /^\w+ library: (type ReplabError \.code|value ReplabError \.prototype\.code|type .*\.moved\[\]\.why): can now be '[\w'|-]+'$/,
     why: 'Each release may add error codes.',
   },
   {
