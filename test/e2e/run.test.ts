@@ -29,6 +29,16 @@ test('the program has the streams, the arguments and the exit code, and can call
   expect(await clustersOf(own)).toEqual([]);
 });
 
+test('a program keeps its own REPLICA_PORT, but not that of another cluster', async () => {
+  const own = shell();
+  const printPort = async (env: Record<string, string>) =>
+    (await own.run([...small, ...script('echo "$REPLICA_PORT"')], { env })).stdout;
+  const outer = { REPLICA_URL: 'redis://127.0.0.1:7', REPLICA_HOST: '127.0.0.1', REPLICA_PORT: '7' };
+  const [kept, replaced] = await Promise.all([printPort({ REPLICA_PORT: '7' }), printPort(outer)]);
+  expect(kept).toBe('7\n');
+  expect(Number(replaced)).toBeGreaterThan(1023);
+});
+
 test('runs go side by side, and a signal ends the program, its children and the cluster', async () => {
   const own = shell();
   const asked = own.start([

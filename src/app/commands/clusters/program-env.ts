@@ -32,8 +32,10 @@ export async function buildProgramEnv(
     REPLAB_CLUSTER: cluster.name,
     [engine.variables.url]: url,
     REPLICA_URL: replicaUrl,
-    REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
-    REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
+    ...(!hasOwnReplicaVariables(process.env) && {
+      REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
+      REPLICA_PORT: replicaUrl && splitLogin(replicaUrl).port,
+    }),
     ...listClientVariables(cluster, url),
   };
   for (const one of named) {
@@ -45,11 +47,20 @@ export async function buildProgramEnv(
       options,
     ).catch((error: unknown) => {
       if (!hasErrorCode(error, 'usage', 'unsupported', 'no-such-node')) throw error;
-      throw usageError('env', `--env ${name} has no URL. ${summarizeError(error)}`);
+      const advice =
+        'sentinel' in options && hasErrorCode(error, 'unsupported')
+          ? ' Add `--engine redis --failover sentinel`.'
+          : '';
+      throw usageError('env', `--env ${name} has no URL. ${summarizeError(error)}${advice}`);
     });
     variables[name] = writeNamedUrl(one, result.text(plain).split('\n'));
   }
   return variables;
+}
+
+/** 0.2.0 passes these two on, so a program may have its own use for them. Those that only repeat REPLICA_URL change with it. */
+function hasOwnReplicaVariables({ REPLICA_HOST, REPLICA_PORT, REPLICA_URL }: NodeJS.ProcessEnv): boolean {
+  return Boolean(REPLICA_HOST || REPLICA_PORT) && !REPLICA_URL?.includes(`${REPLICA_HOST}:${REPLICA_PORT}`);
 }
 
 function listClientVariables({ kind, dir }: ClusterConnection, url: string): Variables | undefined {
