@@ -85,8 +85,8 @@ describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, (
     ],
     [
       'even with a new server',
-      'switchover --within 3s',
-      serveLine(`[ "$(${redisCli} incr n)" -lt 15 ]`),
+      'stale-dns --within 3s',
+      `${redisCli} -r -1 -i 600 ping & ${serveLine(`[ "$(${redisCli} incr n 2>&-)" -lt 15 ] 2>&-`)}`,
       sendRequest,
     ],
     ['also passes without it', 'switchover', writer, `${redisCli} set n "$REPLAB_PROBE"`],
@@ -100,7 +100,11 @@ describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, (
 
 describe.skipIf(!hasClients)('a drill', slow, () => {
   test.concurrent.for([
-    ['redis', '--failover sentinel --only crash', `${redisCli} incr n`],
+    [
+      'redis',
+      '--failover sentinel --env SENTINEL=n2,sentinel --only crash',
+      'port=$(env -u REDISCLI_AUTH redis-cli --no-auth-warning -u "${SENTINEL:?}" sentinel get-master-addr-by-name replab | tail -n 1); redis-cli -e -p "${port:?}" incr n',
+    ],
     [
       'mariadb',
       '--only stale-dns',
@@ -118,7 +122,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
   test('finds a crash under a wrapper, and accepts it for this server alone', async () => {
     enterTempDir();
     writeFileSync('replab.yaml', 'within: 1s\nonly: [crash, 1:lose-reply]\naddress: silent\n');
-    const serve = `echo "amqp://me:secret@queue"; ${serveLine(`${redisCli} incr n || kill $PPID`)}; sleep 600`;
+    const serve = `echo "amqp://me:secret@queue"; ${serveLine(`${redisCli} incr n || { [ -e fixed ] || kill $PPID; false; }`)}; sleep 600`;
     expect(await drill(serve, '--accept --junit j.xml')).toMatchObject({
       exit: 0,
       runs: [{ summary: 'crashed: the server no longer listens at its port' }],
@@ -131,6 +135,25 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     const again = await Promise.all([drill(serve, '-q'), drill(`true; ${serve}`, '-q')]);
     expect(again.map(({ exit }) => exit)).toEqual([0, 1]);
     expect(String(again[1].runs[0]!.notes)).toContain('accepted only for another command');
+    writeFileSync('fixed', '');
+    expect((await drill(serve, '--accept --within 60s')).acceptance.gone).toEqual([
+      { scenario: 'crash', result: 'crashed' },
+    ]);
+    expect(readFileSync('replab.accepted.yaml', 'utf8')).not.toContain('crashed');
+  });
+
+  test('passes a worker whose probe has a time limit, and shows why a worker does not start', async () => {
+    enterTempDir();
+    const worker = `while sleep 0.05; do for job in *.job; do [ -e $job ] && ${redisCli} incr n && touch $job.done; rm -f $job; done; done`;
+    const probe =
+      'touch $REPLAB_PROBE.job; timeout 1 sh -c "until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.05; done"';
+    const { exit, runs } = await drill(worker, '--ready true --only crash', probe);
+    expect(runs[0]!.course!.probes.map((one) => one.exit)).toContain(124);
+    expect(exit).toBe(0);
+    const broken = 'sleep 0.3; echo no such module; exit 3';
+    const ran = await own.run(['drill', '--serve', broken, '--ready', 'true', '--', 'sleep', '600']);
+    expect(ran.stderr).toMatch(/^\| no such module[^]*ended with exit 3 before/m);
+    expect(ran.exit).toBe(8);
   });
 
   test('finds a query that still hangs although its request has timed out', async () => {

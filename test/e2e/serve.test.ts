@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { Cluster } from '../../src/app/library/index.ts';
 import { identify } from '../../src/cluster/control/process-identity.ts';
 import { enterTempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
@@ -87,6 +88,16 @@ describe.skipIf(!hasClients)('--serve', () => {
       expect(ran.exit).toBe(8);
     },
   );
+
+  test('the library sweeps, and `none` turns the server of a file off', async () => {
+    enterTempDir();
+    writeFileSync('replab.yaml', 'serve: exit 3\nnodes: 1\nonly: lose-reply\n');
+    const program = ['sh', '-c', `${redisCli} incr n || ${redisCli} incr n`];
+    expect(await Cluster.sweep(program, { file: 'replab.yaml', serve: 'none' })).toMatchObject({
+      exit: 1,
+      document: { runs: [{ verdict: 'twice' }] },
+    });
+  });
 
   test('a failed run is a doubt if the kept server has not reconnected since the reset', async () => {
     const server = `${redisCli} -r -1 -i 600 ping & ${serveLine(`${redisCli} set a 1`)}`;

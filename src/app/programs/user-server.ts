@@ -81,7 +81,11 @@ export class UserServer implements RunServer {
   async require(host: Pick<ProgramHost, 'announce'>): Promise<void> {
     const from = this.output.size;
     const reason = await this.start();
-    if (reason === null) return;
+    if (reason !== null) this.refuse(host, reason, from);
+  }
+
+  /** Shows the output since `from`, and throws `serve-failed`. */
+  refuse(host: Pick<ProgramHost, 'announce'>, reason: string, from = 0): never {
     const output = this.output.read(from);
     if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
     throw new ReplabError('serve-failed', { reason, advice: this.#advise(), detail: findLastError(output) });
@@ -109,6 +113,8 @@ export class UserServer implements RunServer {
   }
 
   #advise(): string {
+    if (!this.isStarted)
+      return 'End that process, and keep the server in the foreground, so that replab can end it.';
     const engine =
       (this.#options.engine ?? builtInEngine) !== builtInEngine
         ? ''

@@ -84,7 +84,10 @@ export class ProxyConnection implements Guest {
     return this.#dialler.readableEnded;
   }
 
-  /** The client has spoken last. Without a tap, that counts only after the gate, because some messages get no answer. */
+  /**
+   * The client has spoken last. Some protocols have messages without an answer, so that counts only in those of a tap, or
+   * for a request that has waited at the gate.
+   */
   get awaitsAnswer(): boolean {
     if (this.#request.wasHeld && this.#request.after === this.#back.heardAt) return true;
     return this.#isTapped && this.#forward.heardAt > this.#back.heardAt;

@@ -48,7 +48,12 @@ test.for<[string, Server]>([
   ['runs into its timeout each time', () => [22, 10_000]],
   ['passes only after the deadline', (ms) => (ms < 60_000 ? fail : pass)],
 ])('a server that %s has never recovered', ([, server]) => {
-  expect(drill(server)).toEqual({ verdict: 'never-recovered' });
+  expect(drill(server)).toEqual({ verdict: 'never-recovered', stillFails: true });
+});
+
+test('one late probe after an early failure does not count as a failure at the deadline', () => {
+  const server: Server = (ms) => (ms === 0 ? fail : ms === 250 ? [0, 4900] : pass);
+  expect(drill(server, 5000)).toEqual({ verdict: 'never-recovered', stillFails: false });
 });
 
 test('a server whose requests have all become slow has recovered with the first of them', () => {

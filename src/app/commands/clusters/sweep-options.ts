@@ -53,7 +53,7 @@ export const sweepOptions = {
   ...serveOptions,
   'keep-server': flag('start the server once, and not for each run; it has to reconnect after each reset'),
   'before-each': shellOption(
-    'run this shell command after each reset, to clean up state outside the database',
+    'run this shell command before each run, to clean up state outside the database',
   ),
   'leave-up': flag(
     'stop at the first finding or failed clean run, and keep the cluster running with its data',

@@ -38,7 +38,7 @@ export class DrillAcceptor {
     const others = this.#file
       .listCommands(this.#toResult(run))
       .map((line) => `accepted only for another command: ${line}`);
-    return { ...run, notes: [...new Set([...(run.notes ?? []), ...others])] };
+    return { ...run, notes: [...(run.notes ?? []), ...new Set(others)] };
   }
 
   review(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
@@ -47,7 +47,9 @@ export class DrillAcceptor {
 
   save(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
     const review = this.review(runs);
-    const added = runs.filter((run) => weighScenario(run) === 'failure').map((run) => this.#toResult(run));
+    const added = runs
+      .filter((run) => weighScenario(this.mark(run)) === 'failure')
+      .map((run) => this.#toResult(run));
     this.#file.save(added, this.#listGone(runs));
     return { ...review, isSaved: true, added: added.map(toEntry) };
   }
@@ -59,6 +61,7 @@ export class DrillAcceptor {
     return this.#file.listGone(present, wasTried, false);
   }
 
+  /** The fields have the names of a sweep. The file calls them `scenario` and `engine`. */
   #toResult({ scenario, verdict }: ScenarioRun): AcceptedResult {
     return { statement: scenario, trap: this.#engine, result: drillVerdicts[verdict].label };
   }

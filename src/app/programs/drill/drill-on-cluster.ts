@@ -11,7 +11,7 @@ import { Driller } from './driller.ts';
 import type { DrillOptions } from './options.ts';
 import {
   concludeDrill,
-  weighScenario,
+  countFailures,
   type DrillReport,
   type DrillResult,
   type ScenarioRun,
@@ -39,11 +39,10 @@ export async function drillOnNewCluster(
     again: formatAgain(host, 'drill', { only: [run.scenario] }, command),
   });
   const addRun = (run: ScenarioRun): void => {
-    const marked = acceptor.mark(run);
-    result.runs.push(marked);
+    result.runs.push(run);
     if (run.verdict === 'does-not-apply' && only.length > 0)
       result.doubts.add(`--only names ${run.scenario}, which does not apply.`);
-    host.show((style, columns) => describeScenario(addAgain(marked), style, columns));
+    host.show((style, columns) => describeScenario(addAgain(acceptor.mark(run)), style, columns));
   };
   try {
     await series.start();
@@ -80,12 +79,11 @@ async function publishDrill(
     () => formatDrillJunit(forFiles),
     () => buildDrillPage(forFiles),
   );
-  const failures = report.runs.filter((run) => weighScenario(run) === 'failure').length;
   const json = {
     schema: 'replab.drill/1',
     cluster: main.name,
     ...program,
-    failures,
+    failures: countFailures(report),
     ...report,
     report: page,
   };

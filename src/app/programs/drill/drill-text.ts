@@ -4,7 +4,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import { layOutRows } from '../labelled-rows.ts';
-import { concludeDrill, weighScenario, type DrillReport } from './result.ts';
+import { concludeDrill, countFailures, weighScenario, type DrillReport } from './result.ts';
 import type { ScenarioWeight } from './verdicts.ts';
 import { drillScenarios } from './scenarios.ts';
 
@@ -76,8 +76,7 @@ export function headDrill(report: DrillReport): {
 } {
   const weights = report.runs.map(weighScenario);
   const conclusion = concludeDrill(report);
-  if (conclusion === 'violated')
-    return { text: count(weights.filter((one) => one === 'failure').length, 'failure'), tone: 'bad' };
+  if (conclusion === 'violated') return { text: count(countFailures(report), 'failure'), tone: 'bad' };
   if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
   return { text: weights.includes('accepted') ? 'only accepted failures' : 'recovered', tone: 'good' };
 }

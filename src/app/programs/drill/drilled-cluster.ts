@@ -38,7 +38,7 @@ export class DrilledCluster {
   readonly followers: readonly NodeId[];
   /** The cluster replaces a dead leader by itself, and an order would disturb that. */
   readonly elects: boolean;
-  /** Each fault of a scenario calls this first. */
+  /** Each method that changes a node or the address calls this first. */
   onStep: (text: string) => void = () => {};
   readonly #cluster: ClusterConnection;
   readonly #before: Snapshot;

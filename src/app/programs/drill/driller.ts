@@ -41,7 +41,7 @@ export class Driller {
   readonly #waiting: ScenarioName[];
   /** Ends the other jobs after a bad probe or an error. */
   readonly #stop = new AbortController();
-  /** The parts of the cluster that the program has used so far; null before its first probes. */
+  /** The parts of the cluster that the program uses; null before its first probes. One read at a follower counts for all scenarios. */
   #uses: Record<keyof typeof unmetNeeds, boolean> | null = null;
   #probes = 0;
 
@@ -60,6 +60,7 @@ export class Driller {
       series.clusters.map((started, job) =>
         started
           .use((cluster) => this.#work(job, cluster, signal), signal)
+          // The removal of a cluster takes time, which passes beside the work of the other jobs. The page needs no cluster.
           .then(() => started.end())
           .catch((error: unknown) => {
             if (this.#stop.signal.aborted) return;
@@ -88,19 +89,16 @@ export class Driller {
     }
   }
 
-  async #repeatAfterStandstill(
-    name: ScenarioName,
-    attempt: () => Promise<Attempt>,
-    isFirst = true,
-  ): Promise<Attempt> {
-    const endWatch = watchStandstill();
-    let gapMs = 0;
-    const done = await attempt().finally(() => (gapMs = endWatch()));
-    if (gapMs < standstillMs) return done;
-    const reason = `the machine stood still for ${shortDuration(gapMs)}`;
-    if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason) };
-    this.#parts.result.warnings.push(`replab repeated ${name}, because ${reason}.`);
-    return this.#repeatAfterStandstill(name, attempt, false);
+  async #repeatAfterStandstill(name: ScenarioName, attempt: () => Promise<Attempt>): Promise<Attempt> {
+    for (let isFirst = true; ; isFirst = false) {
+      const endWatch = watchStandstill();
+      let gapMs = 0;
+      const done = await attempt().finally(() => (gapMs = endWatch()));
+      if (gapMs < standstillMs) return done;
+      const reason = `the machine stood still for ${shortDuration(gapMs)}`;
+      if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason) };
+      this.#parts.result.warnings.push(`replab repeated ${name}, because ${reason}.`);
+    }
   }
 
   async #attempt(
@@ -129,7 +127,12 @@ export class Driller {
       await server.require(host);
       prober = new Prober(command, setting, cluster, () => (this.#probes += 1));
       trial = new ScenarioTrial({ scenario, withinMs: options.within, cluster, server, prober, progress });
-      const { address, followers } = await trial.warmUp(this.#uses !== null);
+      const { address, followers } = await trial.warmUp(this.#uses !== null).catch((error: unknown) => {
+        // `--ready true` also passes for a worker that cannot start.
+        if (error instanceof ScenarioStop && server!.exit !== null && !prober!.hasPassedSince(0))
+          server!.refuse(host, `ended with exit ${server!.exit} before a probe had passed`);
+        throw error;
+      });
       this.#uses = { address, followers: followers || this.#uses?.followers === true };
       this.#requireUse(name);
       return trial.run().catch(blameDatabase);

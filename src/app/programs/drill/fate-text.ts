@@ -2,15 +2,9 @@
 import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { AddressConnections } from '../../../model/address.ts';
-import { hasFailed, type ProbeRun, type Recovery } from './recovery.ts';
-import type { ScenarioJudgement } from './verdicts.ts';
+import { hasFailed, type ProbeRun } from './recovery.ts';
+import { isReadOnlyError, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
 import type { DrillScenario } from './scenarios.ts';
-
-export type ServerFate =
-  | Recovery
-  | { readonly verdict: 'crashed'; readonly how: string }
-  /** The probes pass, but requests of the server still wait for a dead node. */
-  | { readonly verdict: 'leaks' };
 
 interface ScenarioFacts {
   readonly scenario: DrillScenario;
@@ -86,7 +80,7 @@ export function describeFate(
     case 'never-recovered':
       return {
         verdict,
-        summary: `never recovered: ${stays[0] ?? `probes still ${failed > 0 ? 'fail' : 'wait'} after ${within}`}`,
+        summary: `never recovered: ${stays[0] ?? `probes still ${fate.stillFails ? 'fail' : 'wait'} after ${within}`}`,
         errors,
         fix: chooseReconnectFix(isSilent, connections, errors),
         notes: isSilent ? [keepalive] : [],
@@ -105,10 +99,6 @@ function chooseReconnectFix(
   return readersAtLeader > 0
     ? `${reconnect}; a reader that needs a follower has to leave the leader`
     : reconnect;
-}
-
-export function isReadOnlyError(line: string): boolean {
-  return /read.?only/i.test(line);
 }
 
 function countWithVerb(number: number, noun: string, verb: string): string {

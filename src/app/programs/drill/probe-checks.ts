@@ -66,7 +66,7 @@ export class ProbeChecks {
       return position === null || position.index !== before?.index;
     };
     for (let done = 0, needed = 3; done < needed; done += 1) {
-      const probe = await this.#prober.single(withinMs);
+      const probe = await this.#probeWhileUp(withinMs);
       if (probe.exit !== 0) return probe;
       if (await hasMoved()) continue;
       // A later move may be a heartbeat, so it needs more proof.
@@ -126,7 +126,7 @@ export class ProbeChecks {
     await this.#server.stop();
     if ((await this.#server.start()) !== null) return;
     this.#readyAt = this.#server.output.size;
-    const probe = await this.#prober.single();
+    const probe = await this.#probeWhileUp(firstProbeMs);
     if (hasFailed(probe))
       throw this.#blame(
         probe,
@@ -135,10 +135,21 @@ export class ProbeChecks {
       );
   }
 
+  /** The probe of a worker that has ended would wait in vain. */
+  async #probeWhileUp(withinMs: number): Promise<ProbeRun> {
+    const probe = await this.#prober.single(0);
+    await this.#prober.until(() => probe.exit !== null || this.#server.exit !== null, withinMs);
+    return probe;
+  }
+
   #blame({ number, exit }: ProbeRun, problem: string, fix: string): ScenarioStop {
     const { failed, passed } = this.#prober.output;
     const end =
-      exit === null ? `was still running after ${formatDuration(firstProbeMs)}` : `ended with exit ${exit}`;
+      exit === null && this.#server.exit !== null
+        ? `was still running when the server ended with exit ${this.#server.exit}`
+        : exit === null
+          ? `was still running after ${formatDuration(firstProbeMs)}`
+          : `ended with exit ${exit}`;
     const errors = [findLastError(this.#server.output.read(this.#readyAt)), findLastError(failed, passed)];
     return new ScenarioStop('bad-probe', `${problem}: probe ${number} ${end}`, {
       errors: errors.filter((line) => line !== null),

@@ -16,7 +16,7 @@ export class Prober {
   readonly probes: ProbeRun[] = [];
   /** The output of the newest probe of each kind. */
   readonly output = { passed: '', failed: '' };
-  /** The first probes fit these three to the program. After `patienceMs`, the next probe starts beside an open one. */
+  /** The warm-up adjusts the next three fields to the speed and the pool of the server. After `patienceMs`, the next probe starts beside an open one. */
   patienceMs = 1500;
   burstSize = smallestBurst;
   holdMs = 300;
@@ -67,7 +67,7 @@ export class Prober {
     return probe;
   }
 
-  /** One probe of a steady series. A fixed rate would swamp a small server. */
+  /** One of the probes that go on during a fault. It waits for its end, because a fixed rate would swamp a small server. */
   async round(): Promise<ProbeRun> {
     const probe = await this.single();
     await this.wait(probe.fromMs + roundMs - this.nowMs);
@@ -106,9 +106,9 @@ export class Prober {
 
   /**
    * Runs `work` while the last request that a probe needs of these nodes waits at the proxy. The first probe counts the
-   * requests. A probe that passes in spite of its request did not need that one, so the next stops at an earlier one.
+   * requests. If a probe passes while its request waits, it did not need that one, so the next probe stops at an earlier one.
    */
-  async holdLastRequest(nodes: readonly NodeId[], work: () => Promise<unknown>): Promise<void> {
+  async gateLastRequest(nodes: readonly NodeId[], work: () => Promise<unknown>): Promise<void> {
     let usualMs = 0;
     const tryAt = (nth: number | null): Promise<number | 'done'> =>
       this.#cluster.gateRequests({ nodes, nth }, async (view) => {

@@ -27,7 +27,8 @@ export interface RecoveryClock {
 export type Recovery =
   | { readonly verdict: 'recovered'; readonly afterMs: number; readonly slowMs?: number }
   | { readonly verdict: 'hangs'; readonly hanging: number; readonly othersPass: boolean }
-  | { readonly verdict: 'never-recovered' };
+  /** Without `stillFails`, the probes only take too long. */
+  | { readonly verdict: 'never-recovered'; readonly stillFails: boolean };
 
 export const smallestBurst = 8;
 const streak = { singles: 10, bursts: 2 };
@@ -71,7 +72,7 @@ export function judgeRecovery(
           hanging: late.length,
           othersPass: singles > 0 && passed.some(({ fromMs }) => fromMs > late[0]!.fromMs),
         }
-      : { verdict: 'never-recovered' };
+      : { verdict: 'never-recovered', stillFails: failedMs > backMs && firstPassMs - backMs > withinMs };
   }
   if (open.length >= mostOpen) return 'wait';
   if (singles < streak.singles) return 'single';

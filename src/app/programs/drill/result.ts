@@ -52,6 +52,10 @@ export function weighScenario({ verdict, accepted }: ScenarioRun): ScenarioWeigh
   return accepted === undefined ? drillVerdicts[verdict].weight : 'accepted';
 }
 
+export function countFailures({ runs }: DrillReport): number {
+  return runs.filter((run) => weighScenario(run) === 'failure').length;
+}
+
 export function concludeDrill({ runs, doubts }: DrillReport): 'ok' | 'violated' | 'inconclusive' {
   const weights = new Set(runs.map(weighScenario));
   if (weights.has('failure')) return 'violated';

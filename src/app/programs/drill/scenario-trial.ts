@@ -4,12 +4,12 @@ import { wholeUnits } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import type { ClusterUse, DrilledCluster } from './drilled-cluster.ts';
-import { describeFate, isReadOnlyError, type ServerFate } from './fate-text.ts';
+import { describeFate } from './fate-text.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { hasFailed, judgeRecovery } from './recovery.ts';
 import type { ScenarioCourse, ScenarioRun } from './result.ts';
-import { ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
+import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
 
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
@@ -109,11 +109,14 @@ export class ScenarioTrial {
     if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
       await this.#requireSoundDatabase(position?.epoch);
     this.#record = structuredClone(this.record);
-    if (fate.verdict === 'never-recovered' && connections.atOldLeader === 0 && !isReadOnlyError(error ?? ''))
+    if (fate.verdict === 'never-recovered' && !isReadOnlyError(error ?? ''))
       await this.#checks.confirmFailure();
     if (fate.verdict !== 'recovered') return judgement;
     await this.#checks.confirmRecovery(sinceFault);
-    if (this.#miss !== null) throw new ScenarioStop('not-decided', this.#miss);
+    if (this.#miss !== null)
+      throw new ScenarioStop('not-decided', this.#miss, {
+        fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
+      });
     return judgement;
   }
 
@@ -154,7 +157,7 @@ export class ScenarioTrial {
         const pause = (): Promise<unknown> => prober.hold(1, () => cluster.order('pause', nodes), nodes);
         // A trap knows which request is the write. The gate has to find a request by trial.
         const isTrapped = nodes.includes(cluster.leader) && (await prober.hangAtCommit());
-        return isTrapped ? pause() : prober.holdLastRequest(nodes, pause);
+        return isTrapped ? pause() : prober.gateLastRequest(nodes, pause);
       },
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
@@ -178,10 +181,8 @@ export class ScenarioTrial {
       this.#parts.progress(
         `waiting for the server to recover: ${wholeUnits(nowMs - backMs)} of ${wholeUnits(withinMs)}`,
       );
-      const next =
-        server.exit === null
-          ? judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs })
-          : ({ verdict: 'never-recovered' } as const);
+      if (server.exit !== null) return { verdict: 'crashed', how: (await server.findCrash())! };
+      const next = judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs });
       if (next === 'single') await this.#probe();
       else if (next === 'burst') await prober.burst();
       else if (next === 'wait') await prober.wait();

@@ -1,3 +1,5 @@
+import type { Recovery } from './recovery.ts';
+
 /** The label of a failure is a stored format, because the file of accepted results has it. */
 export const drillVerdicts = {
   recovered: { label: 'recovered', weight: 'passed' },
@@ -11,6 +13,12 @@ export const drillVerdicts = {
 type DrillVerdict = keyof typeof drillVerdicts;
 export type ScenarioWeight = (typeof drillVerdicts)[DrillVerdict]['weight'] | 'accepted';
 
+export type ServerFate =
+  | Recovery
+  | { readonly verdict: 'crashed'; readonly how: string }
+  /** The probes pass, but requests of the server still wait for a dead node. */
+  | { readonly verdict: 'leaks' };
+
 export interface ScenarioJudgement {
   readonly verdict: DrillVerdict;
   /** One line, which includes the verdict. */
@@ -20,6 +28,10 @@ export interface ScenarioJudgement {
   readonly errors?: readonly string[];
   readonly fix?: string;
   readonly notes?: readonly string[];
+}
+
+export function isReadOnlyError(line: string): boolean {
+  return /read.?only/i.test(line);
 }
 
 /** Ends a scenario without a verdict on the server. */
