@@ -47,7 +47,7 @@ export function commandHelp(command: Command, page: HelpLayout): string {
 }
 
 function optionSections(command: Command, page: HelpLayout): readonly string[] {
-  const grouped = command.takesModeOptions ? groupModeOptions() : [];
+  const grouped = groupModeOptions(command.takesModeOptions);
   const names = new Set(grouped.flatMap(({ options }) => options.map(({ name }) => name)));
   const ofCommand = markModes(command.name);
   const hasOneMode = listModesFor(command.name)?.length === 1;

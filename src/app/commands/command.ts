@@ -1,3 +1,4 @@
+import type { ModeName } from '../../replication/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { Chance } from '../../lib/chance.ts';
@@ -21,8 +22,8 @@ export interface Command {
   /** The arguments, in their order. Only the last one may take several words. */
   readonly args: Readonly<Record<string, Arg<unknown>>>;
   readonly options: Readonly<Record<string, Option<unknown>>>;
-  /** `options` include those of all modes and engines, which help shows in groups. */
-  readonly takesModeOptions?: true;
+  /** `options` include those of all modes and engines, or of one mode, which help shows in groups. */
+  readonly takesModeOptions?: true | ModeName;
   /** Options also come from replab.yaml, or from the file that the option `file` names. */
   readonly readsOptionsFile?: true;
   /** The default of `--seed`, in place of a random one. */

@@ -1,3 +1,4 @@
+import type { Command } from './command.ts';
 import type { CommandName } from './commands.ts';
 import { engines } from '../../engines/engines.ts';
 import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
@@ -81,8 +82,10 @@ export interface OptionGroup {
   readonly shared: readonly (readonly [mode: string, options: string])[];
 }
 
-/** The options of `up` for each mode, and then for each real engine. */
-export function groupModeOptions(): readonly OptionGroup[] {
+/** The options of `up` for each mode that a command takes, and then for each real engine. */
+export function groupModeOptions(taken: Command['takesModeOptions']): readonly OptionGroup[] {
+  if (taken === undefined) return [];
+  const isTaken = ({ name }: ModeFace): boolean => taken === true || name === taken;
   const builtIn = new Map(
     replicationModes.flatMap(({ options }) => options.map((one) => [one.name, one] as const)),
   );
@@ -91,7 +94,9 @@ export function groupModeOptions(): readonly OptionGroup[] {
   const ofEngines = engines
     .filter(({ database }) => database !== null)
     .map((engine) => {
-      const faces = Object.values(engine.modes).map(({ face }) => face);
+      const faces = Object.values(engine.modes)
+        .map(({ face }) => face)
+        .filter(isTaken);
       return {
         title: `Options of --engine ${engine.name}`,
         options: faces.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
@@ -102,7 +107,7 @@ export function groupModeOptions(): readonly OptionGroup[] {
       };
     });
   return [
-    ...replicationModes.map(({ name, options }) => ({
+    ...replicationModes.filter(isTaken).map(({ name, options }) => ({
       title: `Options of --mode ${name}`,
       options,
       shared: [],

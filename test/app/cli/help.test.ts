@@ -29,7 +29,7 @@ describe('help', () => {
     for (const [option, { short, summary }] of Object.entries(command.options)) {
       expect(text).toContain(`  ${short === undefined ? '' : `-${short}, `}--${option}`);
       // A group describes the option as its own mode has it.
-      const groups = command.takesModeOptions ? groupModeOptions() : [];
+      const groups = groupModeOptions(command.takesModeOptions);
       const grouped = groups.flatMap(({ options }) => options).filter((one) => one.name === option);
       for (const one of grouped.length > 0 ? grouped : [{ summary }])
         expect(words(text)).toContain(words(one.summary));

@@ -10,6 +10,7 @@ import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-opti
 import { serveOptions } from './serve-options.ts';
 import { startOptions, type StartValues } from './up-options.ts';
 
+const mode = 'single-leader';
 // Each scenario sets the behaviour of the addresses itself, and the page of a drill needs no recording.
 const fixedValues = { address: null, 'replica-address': null, recording: 'off', isNeverReset: true } as const;
 const { address: _, 'replica-address': __, recording: ___, ...clusterOptions } = startOptions;
@@ -28,23 +29,28 @@ export const drillCommand = defineCommand({
       verbatim('PROBE', 'the program that sends one request, and its arguments, after --'),
     ),
   },
-  takesModeOptions: true,
+  takesModeOptions: mode,
   readsOptionsFile: true,
-  options: withModeFlags({
-    ...serveOptions,
-    within: span('the time in which the server has to recover, once the database is back', 60_000),
-    only: repeated(choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames)),
-    ...seriesOptions,
-    report: withCompletion(
-      files,
-      text('FILE', 'write an HTML page with the probes of each scenario on a time line'),
-    ),
-    timeout: lasting(
-      'the longest time for the set-up, and for each start of the server (default: 60s for the server)',
-    ),
-    ...clusterOptions,
-    nodes: seriesNodesOption,
-  }),
+  options: withModeFlags(
+    {
+      ...serveOptions,
+      within: span('the time in which the server has to recover, once the database is back', 60_000),
+      only: repeated(
+        choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames),
+      ),
+      ...seriesOptions,
+      report: withCompletion(
+        files,
+        text('FILE', 'write an HTML page with the probes of each scenario on a time line'),
+      ),
+      timeout: lasting(
+        'the longest time for the set-up, and for each start of the server (default: 60s for the server)',
+      ),
+      ...clusterOptions,
+      nodes: seriesNodesOption,
+    },
+    mode,
+  ),
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
@@ -75,17 +81,18 @@ export const drillCommand = defineCommand({
 });
 
 function shapeCluster<T extends StartValues>(options: T): T & { readonly engine: string } {
-  const { mode, shards, nodes } = options;
-  if (mode !== null && mode !== 'single-leader')
-    throw usageError('drill', `A drill needs a single leader, so it does not work with --mode ${mode}.`);
+  const { shards, nodes } = options;
+  if ((options.mode ?? mode) !== mode)
+    throw usageError(
+      'drill',
+      `A drill needs a single leader, so it does not work with --mode ${options.mode}.`,
+    );
   if ((shards ?? 1) > 1)
     throw usageError('drill', 'A drill needs a single leader, so it does not work with --shards.');
   if (nodes === 1)
     throw usageError('drill', 'A failover needs a second node, so --nodes has to be at least 2.');
   const engine = options.engine ?? builtInEngine;
-  const failover = findEngine(engine)!.modes['single-leader']?.face.options.find(
-    ({ name }) => name === 'failover',
-  );
+  const failover = findEngine(engine)!.modes[mode]?.face.options.find(({ name }) => name === 'failover');
   // An election needs a third node.
   return { ...options, engine, nodes: failover?.fallback === 'manual' ? chooseNodeCount(options) : nodes };
 }

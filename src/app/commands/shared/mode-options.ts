@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { assert } from '../../../lib/assert.ts';
-import { replicationModes } from '../../../replication/modes.ts';
+import { replicationModes, type ModeName } from '../../../replication/modes.ts';
 import type { ModeFace, OptionSpec } from '../../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../../replication/check-options.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -49,13 +49,16 @@ function togetherAs(same: readonly { readonly mode: string; readonly option: Opt
   return { ...option, summary: texts.join('; ') };
 }
 
-/** Adds the options as flags. Their values are checked later, because they depend on the mode and the nodes. */
-export function withModeFlags<T extends object>(common: T): T {
-  const flags = modeOptions.map(({ name, placeholder, summary, fallback }) => {
-    assert(!Object.hasOwn(common, name), 'no option of a mode has the name of a common one', { name });
-    const parse = (given: string | undefined): string | null => given ?? null;
-    return [name, withPlaceholderCompletion({ placeholder, summary, fallback, parse })] as const;
-  });
+/** Adds the options as flags, or only those of one mode. Their values are checked later, because they depend on the mode and the nodes. */
+export function withModeFlags<T extends object>(common: T, only?: ModeName): T {
+  const own = only && engines.flatMap(({ modes }) => modes[only]?.face.options ?? []).map(({ name }) => name);
+  const flags = modeOptions
+    .filter(({ name }) => own?.includes(name) ?? true)
+    .map(({ name, placeholder, summary, fallback }) => {
+      assert(!Object.hasOwn(common, name), 'no option of a mode has the name of a common one', { name });
+      const parse = (given: string | undefined): string | null => given ?? null;
+      return [name, withPlaceholderCompletion({ placeholder, summary, fallback, parse })] as const;
+    });
   return { ...common, ...Object.fromEntries(flags) };
 }
 
