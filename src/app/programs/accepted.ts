@@ -29,6 +29,13 @@ export interface AcceptedResults {
   save(added: readonly AcceptedResult[], gone: readonly AcceptedResult[]): void;
 }
 
+export function locateAccepted(
+  { optionsFile }: Pick<ProgramHost, 'optionsFile'>,
+  { accepted }: AcceptOptions,
+): string {
+  return accepted ?? join(dirname(optionsFile ?? '.'), 'replab.accepted.yaml');
+}
+
 /** Throws `usage`, so call it before the cluster starts. */
 export async function openAccepted(
   host: Pick<ProgramHost, 'optionsFile'>,
@@ -38,7 +45,7 @@ export async function openAccepted(
   allowed: AcceptedWords,
 ): Promise<AcceptedResults> {
   const owner = section === 'stale-reads' ? 'run' : section;
-  const path = accepted ?? join(dirname(host.optionsFile ?? '.'), 'replab.accepted.yaml');
+  const path = locateAccepted(host, { accept, accepted });
   if (accept) requireWritable(owner, path);
   else if (path === 'none' || (accepted === null && !existsSync(path)))
     return { path, find: () => undefined, listCommands: () => [], listGone: () => [], save() {} };
@@ -95,7 +102,8 @@ export async function openAccepted(
 function requireWritable(command: string, path: string): void {
   if (path === 'none') throw usageError(command, '--accept needs a file to write, but --accepted is none.');
   try {
-    accessSync(dirname(path), constants.W_OK);
+    // The slash refuses a file in the place of the folder.
+    accessSync(`${dirname(path)}/`, constants.W_OK);
   } catch (error) {
     throw userFileError(command, path, error);
   }

@@ -15,7 +15,7 @@ import { replaceUserFile } from '../../cluster/control/user-file.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
 import type { PageRun } from '../page/page-data.ts';
-import type { AcceptOptions } from './accepted.ts';
+import { locateAccepted, type AcceptOptions } from './accepted.ts';
 import type { ProgramSetting } from './captured-run.ts';
 import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost } from './host.ts';
 
@@ -46,6 +46,7 @@ export class Series {
   readonly #stop = new AbortController();
   #interrupted: ExitCode | null = null;
   #unwritten: ExitCode | null = null;
+  #giveSignalsBack: (() => void) | undefined;
 
   /** Throws `usage`. */
   constructor(host: ProgramHost, name: 'sweep' | 'drill', options: SeriesOptions, result: SeriesResult) {
@@ -65,6 +66,8 @@ export class Series {
         name,
         `The cluster ${taken} exists, and a ${name} would erase its data. Leave out -c, or give a new name.`,
       );
+    if (options.junit !== null && resolve(options.junit) === resolve(locateAccepted(host, options)))
+      throw usageError(name, `--junit would replace the accepted results in ${options.junit}.`);
     // This also removes an old result, which a CI server would show if the cluster does not start.
     if (options.junit !== null) replaceUserFile(name, options.junit, '');
   }
@@ -90,7 +93,8 @@ export class Series {
 
   /** A series can take minutes, so a signal or an error ends it with the runs that it has. */
   async run(work: () => Promise<unknown>): Promise<void> {
-    const giveBack = this.#host.takeSignals((name) => {
+    // The signals stay until `end`, or a second one would add an error to the result.
+    this.#giveSignalsBack = this.#host.takeSignals((name) => {
       this.#interrupted ??= name === 'SIGINT' ? exitCodes.interrupted : exitCodes.terminated;
       this.#stop.abort();
     });
@@ -105,8 +109,6 @@ export class Series {
       else if (error instanceof ReplabError && runs.length > 0)
         doubts.add(`The ${this.#name} ended early. ${summarizeError(error)}`);
       else throw error;
-    } finally {
-      giveBack();
     }
   }
 
@@ -150,6 +152,6 @@ export class Series {
   }
 
   async end(): Promise<void> {
-    await awaitAll(this.clusters.map((one) => one.end()));
+    await awaitAll(this.clusters.map((one) => one.end())).finally(this.#giveSignalsBack);
   }
 }

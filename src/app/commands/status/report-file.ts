@@ -42,7 +42,8 @@ export function requireReportFile(command: string, file: string | null, scene: n
     );
   }
   try {
-    accessSync(dirname(file), constants.W_OK);
+    // The slash refuses a file in the place of the folder.
+    accessSync(`${dirname(file)}/`, constants.W_OK);
   } catch (error) {
     throw userFileError(command, file, error);
   }

@@ -102,6 +102,9 @@ export class SweepJob {
       options['keep-server'] && options.serve !== null
         ? ' With --keep-server, each run finds the connections of the server closed; --before-each can wait until it has new ones.'
         : '';
+    const [crash] = this.parts.swept.crashes;
+    if (program.exit !== 0 && crash !== undefined)
+      return `The program ${describeEnd(program)} in a clean run, and ${crash}. It has to pass under \`replab run\` first.${jobsHint}`;
     if (program.exit !== 0)
       return (
         blame(
