@@ -51,6 +51,7 @@ export interface ServeOptions {
   readonly serve: string | null;
   readonly ready: string | null;
   readonly timeout: number | null;
+  readonly jobs?: number;
 }
 
 /** The options that all commands with a program have. */

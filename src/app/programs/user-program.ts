@@ -11,7 +11,7 @@ import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { messageOf } from '../../lib/text.ts';
 import { ownFile } from '../../cluster/control/own-files.ts';
 import { guardedMark } from './processes/group-guard.ts';
-import { ProgramTree, type ProgramScope } from './processes/program-tree.ts';
+import { hasOwnGroup, ProgramTree, type ProgramScope } from './processes/program-tree.ts';
 
 /** Its value finds the processes of a program, also those whose parent has ended. */
 const programMarkVariable = 'REPLAB_PROGRAM';
@@ -51,7 +51,7 @@ export function startUserProgram(
   scope: ProgramScope = 'group',
 ): UserProgram {
   requireUserProgram(words[0]!);
-  const detached = scope === 'own-group';
+  const detached = hasOwnGroup(scope);
   const mark = (detached ? guardedMark : '') + randomUUID();
   const env: NodeJS.ProcessEnv = { ...process.env, PATH: programPath(), [programMarkVariable]: mark };
   for (const [name, value] of Object.entries(variables)) env[name] = value ?? undefined;

@@ -15,6 +15,9 @@ const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
 
+export const jobsAdvice =
+  'With --jobs, each server needs its own $PORT and its own files; REPLAB_JOB has its number.';
+
 /** The server or worker of `--serve`. It can start again after it has stopped. */
 export class UserServer implements RunServer {
   readonly output: OutputFile;
@@ -55,7 +58,7 @@ export class UserServer implements RunServer {
       ['/bin/sh', '-c', this.#options.serve!],
       variables,
       this.output.stdio,
-      'own-group',
+      'server',
     );
     const ended = new AbortController();
     const noteExit = (code: number): void => {
@@ -119,12 +122,14 @@ export class UserServer implements RunServer {
       (this.#options.engine ?? builtInEngine) !== builtInEngine
         ? ''
         : ' DATABASE_URL needs `--engine postgres` or `--engine mariadb`.';
-    if (this.exit !== null) return `Correct the command, and keep the server in the foreground.${engine}`;
+    const jobs = (this.#options.jobs ?? 1) > 1 ? ` ${jobsAdvice}` : '';
+    if (this.exit !== null)
+      return `Correct the command, and keep the server in the foreground.${engine}${jobs}`;
     const ready =
       this.#options.ready === null
-        ? 'Let the server listen at the port in the variable PORT, or give a worker `--ready true`.'
+        ? 'Let the server listen at the port in the variable PORT, or give --ready a command that reaches it. For a worker, `--ready true` is often enough.'
         : 'Check the shell command of --ready, which has to end with exit 0.';
-    return `${ready} --timeout allows a slower start.${engine}`;
+    return `${ready} --timeout allows a slower start.${engine}${jobs}`;
   }
 
   /** Says what was missing when `signal` ended the wait; null if the server is ready. */

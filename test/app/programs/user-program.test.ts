@@ -60,20 +60,26 @@ describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
     },
   );
 
-  test('a worker without its variables ends after its parent has died', async () => {
-    simulate();
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-    onTestFinished(() => void vi.useRealTimers());
-    const { program, workers } = start('session', `echo $$ >> "$0"; env -i ${worker} & wait`);
-    const pids = await workers(2);
-    vi.advanceTimersToNextTimer();
-    // This end shares the look that the timer has begun.
-    await start('group', 'true').program.end();
-    process.kill(pids[0]!, 'SIGKILL');
-    await program.exit;
-    await program.end();
-    expect(listRunning(pids)).toEqual([]);
-  });
+  test.for([
+    ['session', ''],
+    ['server', 'setsid'],
+  ] as const)(
+    '%s: a worker without its variables ends after its parent has died',
+    async ([scope, prefix]) => {
+      simulate();
+      vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+      onTestFinished(() => void vi.useRealTimers());
+      const { program, workers } = start(scope, `echo $$ >> "$0"; ${prefix} env -i ${worker} & wait`);
+      const pids = await workers(2);
+      vi.advanceTimersToNextTimer();
+      // This end shares the look that the timer has begun.
+      await start('group', 'true').program.end();
+      process.kill(pids[0]!, 'SIGKILL');
+      await program.exit;
+      await program.end();
+      expect(listRunning(pids)).toEqual([]);
+    },
+  );
 
   test('a worker that starts after SIGTERM ends too', async () => {
     simulate();

@@ -7,9 +7,14 @@ import { guardGroup, type GuardedGroup } from './group-guard.ts';
 /**
  * With `group` and `session`, the program stays in the process group of replab, because only that group may read the terminal.
  * A child that leaves the scope counts as a daemon, such as that of a build tool, and is meant to stay. With `own-group`, the
- * program has no terminal, its daemons end with it, and it cannot outlive replab.
+ * program has no terminal, its daemons end with it, and it cannot outlive replab. `server` adds regular looks, which know
+ * the children of a server that crashes. They would cost too much for hundreds of probes.
  */
-export type ProgramScope = 'group' | 'session' | 'own-group';
+export type ProgramScope = 'group' | 'session' | 'own-group' | 'server';
+
+export function hasOwnGroup(scope: ProgramScope): boolean {
+  return scope === 'own-group' || scope === 'server';
+}
 
 /** The time between SIGTERM and SIGKILL. */
 const usualGraceMs = 1000;
@@ -23,7 +28,7 @@ export class ProgramTree {
   readonly #scope: ProgramScope;
   readonly #group: GuardedGroup | undefined;
   readonly #timer: NodeJS.Timeout | undefined;
-  /** In replab's group, only an earlier look identifies a process that has lost both its mark and its parent. */
+  /** Only an earlier look identifies a process that has lost both its mark and its parent. */
   readonly #seen = new Set<string>();
   #ending: Promise<void> | undefined;
 
@@ -33,8 +38,9 @@ export class ProgramTree {
     this.#mark = mark;
     this.#scope = scope;
     if (root.pid === undefined) return;
-    if (scope === 'own-group') this.#group = guardGroup(root);
-    if (scope === 'session') this.#timer = setInterval(() => void this.#look(), lookMs.running).unref();
+    if (hasOwnGroup(scope)) this.#group = guardGroup(root);
+    if (scope === 'session' || scope === 'server')
+      this.#timer = setInterval(() => void this.#look(), lookMs.running).unref();
   }
 
   signal(name: NodeJS.Signals): void {
@@ -81,7 +87,9 @@ export class ProgramTree {
     const ourGroup = table.find(({ pid }) => pid === process.pid)?.group;
     const rows = table.filter(
       (row) =>
-        ({ group: row.group === ourGroup, session: row.sharesOurSession, 'own-group': true })[this.#scope],
+        ({ group: row.group === ourGroup, session: row.sharesOurSession, 'own-group': true, server: true })[
+          this.#scope
+        ],
     );
     // The pid of the root cannot go to another process before Node.js has seen its exit.
     const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
