@@ -74,6 +74,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
 describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, () => {
   test.concurrent.for([
     ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
+    ['before the fault', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ] || kill -9 $PPID`), sendRequest],
     ['fails without a fault', 'crash', writer, 'false'],
     ['cannot be repeated', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ]`), sendRequest],
     ['passed while the address led to the old leader', 'stale-dns', writer, `${sendRequest} || true`],
@@ -146,7 +147,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     enterTempDir();
     const worker = `while sleep 0.05; do for job in *.job; do [ -e $job ] && ${redisCli} incr n && touch $job.done; rm -f $job; done; done`;
     const probe =
-      'touch $REPLAB_PROBE.job; timeout 1 sh -c "until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.05; done"';
+      'touch $REPLAB_PROBE.job; timeout 5 sh -c "until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.05; done"';
     const { exit, runs } = await drill(worker, '--ready true --only crash', probe);
     expect(runs[0]!.course!.probes.map((one) => one.exit)).toContain(124);
     expect(exit).toBe(0);
@@ -163,26 +164,20 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(exit).toBe(1);
   });
 
-  test('finds the hang of a server without a pool, which only limits the time to connect', async ({
-    skip,
-  }) => {
-    skip(!(await isEngineInstalled('postgres')));
-    const serve = serveLine(
-      'PGCONNECT_TIMEOUT=2 psql "${DATABASE_URL:?}" -c "insert into orders (item) values (1)"',
-    );
-    const schema = join(root, 'test/example-apps/orders/schema.sql');
-    expect(await drill(serve, `--engine postgres --init ${schema} --only vanish --within 3s`)).toMatchObject({
-      runs: [{ verdict: 'hangs' }],
-    });
-  });
-
-  test('finds that hang also without a trap, at the leader and at a follower', async ({ skip }) => {
+  test('finds a query without a timeout behind a login, a check and a cache', async ({ skip }) => {
     skip(!(await isEngineInstalled('mariadb')));
-    const ask = (port: string, sql: string) => `mariadb --connect-timeout=1 -P "\${${port}:?}" -e "${sql}"`;
-    const serve = serveLine(
-      `${ask('REPLICA_PORT', 'select current_timestamp')} && ${ask('MYSQL_TCP_PORT', 'create table if not exists t (n int); insert into t values (1)')}`,
+    enterTempDir();
+    const ask = (port: string, sql: string) => `mariadb --connect-timeout=3 -P "\${${port}:?}" -e "${sql}"`;
+    const steps = [
+      `{ rmdir cached || { ${ask('REPLICA_PORT', 'select 1')} && mkdir -p cached; }; }`,
+      `timeout 3 ${ask('MYSQL_TCP_PORT', 'select 1')}`,
+      ask('MYSQL_TCP_PORT', 'insert into t values (1)'),
+    ];
+    writeFileSync('t.sql', 'create table t (n int);');
+    const { runs } = await drill(
+      serveLine(steps.join(' && ')),
+      '--engine mariadb --init t.sql --only vanish --only follower-dies --within 6s',
     );
-    const { runs } = await drill(serve, '--engine mariadb --only vanish --only follower-dies --within 3s');
     expect(runs.map(({ verdict }) => verdict)).toEqual(['hangs', 'hangs']);
   });
 
@@ -200,8 +195,14 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(runs[0]!.verdict).toBe('does-not-apply');
   });
 
-  test('of the library is not green for a scenario that does not apply', async () => {
-    const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve: writer, only: 'follower-dies' });
+  test.concurrent('repairs a leader that may not rejoin', async () => {
+    const { exit } = await drill(writer, '--rejoin refuse --lag 500ms --only crash --only switchover');
+    expect(exit).toBe(0);
+  });
+
+  test('of the library is not green for a follower that only the start of the server uses', async () => {
+    const serve = `redis-cli -u "\${REPLICA_URL:?}" ping; ${writer}`;
+    const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve, only: 'follower-dies' });
     expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });
   });
 
@@ -243,6 +244,8 @@ test.for([
   ['--serve x --nodes 1', /second node/],
   ['--serve x --mode leaderless', /single leader/],
   ['--serve x --report a.svg', /\.html/],
+  ['--serve x --report /dev/null/a.html', /a\.html|\/dev\/null/],
+  ['--serve x --junit same --accepted same', /would replace/],
 ] as const)('refuses the options "%s"', async ([flags, sentence]) => {
   const { exit, stderr } = await own.say(`drill ${flags} -- true`.split(/ +/));
   expect(stderr).toMatch(sentence);

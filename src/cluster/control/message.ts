@@ -287,7 +287,7 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
-  /** Lets the requests at the gate of the proxy pass, and gives the gate a new rule, or none. */
+  /** Gives the gate of the proxy a new rule. Null lets the requests that wait there pass. */
   gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
   'gate-view': { params: Record<string, never>; result: GateView; item: never };
   /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */

@@ -62,7 +62,11 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'load-start': { plan, withinMs: jsonInteger },
   'load-stop': { id: textOrNull },
   drops: {},
-  gate: { rule: v.nullable(v.object({ nodes: texts, nth: v.nullable(jsonCount) })) },
+  gate: {
+    rule: v.nullable(
+      v.object({ nodes: texts, holds: v.nullable(v.object({ nth: jsonCount, skip: jsonCount })) }),
+    ),
+  },
   'gate-view': {},
   trace: { isOn: v.boolean() },
   'trace-next': {},

@@ -5,7 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { LostInFlight } from './message.ts';
 import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
-import { courtesyBytes } from './client-gate.ts';
+import { isCourtesy } from './client-gate.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
@@ -48,8 +48,9 @@ export class ProxyConnection implements Guest {
   #dialled: Socket | null = null;
   #refused = false;
   #isTapped = false;
-  /** The newest request, with the `heardAt` of the reply before it. */
-  #request = { after: -1, wasHeld: false };
+  #isDetached = false;
+  /** The newest request, with the `heardAt` of the reply before it. The gate or the silence of an entrance may have stopped it. */
+  #request = { after: -1, isStopped: false };
   readonly #forward: Pipe;
   readonly #back: Pipe;
 
@@ -84,13 +85,9 @@ export class ProxyConnection implements Guest {
     return this.#dialler.readableEnded;
   }
 
-  /**
-   * The client has spoken last. Some protocols have messages without an answer, so that counts only in those of a tap, or
-   * for a request that has waited at the gate.
-   */
+  /** Protocols without a tap may have messages that get no answer, so there only a stopped request counts. */
   get awaitsAnswer(): boolean {
-    if (this.#request.wasHeld && this.#request.after === this.#back.heardAt) return true;
-    return this.#isTapped && this.#forward.heardAt > this.#back.heardAt;
+    return (this.#isTapped || this.#request.isStopped) && this.#request.after === this.#back.heardAt;
   }
 
   giveWay(): void {
@@ -131,6 +128,7 @@ export class ProxyConnection implements Guest {
 
   /** Resets only the node's side, and leaves the link. Returns the dialler's socket, whose bytes are dropped from now on. */
   detach(): Socket {
+    this.#isDetached = true;
     this.#forward.stop();
     this.#back.stop();
     if (this.#dialled !== null) resetSocket(this.#dialled);
@@ -138,10 +136,15 @@ export class ProxyConnection implements Guest {
     return this.#dialler;
   }
 
-  #noteChunk({ length }: Buffer): void {
-    const after = this.#back.heardAt;
-    if (length <= courtesyBytes || after === this.#request.after || this.#dialled === null) return;
-    this.#request = { after, wasHeld: this.#link.noteRequest!(this.#dialled, this.#service) };
+  #noteChunk(chunk: Buffer): void {
+    const [after, dialled] = [this.#back.heardAt, this.#dialled];
+    if (isCourtesy(chunk)) return;
+    if (this.#isDetached) this.#request = { after, isStopped: true };
+    else if (after !== this.#request.after)
+      this.#request = {
+        after,
+        isStopped: dialled !== null && this.#link.noteRequest!(dialled, this.#service),
+      };
   }
 
   /** Resets this connection if a fault resets one of its flows. Returns whether it did. */

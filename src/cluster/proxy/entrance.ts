@@ -7,7 +7,6 @@ import type { ProxyConnection } from './connection.ts';
 import { KeptPort } from './kept-port.ts';
 import type { Link } from './link.ts';
 import type { EntranceRoute, OpenEntrance } from './message.ts';
-import { courtesyBytes } from './client-gate.ts';
 import { resetSocket } from './socket.ts';
 
 export interface EntranceOptions {
@@ -146,12 +145,9 @@ export class Entrance {
     this.#routed.delete(connection);
     const socket = connection.detach();
     if (socket.destroyed || socket.readableEnded) return void socket.destroy();
-    const { heardAt, awaitsAnswer } = connection;
-    const { bytesRead } = socket;
     const guest = {
-      heardAt,
-      // A pool may close an idle connection with a goodbye, and then no query waits.
-      awaitsAnswer: () => awaitsAnswer || socket.bytesRead > bytesRead + courtesyBytes,
+      heardAt: connection.heardAt,
+      awaitsAnswer: () => connection.awaitsAnswer,
       waits: false,
       giveWay: () => resetSocket(socket),
     };

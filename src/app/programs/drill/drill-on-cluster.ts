@@ -90,7 +90,7 @@ async function publishDrill(
   return {
     kind: 'document',
     json,
-    text: (style, columns) => describeDrillEnd(report, style, columns, page),
+    text: (style, columns) => describeDrillEnd(report, style, columns, { page }),
     exit: series.chooseExit(concludeDrill(report)),
   };
 }

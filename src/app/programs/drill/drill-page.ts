@@ -9,7 +9,7 @@ export function buildDrillPage(report: DrillReport): Partial<PageRun> {
   return {
     title: `drill of ${report.title}`,
     verdict: headDrill(report),
-    summary: describeDrillEnd(report, plain, 100).trim().replaceAll(/^/gm, '  '),
+    summary: describeDrillEnd(report, plain, 100, { isOnPage: true }).trim().replaceAll(/^/gm, '  '),
     timelines: [],
     cases: report.runs.map((run) => ({
       title: headScenario(run),

@@ -48,7 +48,7 @@ export function describeDrillEnd(
   report: DrillReport,
   style: Style,
   columns?: number,
-  page: string | null = null,
+  { page = null, isOnPage = false }: { readonly page?: string | null; readonly isOnPage?: boolean } = {},
 ): string {
   const { title, runs, notTried, tookMs, doubts, warnings } = report;
   const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
@@ -64,7 +64,9 @@ export function describeDrillEnd(
     ...row('accepted', describeEntries(report), style.dim),
     ...row('warning', warnings),
     ...row('not decided', doubts),
-    ...(tone === 'bad' ? ['`replab help drills` has the settings with which common libraries pass.'] : []),
+    ...(tone === 'bad' && !isOnPage
+      ? ['`replab help drills` has the settings with which common libraries pass.']
+      : []),
     ...(page === null ? [] : [`The page of the drill is ${page}.`]),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
   ].join('\n');

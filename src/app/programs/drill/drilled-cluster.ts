@@ -15,6 +15,9 @@ import { ScenarioStop } from './verdicts.ts';
 /** Sentinels need more than 10 s to turn an old leader into a follower. */
 const settleMs = 60_000;
 
+export const clusterFix =
+  'choose --nodes, --sync and --failover so that the cluster takes writes without one node';
+
 /** The values of `--address` and `--replica-address`. */
 export type AddressPlan = readonly [
   leader: 'close' | 'silent' | `stale:${string}`,
@@ -53,12 +56,11 @@ export class DrilledCluster {
 
   /** Brings back the nodes that an earlier scenario has left down. A reset would be slower, and would not fit the server's own files. */
   static async prepare(cluster: ClusterConnection, [leader, replicas]: AddressPlan): Promise<DrilledCluster> {
-    const { nodes, faults, options } = await cluster.recentSnapshot();
-    for (const { id, trap } of faults) if (trap !== undefined) await cluster.request('heal', { ids: [id] });
+    const { nodes, options } = await cluster.recentSnapshot();
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
     await cluster.request('address', { behaviour: 'close' });
     // With these settings, an old leader follows only with an empty disk.
-    const wipe = options['rejoin'] === 'keep' || options['fencing'] === 'off';
+    const wipe = ['keep', 'refuse'].includes(options['rejoin'] ?? '') || options['fencing'] === 'off';
     if (away.length > 0) {
       await cluster.request('node', { action: 'kill', nodes: away, wipe });
       await cluster.request('node', { action: 'start', nodes: away });
@@ -77,11 +79,6 @@ export class DrilledCluster {
   async order(action: NodeAction, nodes: readonly NodeId[]): Promise<void> {
     this.onStep(`${action} ${nodes.join(' ')}`);
     await this.#cluster.request('node', { action, nodes });
-  }
-
-  async bringBack(nodes: readonly NodeId[]): Promise<void> {
-    await this.order('start', nodes);
-    await this.settle();
   }
 
   async replaceLeader(): Promise<void> {
@@ -106,7 +103,6 @@ export class DrilledCluster {
       node: mayChoose ? busiest!.to : null,
       force: false,
     });
-    await this.settle();
   }
 
   async requireReadOnly(node: NodeId): Promise<void> {
@@ -149,30 +145,13 @@ export class DrilledCluster {
     }
   }
 
-  /** The next commit during `work` gets no reply for the rest of the scenario. False if there was none, or the engine has no traps. */
-  async trapCommit(work: (hasFired: () => Promise<boolean>) => Promise<unknown>): Promise<boolean> {
-    const cluster = this.#cluster;
-    if (cluster.kind.engine.wire === undefined) return false;
-    const { id } = await cluster.request('fault', {
-      fault: { kind: 'trap', effect: 'hang', nth: 1, match: null },
-    });
-    const hasFired = async (): Promise<boolean> =>
-      (await cluster.recentSnapshot()).faults.some((one) => one.id === id && one.trap!.fired !== null);
-    await work(hasFired);
-    if (await hasFired()) return true;
-    await cluster.request('heal', { ids: [id] });
-    return false;
+  /** Null lets the requests at the gate pass. */
+  async setGate(rule: GateRule | null): Promise<void> {
+    await this.#cluster.request('gate', { rule });
   }
 
-  /** The requests that `rule` names wait at the proxy while `work` runs. */
-  async gateRequests<T>(rule: GateRule, work: (view: () => Promise<GateView>) => Promise<T>): Promise<T> {
-    const cluster = this.#cluster;
-    await cluster.request('gate', { rule });
-    try {
-      return await work(() => cluster.request('gate-view', {}));
-    } finally {
-      await cluster.request('gate', { rule: null });
-    }
+  viewGate(): Promise<GateView> {
+    return this.#cluster.request('gate-view', {});
   }
 
   /** Tries a write of replab itself. */
@@ -248,8 +227,14 @@ function awaitSettled(cluster: ClusterConnection): Promise<Snapshot> {
 }
 
 async function awaitCondition(cluster: ClusterConnection, condition: Condition): Promise<Snapshot> {
-  const { snapshot, missing } = await waitFor(() => takeSnapshot(cluster), condition, settleMs);
+  const { snapshot, missing } = await waitFor(
+    () => takeSnapshot(cluster),
+    condition,
+    settleMs + (cluster.spec.lagMs ?? 0),
+  );
   if (missing !== null)
-    throw new ScenarioStop('not-decided', `the database itself did not recover: ${missing.text}`);
+    throw new ScenarioStop('not-decided', `the database itself did not recover: ${missing.text}`, {
+      fix: clusterFix,
+    });
   return snapshot;
 }

@@ -9,7 +9,7 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Series } from '../series.ts';
-import { UserServer } from '../user-server.ts';
+import { jobsAdvice, UserServer } from '../user-server.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
 import type { DrillOptions } from './options.ts';
 import { Prober } from './prober.ts';
@@ -158,10 +158,7 @@ export class Driller {
 
   #refuseProbe(): void {
     const { result, series } = this.#parts;
-    if (series.clusters.length > 1)
-      result.warnings.push(
-        'With --jobs, each server needs its own $PORT and its own files; REPLAB_JOB has its number.',
-      );
+    if (series.clusters.length > 1) result.warnings.push(jobsAdvice);
     const takenBack = new ScenarioStop(
       'not-decided',
       'the probe passed here, but proves nothing',

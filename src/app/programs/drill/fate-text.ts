@@ -16,8 +16,10 @@ interface ScenarioFacts {
   readonly caveats: readonly string[];
 }
 
-const timeoutFix = 'give each query a timeout in the client, and then close its connection';
+const timeoutFix =
+  'give each query and each attempt to connect a timeout in the client, and then close that connection';
 const readOnlyFix = 'close a connection that gets a read-only error';
+const manyTimeouts = 'each dead connection of a pool costs one timeout, so a longer --within may pass';
 const keepalive = 'in production, TCP keepalive might end the wait; a proxy cannot trigger it';
 
 export function describeFate(
@@ -83,7 +85,7 @@ export function describeFate(
         summary: `never recovered: ${stays[0] ?? `probes still ${fate.stillFails ? 'fail' : 'wait'} after ${within}`}`,
         errors,
         fix: chooseReconnectFix(isSilent, connections, errors),
-        notes: isSilent ? [keepalive] : [],
+        notes: isSilent ? [manyTimeouts, keepalive] : [],
       };
   }
 }

@@ -145,11 +145,7 @@ export class ProbeChecks {
   #blame({ number, exit }: ProbeRun, problem: string, fix: string): ScenarioStop {
     const { failed, passed } = this.#prober.output;
     const end =
-      exit === null && this.#server.exit !== null
-        ? `was still running when the server ended with exit ${this.#server.exit}`
-        : exit === null
-          ? `was still running after ${formatDuration(firstProbeMs)}`
-          : `ended with exit ${exit}`;
+      exit === null ? `was still running after ${formatDuration(firstProbeMs)}` : `ended with exit ${exit}`;
     const errors = [findLastError(this.#server.output.read(this.#readyAt)), findLastError(failed, passed)];
     return new ScenarioStop('bad-probe', `${problem}: probe ${number} ${end}`, {
       errors: errors.filter((line) => line !== null),

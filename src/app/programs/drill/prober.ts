@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProgramSetting } from '../captured-run.ts';
 import { OutputFile } from '../output-file.ts';
 import { startUserProgram, type UserProgram } from '../user-program.ts';
@@ -82,48 +81,14 @@ export class Prober {
   }
 
   /** Starts probes together, and runs `work` while their requests wait at the proxy. */
-  hold(count: number, work: () => Promise<void>, to?: readonly NodeId[]): Promise<readonly ProbeRun[]> {
-    return this.#cluster.cutClients(
-      'hold',
-      async (hasHit) => {
-        const numbers = Array.from({ length: count }, this.#takeNumber);
-        const probes = numbers.map((number) => this.#start(number, count > 1 ? numbers[0]! : null));
-        await this.until(() => haveEnded(probes) || hasHit(), this.patienceMs / 2);
-        await work();
-        return probes;
-      },
-      to,
-    );
-  }
-
-  /** Starts a probe whose commit gets no reply. False if that has not worked. */
-  hangAtCommit(): Promise<boolean> {
-    return this.#cluster.trapCommit((hasFired) => {
-      const probe = this.#start(this.#takeNumber(), null);
-      return this.until(() => probe.exit !== null || hasFired(), this.patienceMs);
+  hold(count: number, work: () => Promise<void>): Promise<readonly ProbeRun[]> {
+    return this.#cluster.cutClients('hold', async (hasHit) => {
+      const numbers = Array.from({ length: count }, this.#takeNumber);
+      const probes = numbers.map((number) => this.#start(number, count > 1 ? numbers[0]! : null));
+      await this.until(() => haveEnded(probes) || hasHit(), this.patienceMs / 2);
+      await work();
+      return probes;
     });
-  }
-
-  /**
-   * Runs `work` while the last request that a probe needs of these nodes waits at the proxy. The first probe counts the
-   * requests. If a probe passes while its request waits, it did not need that one, so the next probe stops at an earlier one.
-   */
-  async gateLastRequest(nodes: readonly NodeId[], work: () => Promise<unknown>): Promise<void> {
-    let usualMs = 0;
-    const tryAt = (nth: number | null): Promise<number | 'done'> =>
-      this.#cluster.gateRequests({ nodes, nth }, async (view) => {
-        const probe = this.#start(this.#takeNumber(), null);
-        const waits = async (): Promise<boolean> =>
-          this.nowMs - probe.fromMs > 2 * usualMs + roundMs && (await view()).held > 0;
-        await this.until(() => probe.exit !== null || waits(), firstProbeMs);
-        if (probe.exit !== 0) return work().then(() => 'done');
-        usualMs = Math.max(usualMs, probe.toMs! - probe.fromMs);
-        // A loop in the background can make thousands of requests, so large numbers fall in larger steps.
-        return Math.min((await view()).mostRequests, Math.floor(0.9 * (nth ?? Infinity)));
-      });
-    let next = await tryAt(null);
-    while (next !== 'done' && next > 0) next = await tryAt(next);
-    if (next !== 'done') await work();
   }
 
   /** Ends the processes of all probes together, because each search for them is slow. An open probe stays open in `probes`. */

@@ -1,10 +1,12 @@
 import { assert } from '../../../lib/assert.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
-import type { ClusterUse, DrilledCluster } from './drilled-cluster.ts';
+import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
 import { describeFate } from './fate-text.ts';
+import { holdQueries } from './hold-queries.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { hasFailed, judgeRecovery } from './recovery.ts';
@@ -67,7 +69,10 @@ export class ScenarioTrial {
 
   async warmUp(hasPassedBefore: boolean): Promise<ClusterUse> {
     this.#parts.progress('trying the probe');
-    await this.#checks.warmUp(hasPassedBefore);
+    await this.#checks.warmUp(hasPassedBefore).catch(async (error: unknown) => {
+      if (error instanceof ScenarioStop) await this.#requireServer();
+      throw error;
+    });
     return (this.#use = await this.#parts.cluster.readUse());
   }
 
@@ -76,15 +81,13 @@ export class ScenarioTrial {
     // A failover must not lose the tables that the server has made at its start.
     await cluster.settle();
     await this.#requireOwnWrite();
-    const early = await server.findCrash();
-    if (early !== null)
-      throw new ScenarioStop('not-decided', `${early} before the fault`, {
-        fix: 'keep the server in the foreground',
-      });
+    await this.#requireServer();
     const before = { output: server.output.read(), bytes: server.output.size, probes: prober.probes.length };
     const backMs = await this.#act();
     const backBytes = server.output.size;
     const [position, fate] = await Promise.all([cluster.readPosition(), this.#awaitFate(backMs)]);
+    if (fate.verdict === 'crashed')
+      this.#steps.push({ atMs: prober.nowMs, text: 'replab finds the server down' });
     const sinceFault = prober.probes.slice(before.probes);
     // The errors during the outage are expected, and explain only a crash.
     const output = server.output.read(
@@ -120,6 +123,17 @@ export class ScenarioTrial {
     return judgement;
   }
 
+  /** A probe gets no blame for a server that has ended without a fault. */
+  async #requireServer(): Promise<void> {
+    const { server } = this.#parts;
+    const crash = await server.findCrash();
+    if (crash !== null)
+      throw new ScenarioStop('not-decided', `${crash} before the fault`, {
+        errors: [findLastError(server.output.read()) ?? []].flat(),
+        fix: 'correct the server, and keep it in the foreground',
+      });
+  }
+
   /** Returns the time at which the database was back. An idle pool would escape most faults, so probes go on meanwhile. */
   async #act(): Promise<number> {
     const { scenario, cluster, prober, progress } = this.#parts;
@@ -139,11 +153,14 @@ export class ScenarioTrial {
       await scenario.act(this.#buildActor());
       assert(this.#steps.length > 0, 'a scenario has called onStep, which starts the probes');
       await this.#requireOwnWrite();
+      const backMs = prober.nowMs;
+      this.#steps.push({ atMs: backMs, text: 'the clock starts' });
+      // A node that comes back moves the readers, so the verdict has to wait for that. The clock does not.
+      if (scenario.losesLeader !== true) await cluster.settle();
+      return backMs;
     } finally {
       over.abort();
     }
-    this.#steps.push({ atMs: prober.nowMs, text: 'the clock starts' });
-    return prober.nowMs;
   }
 
   #buildActor(): ScenarioActor {
@@ -153,12 +170,7 @@ export class ScenarioTrial {
       wait: (ms) => prober.wait(ms),
       burst: () => prober.burst(),
       duringRequest: (work) => prober.hold(1, work),
-      freeze: async (nodes) => {
-        const pause = (): Promise<unknown> => prober.hold(1, () => cluster.order('pause', nodes), nodes);
-        // A trap knows which request is the write. The gate has to find a request by trial.
-        const isTrapped = nodes.includes(cluster.leader) && (await prober.hangAtCommit());
-        return isTrapped ? pause() : prober.gateLastRequest(nodes, pause);
-      },
+      freeze: (nodes) => this.#freeze(nodes),
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
           this.#miss = miss;
@@ -172,6 +184,26 @@ export class ScenarioTrial {
         this.#checks.requireNoPass(fromMs, why);
       },
     };
+  }
+
+  async #freeze(nodes: readonly NodeId[]): Promise<void> {
+    const { scenario, cluster, prober } = this.#parts;
+    const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
+    try {
+      this.#parts.progress(step.text);
+      const holds = await holdQueries(prober, cluster, nodes);
+      if (holds === 'unused') await this.#requireServer();
+      if (holds === 'unused' && scenario.needs === 'followers')
+        throw new ScenarioStop(
+          'does-not-apply',
+          'the program connects to a follower, but the probe reads nothing there',
+        );
+      if (holds !== true) this.#miss = 'no query of the server was waiting when the node froze';
+      await cluster.order('pause', nodes);
+      this.#steps.unshift(step);
+    } finally {
+      await cluster.setGate(null);
+    }
   }
 
   async #awaitFate(backMs: number): Promise<ServerFate> {
@@ -226,7 +258,7 @@ export class ScenarioTrial {
   async #requireOwnWrite(): Promise<void> {
     if (!(await this.#parts.prober.until(() => this.#tryOwnWrite(ownWriteMs.after / 6), ownWriteMs.after)))
       throw new ScenarioStop('not-decided', 'the database took no write of replab either', {
-        fix: 'choose --nodes and --sync so that the cluster takes writes without one node',
+        fix: clusterFix,
       });
   }
 

@@ -9,11 +9,8 @@ export interface ScenarioActor {
   burst(): Promise<unknown>;
   /** Some clients fail only if a fault meets a request, and luck must not decide that. */
   duringRequest(work: () => Promise<void>): Promise<unknown>;
-  /**
-   * Pauses the nodes in the middle of a query. A server that opens or checks a connection for each request would otherwise
-   * meet the silence only at that step, and pass without a timeout for queries.
-   */
-  freeze(nodes: readonly NodeId[]): Promise<unknown>;
+  /** Pauses the nodes while queries of the server are on their way to them. */
+  freeze(nodes: readonly NodeId[]): Promise<void>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
   /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
@@ -53,6 +50,7 @@ const scenarios = {
     since: 'the address moved',
     async act({ cluster, wait, burst, withoutWrites, awaitHit }) {
       await cluster.switchOver();
+      await cluster.settle();
       await cluster.requireReadOnly(cluster.leader);
       await withoutWrites('the address led to the old leader', async () => {
         await Promise.all([burst(), wait(downMs)]);
@@ -99,7 +97,7 @@ const scenarios = {
       await takeLeaderDown(actor, 'stop', () =>
         cluster.cutClients('reset', () => wait(downMs), cluster.followers),
       );
-      await cluster.bringBack([cluster.leader]);
+      await cluster.order('start', [cluster.leader]);
     },
   },
   'follower-dies': {
@@ -112,7 +110,7 @@ const scenarios = {
       await freeze(cluster.followers);
       await wait(frozenMs);
       await cluster.order('kill', cluster.followers);
-      await cluster.bringBack(cluster.followers);
+      await cluster.order('start', cluster.followers);
     },
   },
   'follower-promoted': {
