@@ -195,8 +195,11 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(runs[0]!.verdict).toBe('does-not-apply');
   });
 
-  test.concurrent('repairs a leader that may not rejoin', async () => {
-    const { exit } = await drill(writer, '--rejoin refuse --lag 500ms --only crash --only switchover');
+  test.concurrent('repairs a leader that may not rejoin, and counts from the first write of the next', async () => {
+    const { exit, runs } = await drill(writer, '--rejoin refuse --lag 500ms --only crash --only switchover');
+    const { steps, ownWrites } = runs[1]!.course!;
+    const first = ownWrites.find(({ node }) => node !== null && node !== ownWrites[0]!.node)!;
+    expect(steps.at(-1)).toEqual({ atMs: first.toMs, text: 'the clock starts' });
     expect(exit).toBe(0);
   });
 

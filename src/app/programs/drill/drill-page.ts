@@ -30,10 +30,10 @@ function chartCourse({ probes, ownWrites, steps, endMs }: ScenarioCourse): Reque
     lanes: [
       {
         name: 'writes of replab',
-        requests: ownWrites.map(({ isDone, ...range }) => ({
+        requests: ownWrites.map(({ node, ...range }) => ({
           ...range,
           name: 'a write',
-          outcome: isDone ? 'passed' : 'failed',
+          outcome: node !== null ? 'passed' : 'failed',
         })),
       },
       {

@@ -106,7 +106,7 @@ export class DrilledCluster {
   }
 
   async requireReadOnly(node: NodeId): Promise<void> {
-    if (await this.write(settleMs, node))
+    if ((await this.write(settleMs, node)) !== null)
       throw new ScenarioStop('does-not-apply', 'an old leader passes writes on to the new one');
   }
 
@@ -154,17 +154,17 @@ export class DrilledCluster {
     return this.#cluster.request('gate-view', {});
   }
 
-  /** Tries a write of replab itself. */
-  async write(withinMs: number, at: NodeId | null = null): Promise<boolean> {
+  /** Tries a write of replab itself. Returns the node that has taken it, if any. */
+  async write(withinMs: number, at: NodeId | null = null): Promise<NodeId | null> {
     const client = new KeyValueClient(this.#cluster);
     try {
-      await client.write(
+      const { node } = await client.write(
         { kind: 'put', key: 'replab:drill', value: String(Date.now()) },
         { at, withinMs: withinMs + (this.#cluster.spec.lagMs ?? 0) },
       );
-      return true;
+      return node;
     } catch (error) {
-      if (error instanceof ReplabError) return false;
+      if (error instanceof ReplabError) return null;
       throw error;
     } finally {
       client.close();

@@ -1,3 +1,4 @@
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { TimeRange } from '../../page/page-data.ts';
 import type { ProbeRun } from './recovery.ts';
 import type { ScenarioName } from './scenarios.ts';
@@ -6,8 +7,8 @@ import { drillVerdicts, type ScenarioJudgement, type ScenarioWeight } from './ve
 /** Times count from the moment at which the server was ready. */
 export interface ScenarioCourse {
   readonly probes: readonly ProbeRun[];
-  /** The writes of replab itself, which show the outage of the database. */
-  readonly ownWrites: readonly (TimeRange & { readonly isDone: boolean })[];
+  /** The writes of replab itself, which show the outage of the database. `node` has taken the write; null if it has failed. */
+  readonly ownWrites: readonly (TimeRange & { readonly node: NodeId | null })[];
   readonly steps: readonly { readonly atMs: number; readonly text: string }[];
   readonly endMs: number;
 }

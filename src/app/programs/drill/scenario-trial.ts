@@ -153,7 +153,9 @@ export class ScenarioTrial {
       await scenario.act(this.#buildActor());
       assert(this.#steps.length > 0, 'a scenario has called onStep, which starts the probes');
       await this.#requireOwnWrite();
-      const backMs = prober.nowMs;
+      // An order to change the leader returns only when the other nodes follow, which can be seconds after the first write.
+      const first = this.#ownWrites.find(({ node }) => node !== null && node !== cluster.leader);
+      const backMs = Math.max(this.#steps.at(-1)!.atMs, first?.toMs ?? prober.nowMs);
       this.#steps.push({ atMs: backMs, text: 'the clock starts' });
       // A node that comes back moves the readers, so the verdict has to wait for that. The clock does not.
       if (scenario.losesLeader !== true) await cluster.settle();
@@ -250,9 +252,9 @@ export class ScenarioTrial {
   async #tryOwnWrite(withinMs: number, over?: AbortSignal): Promise<boolean> {
     const { prober, cluster } = this.#parts;
     const fromMs = prober.nowMs;
-    const isDone = await cluster.write(withinMs);
-    if (over?.aborted !== true) this.#ownWrites.push({ fromMs, toMs: prober.nowMs, isDone });
-    return isDone;
+    const node = await cluster.write(withinMs);
+    if (over?.aborted !== true) this.#ownWrites.push({ fromMs, toMs: prober.nowMs, node });
+    return node !== null;
   }
 
   async #requireOwnWrite(): Promise<void> {
