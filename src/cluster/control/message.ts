@@ -287,6 +287,8 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
+  /** For the rest of the cluster's life, the supervisor does not compare the data of servers. */
+  'end-digests': { params: Record<string, never>; result: Record<string, never>; item: never };
   /** Gives the gate of the proxy a new rule. Null lets the requests that wait there pass. */
   gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
   'gate-view': { params: Record<string, never>; result: GateView; item: never };

@@ -67,6 +67,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
       v.object({ nodes: texts, holds: v.nullable(v.object({ nth: jsonCount, skip: jsonCount })) }),
     ),
   },
+  'end-digests': {},
   'gate-view': {},
   trace: { isOn: v.boolean() },
   'trace-next': {},

@@ -64,6 +64,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     drops: handlers.drops,
     'load-end': handlers['load-end'],
     'load-stop': handlers['load-stop'],
+    'end-digests': handlers['end-digests'],
     gate: handlers.gate,
     'gate-view': handlers['gate-view'],
     trace: () => refuseTraps(cluster),

@@ -54,6 +54,10 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     },
     snapshot: ({ fresh, skipsDigests }) =>
       skipsDigests === true ? cluster.sampler.withoutDigests(() => snapshot(fresh)) : snapshot(fresh),
+    'end-digests'() {
+      cluster.sampler.holdDigests(1);
+      return Promise.resolve({});
+    },
     watch: ({ everyMs }, call) => watchCluster(world, everyMs, call),
     events: (params, call) => follow(cluster, params, call),
     fault: (params) => whileUp().then(() => cluster.faults.inject(params)),

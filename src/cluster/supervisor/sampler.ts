@@ -97,12 +97,14 @@ export class Sampler {
 
   /** During `work`, probes begin no digest. A server reads all its data for one, and the round waits for it. */
   async withoutDigests<T>(work: () => Promise<T>): Promise<T> {
-    const hold = (step: number): void => {
-      this.#digestHolds += step;
-      for (const { process } of this.#options.nodes) process?.holdDigests?.(this.#digestHolds > 0);
-    };
-    hold(1);
-    return await work().finally(() => hold(-1));
+    this.holdDigests(1);
+    return await work().finally(() => this.holdDigests(-1));
+  }
+
+  /** Adds or removes a reason to begin no digest. */
+  holdDigests(step: 1 | -1): void {
+    this.#digestHolds += step;
+    for (const { process } of this.#options.nodes) process?.holdDigests?.(this.#digestHolds > 0);
   }
 
   /** Starts the regular rounds. */
@@ -191,6 +193,8 @@ export class Sampler {
       // A paused process cannot answer.
       if (node.state === 'paused') return;
       const { process } = node;
+      // The process may have started after the hold.
+      process?.holdDigests?.(this.#digestHolds > 0);
       const report = (await process?.probe(probeMs)) ?? null;
       if (process === null || report === null) return;
       if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);

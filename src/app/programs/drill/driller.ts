@@ -72,6 +72,8 @@ export class Driller {
   }
 
   async #work(job: number, connection: ClusterConnection, signal: AbortSignal): Promise<void> {
+    // A drill compares no data, and each pause between two probes would make the servers read all of theirs.
+    await connection.request('end-digests', {});
     for (let name = this.#waiting.shift(); name !== undefined; name = this.#waiting.shift()) {
       const [scenario, beganMs] = [name, performance.now()];
       const { outcome, ...seen } = await this.#repeatAfterStandstill(scenario, () =>
