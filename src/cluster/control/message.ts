@@ -7,7 +7,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { TrapView } from '../../model/commit.ts';
-import type { GateRule, GateView } from '../../model/client-gate.ts';
+import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 

@@ -5,7 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { LostInFlight } from './message.ts';
 import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
-import { isCourtesy } from './client-gate.ts';
+import { isCourtesy } from './query-gate.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
@@ -24,7 +24,7 @@ export interface ConnectionLink extends PipeLink {
   upstreamHost(): string;
   /** Null if the proxy does not read the connection. */
   tap(dialled: Socket, service: string | null): Tap | null;
-  /** As `ClientGate.noteRequest`; null on a link between nodes. */
+  /** As `QueryGate.noteRequest`; null on a link between nodes. */
   readonly noteRequest: ((dialled: Socket, service: string | null) => boolean) | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;

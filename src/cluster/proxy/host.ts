@@ -3,7 +3,7 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { GateRule, GateView } from '../../model/client-gate.ts';
+import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type {

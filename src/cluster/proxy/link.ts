@@ -15,7 +15,7 @@ import { Shaping, type FlowState } from './flow-state.ts';
 import type { Hit } from './hit.ts';
 import { KeptPort } from './kept-port.ts';
 import type { LostInFlight, OpenLink, UpstreamPorts } from './message.ts';
-import type { ClientGate } from './client-gate.ts';
+import type { QueryGate } from './query-gate.ts';
 import { roomFor, wholeRoom } from './room.ts';
 import { chunkScanner, frameScanner, type Scanner } from './scanner.ts';
 import { Tap } from './tap.ts';
@@ -45,7 +45,7 @@ export interface LinkDependencies {
   readonly timers: TimerQueue;
   readonly clients: Crowd<Guest>;
   readonly commits: CommitWatch;
-  readonly gate: ClientGate;
+  readonly gate: QueryGate;
   /** `openedToNodes` counts the clients that came through no entrance. */
   readonly counts: { openedToNodes: number };
   upstreamOf(node: NodeId): UpstreamPorts | null;

@@ -11,7 +11,7 @@ import { sumLosses } from './connection.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
-import type { ClientGate } from './client-gate.ts';
+import type { QueryGate } from './query-gate.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance, sumEntrances } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link, type LinkDependencies } from './link.ts';
@@ -42,7 +42,7 @@ export interface Links {
   close(): void;
 }
 
-export function createLinks(commits: CommitWatch, gate: ClientGate): Links {
+export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
   const links = new Map<string, Link>();
   const entrances: Entrance[] = [];
   const hubs = new Hubs(links);

@@ -5,7 +5,7 @@ import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { AddressBehaviour, AddressConnections } from '../../model/address.ts';
 import type { TrapView } from '../../model/commit.ts';
-import type { GateRule, GateView } from '../../model/client-gate.ts';
+import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';

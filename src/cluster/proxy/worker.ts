@@ -5,7 +5,7 @@ import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { messageOf } from '../../lib/text.ts';
 import { ReadChecker } from './read-checker.ts';
-import { ClientGate } from './client-gate.ts';
+import { QueryGate } from './query-gate.ts';
 import { Tracer } from './tracer.ts';
 
 /**
@@ -17,7 +17,7 @@ const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
 let tracer: Tracer | null = null;
 const reads = new ReadChecker(commits, send);
-const gate = new ClientGate();
+const gate = new QueryGate();
 const links = createLinks(commits, gate);
 
 type Handlers = {

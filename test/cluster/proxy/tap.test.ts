@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ClientGate } from '../../../src/cluster/proxy/client-gate.ts';
+import { QueryGate } from '../../../src/cluster/proxy/query-gate.ts';
 import { createLinks } from '../../../src/cluster/proxy/links.ts';
 import { holdBytes } from '../../../src/cluster/proxy/room.ts';
 import { readBytes } from '../../../src/cluster/proxy/socket.ts';
@@ -75,7 +75,7 @@ async function startTapped(...texts: readonly string[]) {
     .spyOn(protocols, 'resp')
     .mockImplementation((host) => readers[readers.push(new Letters(host)) - 1]!);
   const notices: CommitNotice[] = [];
-  const links = createLinks(new CommitWatch((notice) => notices.push(notice)), new ClientGate());
+  const links = createLinks(new CommitWatch((notice) => notices.push(notice)), new QueryGate());
   onTestFinished(() => {
     links.close();
     spy.mockRestore();

@@ -5,7 +5,7 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
 import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
-import type { GateRule, GateView } from '../../../model/client-gate.ts';
+import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';

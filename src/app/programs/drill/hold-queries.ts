@@ -3,7 +3,7 @@
  * connection, whose timeout the queries lack. So before a freeze, one probe counts the requests to the database, and each
  * further probe is stopped at another of them. All these requests stay without an answer.
  */
-import type { GateView, RequestPlace } from '../../../model/client-gate.ts';
+import type { GateView, RequestPlace } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import { firstProbeMs, type Prober } from './prober.ts';

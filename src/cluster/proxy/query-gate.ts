@@ -3,7 +3,7 @@
  * login. The gate parses no protocol. For it, a request is whatever a client sends first, or after a reply.
  */
 import type { Socket } from 'node:net';
-import type { GateRule, GateView } from '../../model/client-gate.ts';
+import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
 /** The first bytes of the messages that are no query, and their sizes. A client may leave them without an answer or a timeout. */
@@ -22,7 +22,7 @@ export function isCourtesy(chunk: Buffer): boolean {
 }
 
 /** All links of clients share one gate. */
-export class ClientGate {
+export class QueryGate {
   #rule: GateRule | null = null;
   readonly #counts = new Map<Socket, number>();
   /** The connections that have made the request that the rule names. */
