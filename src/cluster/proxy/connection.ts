@@ -49,6 +49,8 @@ export class ProxyConnection implements Guest {
   #refused = false;
   #isTapped = false;
   #isDetached = false;
+  /** A client of HTTP/2, such as gRPC, gives up a request without closing the connection. */
+  #canCancel = false;
   /** The newest request, with the `heardAt` of the reply before it. The gate or the silence of an entrance may have stopped it. */
   #request = { after: -1, isStopped: false };
   readonly #forward: Pipe;
@@ -87,7 +89,8 @@ export class ProxyConnection implements Guest {
 
   /** Protocols without a tap may have messages that get no answer, so there only a stopped request counts. */
   get awaitsAnswer(): boolean {
-    return (this.#isTapped || this.#request.isStopped) && this.#request.after === this.#back.heardAt;
+    const { after, isStopped } = this.#request;
+    return (this.#isTapped || isStopped) && !this.#canCancel && after === this.#back.heardAt;
   }
 
   giveWay(): void {
@@ -138,6 +141,7 @@ export class ProxyConnection implements Guest {
 
   #noteChunk(chunk: Buffer): void {
     const [after, dialled] = [this.#back.heardAt, this.#dialled];
+    if (this.#request.after === -1) this.#canCancel = chunk.toString('latin1', 0, 14) === 'PRI * HTTP/2.0';
     if (isCourtesy(chunk)) return;
     if (this.#isDetached) this.#request = { after, isStopped: true };
     else if (after !== this.#request.after)
