@@ -157,6 +157,18 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(ran.exit).toBe(8);
   });
 
+  test('finds the hang of a worker at its poll, although the probe uses the database too', async () => {
+    enterTempDir();
+    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
+    const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
+    const { runs } = await drill(
+      worker,
+      '--ready true --only vanish --within 6s',
+      `timeout 5 sh -c '${job}'`,
+    );
+    expect(runs[0]!.summary).toMatch(/^never recovered/);
+  });
+
   test('finds a query that still hangs although its request has timed out', async () => {
     const serve = serveLine(`(${redisCli} incr n &) | timeout 1 grep -q .`);
     const { exit, runs } = await drill(serve, '--only vanish --within 8s');

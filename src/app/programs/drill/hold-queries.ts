@@ -14,33 +14,61 @@ const mostPlaces = 12;
 const cachedMs = 3000;
 /** A server with one worker needs a timeout for each place. */
 const longestMs = 10_000;
+/** A slower loop of a server seldom gets in the way of a probe. */
+const serverLoopMs = 250;
+/** A login and a query take fewer requests. A connection that makes more stays open, so any of them serves. */
+const mostLoopRequests = 8;
 
 /** Returns whether any request waits, or `unused` if the probes ask these nodes nothing. The caller opens the gate again. */
 export async function holdQueries(
   prober: Prober,
   cluster: DrilledCluster,
   nodes: readonly NodeId[],
+  mayBeWorker: boolean,
 ): Promise<boolean | 'unused'> {
   let seen: GateView = { requests: [], held: 0 };
-  /** False if the probe does not get as far, because it waits for a worker or a lock that an earlier one has. */
-  const probeWith = async (holds: RequestPlace | null): Promise<boolean> => {
-    const { held } = seen;
-    const hasFired = async (): Promise<boolean> => (seen = await cluster.viewGate()).held > held;
+  /** Returns a test of whether the rule has fired. */
+  const arm = async (holds: RequestPlace | null): Promise<() => Promise<boolean>> => {
     await cluster.setGate({ nodes, holds });
+    const before = seen.held;
+    return async () => (seen = await cluster.viewGate()).held > before;
+  };
+  const probeWith = async (holds: RequestPlace | null): Promise<void> => {
+    // A probe may wait for a worker or a lock that a held request has.
+    const withinMs = seen.held === 0 ? firstProbeMs : prober.patienceMs;
+    const hasFired = await arm(holds);
     for (const endMs = prober.nowMs + cachedMs; ; await prober.wait(100)) {
       const probe = await prober.single(0);
-      const isOver = async (): Promise<boolean> => probe.exit !== null || (holds !== null && hasFired());
-      if (!(await prober.until(isOver, held === 0 ? firstProbeMs : prober.patienceMs))) return false;
+      const isOver = await prober.until(
+        () => probe.exit !== null || (holds !== null && hasFired()),
+        withinMs,
+      );
       await hasFired();
-      if (seen.requests.length > 0 || prober.nowMs > endMs) return true;
+      if (!isOver || seen.requests.length > 0 || prober.nowMs > endMs) return;
     }
   };
+  /** The gate cannot tell who sends a request. So the program's own loops come first, while no probe runs. */
+  const holdLoops = async (loopMs: number): Promise<void> => {
+    const look = await arm(null);
+    await prober.wait(loopMs);
+    await look();
+    const nth = Math.min(mostLoopRequests, findLongest(seen.requests));
+    const endMs = prober.nowMs + longestMs / 2;
+    // A loop may use two connections in each turn.
+    for (let held = 0; nth > 0 && held < mostPlaces / 2 && prober.nowMs < endMs; held += 1)
+      if (!(await prober.until(await arm({ nth, skip: held % 2 }), 2 * loopMs))) return;
+  };
+  await holdLoops(mayBeWorker ? prober.patienceMs : serverLoopMs);
   await probeWith(null);
-  if (seen.requests.length === 0) return 'unused';
+  if (seen.requests.length === 0) return seen.held > 0 || 'unused';
   const endMs = prober.nowMs + longestMs;
   for (const place of listPlaces(seen.requests))
-    if (!(await probeWith(place)) || (seen.held > 0 && prober.nowMs > endMs)) break;
+    if (seen.held === 0 || prober.nowMs < endMs) await probeWith(place);
   return seen.held > 0;
+}
+
+function findLongest(requests: readonly number[]): number {
+  return requests.reduce((a, b) => Math.max(a, b), 0);
 }
 
 /**
@@ -49,7 +77,7 @@ export async function holdQueries(
  */
 export function listPlaces(requests: readonly number[]): readonly RequestPlace[] {
   const places: RequestPlace[] = [];
-  const longest = requests.reduce((a, b) => Math.max(a, b));
+  const longest = findLongest(requests);
   for (let back = 0; back < longest; back += 1)
     for (let at = requests.length - 1; at >= 0 && places.length < mostPlaces; at -= 1) {
       const nth = requests[at]! - back;

@@ -189,11 +189,11 @@ export class ScenarioTrial {
   }
 
   async #freeze(nodes: readonly NodeId[]): Promise<void> {
-    const { scenario, cluster, prober } = this.#parts;
+    const { scenario, cluster, prober, server } = this.#parts;
     const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
     try {
       this.#parts.progress(step.text);
-      const holds = await holdQueries(prober, cluster, nodes);
+      const holds = await holdQueries(prober, cluster, nodes, server.mayBeWorker);
       if (holds === 'unused') await this.#requireServer();
       if (holds === 'unused' && scenario.needs === 'followers')
         throw new ScenarioStop(
