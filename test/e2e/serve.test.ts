@@ -89,6 +89,11 @@ describe.skipIf(!hasClients)('--serve', () => {
     },
   );
 
+  test('a clean run that fails names the crash of its server', async () => {
+    const { stdout } = await own.say(serve('sweep', serveLine('kill -9 $PPID')));
+    expect(stdout).toMatch(/in a clean run, and the server/);
+  });
+
   test('the library sweeps, and `none` turns the server of a file off', async () => {
     enterTempDir();
     writeFileSync('replab.yaml', 'serve: exit 3\nnodes: 1\nonly: lose-reply\n');

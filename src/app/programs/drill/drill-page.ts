@@ -26,7 +26,7 @@ function chartCourse({ probes, ownWrites, steps, endMs }: ScenarioCourse): Reque
     toMs: endMs,
     steps,
     caption:
-      "Each bar is one request, from its start to its end. The writes of replab go straight to the leader, so they show the database's own outage. They pause when the clock starts.",
+      "Each bar is one request, from its start to its end. The writes of replab go straight to the leader, so they show the database's own outage. They pause once the cluster has settled.",
     lanes: [
       {
         name: 'writes of replab',

@@ -53,9 +53,10 @@ export async function holdQueries(
     await prober.wait(loopMs);
     await look();
     const nth = Math.min(mostLoopRequests, findLongest(seen.requests));
+    if (nth === 0) return;
     const endMs = prober.nowMs + longestMs / 2;
     // A loop may use two connections in each turn.
-    for (let held = 0; nth > 0 && held < mostPlaces / 2 && prober.nowMs < endMs; held += 1)
+    for (let held = 0; held < mostPlaces / 2 && prober.nowMs < endMs; held += 1)
       if (!(await prober.until(await arm({ nth, skip: held % 2 }), 2 * loopMs))) return;
   };
   await holdLoops(mayBeWorker ? prober.patienceMs : serverLoopMs);
