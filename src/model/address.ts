@@ -35,8 +35,6 @@ export interface AddressConnections {
   readonly readersStayed?: number;
   /** They came through the address of the followers, and fell silent when their node went down. */
   readonly readersSilenced?: number;
-  /** They are open now in silence, at either address, with a request that has no answer. */
-  readonly unanswered?: number;
 }
 
 export const noAddressConnections: Required<AddressConnections> = {
@@ -52,7 +50,6 @@ export const noAddressConnections: Required<AddressConnections> = {
   readersAtLeader: 0,
   readersStayed: 0,
   readersSilenced: 0,
-  unanswered: 0,
 };
 
 export const defaultAddressBehaviour = 'close';

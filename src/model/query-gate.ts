@@ -1,21 +1,33 @@
 import type { NodeId } from '../replication/node-id.ts';
 
-/** The `nth` request of a connection, but only after `skip` other connections have made theirs. */
-export interface RequestPlace {
-  readonly nth: number;
-  readonly skip: number;
-}
+/** A digest that is equal for requests which differ only in their values. */
+export type RequestKind = string;
 
-/** The gate of the proxy counts the requests on each connection of a client to these nodes. */
+/** The requests that have to wait. Each target except `old` and `all` hits only one. */
+export type GateTarget =
+  | { readonly kind: RequestKind }
+  /** The `nth` request that has none of these kinds. It finds a request whose kind changes each time. */
+  | { readonly nth: number; readonly except: readonly RequestKind[] }
+  /** Each request on a connection that is older than the rule. */
+  | 'old'
+  | 'all';
+
+/** The gate of the proxy sees the requests of a user's server to these nodes. */
 export interface GateRule {
   readonly nodes: readonly NodeId[];
-  /** The request that has to wait. Null: the gate only counts. */
-  readonly holds: RequestPlace | null;
+  /** The gate ignores the processes below `drill`, such as probes, unless they are below `server` too. */
+  readonly pids: { readonly drill: number; readonly server: number };
+  /** Null: the gate only lists the kinds. */
+  readonly holds: GateTarget | null;
 }
 
 export interface GateView {
-  /** The requests of each connection since the gate got its rule, in the order of their first ones. */
-  readonly requests: readonly number[];
-  /** The requests that wait, also because of earlier rules. */
+  /** One for each request since the gate got a rule that holds nothing. */
+  readonly kinds: readonly RequestKind[];
+  /** The requests that the present rule has held. */
   readonly held: number;
+  /** Those of `held` that were the first of their connection. */
+  readonly logins: number;
+  /** The requests that any rule has held, and that their client has not given up. */
+  readonly waiting: number;
 }

@@ -17,6 +17,8 @@ import { hasOwnGroup, ProgramTree, type ProgramScope } from './processes/program
 const programMarkVariable = 'REPLAB_PROGRAM';
 
 export interface UserProgram {
+  /** 0 if the program could not start. */
+  readonly pid: number;
   /** The exit code as a shell gives it: a signal is 128 plus its number. */
   readonly exit: Promise<number>;
   /** Signals the program and its children, as a terminal does. */
@@ -61,6 +63,7 @@ export function startUserProgram(
   const child = spawn(file!, args, { env, stdio, detached });
   const tree = new ProgramTree(child, `${programMarkVariable}=${mark}`, scope);
   return {
+    pid: child.pid ?? 0,
     exit: once(child, 'exit').then(
       () => child.exitCode ?? 128 + constants.signals[child.signalCode!],
       (error: unknown) =>

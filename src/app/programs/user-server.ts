@@ -41,6 +41,11 @@ export class UserServer implements RunServer {
     return this.#options.ready !== null;
   }
 
+  /** The server has to be started. */
+  get pid(): number {
+    return this.#program!.pid;
+  }
+
   get isStarted(): boolean {
     return this.#program !== null;
   }

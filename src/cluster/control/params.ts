@@ -64,7 +64,17 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   drops: {},
   gate: {
     rule: v.nullable(
-      v.object({ nodes: texts, holds: v.nullable(v.object({ nth: jsonCount, skip: jsonCount })) }),
+      v.object({
+        nodes: texts,
+        pids: v.object({ drill: jsonCount, server: jsonCount }),
+        holds: v.nullable(
+          v.union([
+            v.object({ kind: v.string() }),
+            v.object({ nth: jsonCount, except: texts }),
+            v.picklist(['old', 'all']),
+          ]),
+        ),
+      }),
     ),
   },
   'end-digests': {},

@@ -5,7 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { LostInFlight } from './message.ts';
 import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
-import { isCourtesy } from './query-gate.ts';
+import type { ChunkListener } from './query-gate.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
@@ -24,8 +24,8 @@ export interface ConnectionLink extends PipeLink {
   upstreamHost(): string;
   /** Null if the proxy does not read the connection. */
   tap(dialled: Socket, service: string | null): Tap | null;
-  /** As `QueryGate.noteRequest`; null on a link between nodes. */
-  readonly noteRequest: ((dialled: Socket, service: string | null) => boolean) | null;
+  /** Null if the gate does not watch the connection. */
+  gate(dialler: Socket, service: string | null): ChunkListener | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -47,12 +47,6 @@ export class ProxyConnection implements Guest {
   readonly #service: string | null;
   #dialled: Socket | null = null;
   #refused = false;
-  #isTapped = false;
-  #isDetached = false;
-  /** A client of HTTP/2, such as gRPC, gives up a request without closing the connection. */
-  #canCancel = false;
-  /** The newest request, with the `heardAt` of the reply before it. The gate or the silence of an entrance may have stopped it. */
-  #request = { after: -1, isStopped: false };
   readonly #forward: Pipe;
   readonly #back: Pipe;
 
@@ -65,7 +59,8 @@ export class ProxyConnection implements Guest {
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
     // The gate listens first, so that it can stop a request before the pipe writes it.
-    if (link.noteRequest !== null) dialler.on('data', (chunk: Buffer) => this.#noteChunk(chunk));
+    const gate = link.gate(dialler, service);
+    if (gate !== null) dialler.on('data', (chunk: Buffer) => gate(chunk, this.#back.heardAt, this.#dialled));
     this.#forward.readFrom(dialler);
     this.#back.writeTo(dialler, () => resetSocket(dialler));
     if (this.#resetIfCut()) return;
@@ -85,12 +80,6 @@ export class ProxyConnection implements Guest {
   /** The dialler has closed its side. The sockets stay until the node closes too, which a paused node does not. */
   get hasDiallerEnded(): boolean {
     return this.#dialler.readableEnded;
-  }
-
-  /** Protocols without a tap may have messages that get no answer, so there only a stopped request counts. */
-  get awaitsAnswer(): boolean {
-    const { after, isStopped } = this.#request;
-    return (this.#isTapped || isStopped) && !this.#canCancel && after === this.#back.heardAt;
   }
 
   giveWay(): void {
@@ -131,24 +120,11 @@ export class ProxyConnection implements Guest {
 
   /** Resets only the node's side, and leaves the link. Returns the dialler's socket, whose bytes are dropped from now on. */
   detach(): Socket {
-    this.#isDetached = true;
     this.#forward.stop();
     this.#back.stop();
     if (this.#dialled !== null) resetSocket(this.#dialled);
     this.#link.forget(this);
     return this.#dialler;
-  }
-
-  #noteChunk(chunk: Buffer): void {
-    const [after, dialled] = [this.#back.heardAt, this.#dialled];
-    if (this.#request.after === -1) this.#canCancel = chunk.toString('latin1', 0, 14) === 'PRI * HTTP/2.0';
-    if (isCourtesy(chunk)) return;
-    if (this.#isDetached) this.#request = { after, isStopped: true };
-    else if (after !== this.#request.after)
-      this.#request = {
-        after,
-        isStopped: dialled !== null && this.#link.noteRequest!(dialled, this.#service),
-      };
   }
 
   /** Resets this connection if a fault resets one of its flows. Returns whether it did. */
@@ -172,7 +148,6 @@ export class ProxyConnection implements Guest {
     this.#dialled = dialled;
     // The tap listens first, so that its last bytes come before a reset.
     const tap = this.#link.tap(dialled, this.#service);
-    this.#isTapped = tap !== null;
     tap?.on('broken', (ending) => (ending === 'close' ? this.#linger() : this.#back.passReset()));
     this.#watch(dialled, this.#back, this.#forward, tap);
     this.#back.readFrom(tap ?? dialled);

@@ -42,7 +42,7 @@ export class Entrance {
   readonly #routed = new Map<ProxyConnection, Routed>();
   /** Connections that no link has yet. A refused one stays here until it is closed. */
   readonly #waiting = new Set<Waiting>();
-  readonly #silenced = new Set<Guest & { awaitsAnswer(): boolean }>();
+  readonly #silenced = new Set<Guest>();
   readonly #counts = { ...noAddressConnections };
   #route: EntranceRoute = { nodes: [] };
   #turn = 0;
@@ -77,17 +77,15 @@ export class Entrance {
     const stale = [...this.#routed].filter(
       ([{ hasDiallerEnded }, { node }]) => !hasDiallerEnded && this.#isOld(node),
     );
-    const unanswered = [...this.#silenced].filter((guest) => guest.awaitsAnswer()).length;
     if (this.#route.spreads === true)
       return {
         ...noAddressConnections,
         openedToReplicas: this.#counts.opened,
-        unanswered,
         readersAtLeader: stale.length,
         readersStayed: this.#counts.stayed,
         readersSilenced: this.#counts.silenced,
       };
-    return { ...this.#counts, unanswered, atOldLeader: stale.length + this.#silenced.size };
+    return { ...this.#counts, atOldLeader: stale.length + this.#silenced.size };
   }
 
   close(): void {
@@ -145,12 +143,7 @@ export class Entrance {
     this.#routed.delete(connection);
     const socket = connection.detach();
     if (socket.destroyed || socket.readableEnded) return void socket.destroy();
-    const guest = {
-      heardAt: connection.heardAt,
-      awaitsAnswer: () => connection.awaitsAnswer,
-      waits: false,
-      giveWay: () => resetSocket(socket),
-    };
+    const guest = { heardAt: connection.heardAt, waits: false, giveWay: () => resetSocket(socket) };
     this.#counts.silenced += 1;
     this.#silenced.add(guest);
     this.#options.clients.join(guest);

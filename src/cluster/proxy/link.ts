@@ -77,9 +77,8 @@ export function createLink(
       wire !== undefined && carriesData(service)
         ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
         : null,
-    noteRequest: isClientPlace(from)
-      ? (dialled, service) => carriesData(service) && gate.noteRequest(to, dialled)
-      : null,
+    gate: (dialler, service) =>
+      isClientPlace(from) && carriesData(service) ? gate.watch(to, dialler) : null,
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);

@@ -1,57 +1,102 @@
-/**
- * Stops a connection of a client at one of its later requests, which a cut cannot do: that stops a new connection at its
- * login. The gate parses no protocol. For it, a request is whatever a client sends first, or after a reply.
- */
+/** Stops a connection of a user's server at a chosen request, which a cut cannot do: that stops a new connection at its login. */
 import type { Socket } from 'node:net';
-import type { GateRule, GateView } from '../../model/query-gate.ts';
+import type { GateRule, GateView, RequestKind } from '../../model/query-gate.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { ClientRequests, findRequestKind } from './client-requests.ts';
+import { findSocketOwner } from './process-sockets.ts';
 
-/** The first bytes of the messages that are no query, and their sizes. A client may leave them without an answer or a timeout. */
-const courtesies = [
-  ['\u0001\0\0\0\u0001', 5], // MariaDB's QUIT
-  ['\u0001\0\0\0\u000E', 5], // MariaDB's PING
-  ['\u0005\0\0\0\u0019', 9], // MariaDB's STMT_CLOSE
-  ['X\0\0\0\u0004', 5], // PostgreSQL's Terminate
-  ['*1\r\n$4\r\nQUIT', 14],
-] as const;
+/** Takes each chunk of a client before it is written to `dialled`. `heardAt` changes with each reply. */
+export type ChunkListener = (chunk: Buffer, heardAt: number, dialled: Socket | null) => void;
 
-export function isCourtesy(chunk: Buffer): boolean {
-  return courtesies.some(
-    ([start, size]) => chunk.length === size && chunk.toString('latin1').toUpperCase().startsWith(start),
-  );
+interface GatedClient {
+  readonly dialler: Socket;
+  readonly requests: ClientRequests;
+  /** The tally of the rule that was in force when the client connected. */
+  readonly cameAt: Tally;
+  isProbe?: Promise<boolean>;
+}
+
+interface Tally {
+  readonly kinds: RequestKind[];
+  /** The requests that count towards `nth`. */
+  others: number;
+  held: number;
+  logins: number;
 }
 
 /** All links of clients share one gate. */
 export class QueryGate {
   #rule: GateRule | null = null;
-  readonly #counts = new Map<Socket, number>();
-  /** The connections that have made the request that the rule names. */
-  #reached = 0;
-  readonly #held: Socket[] = [];
+  #tally = startTally();
+  /** The clients that wait, and their corked sockets to the node. */
+  readonly #held = new Map<GatedClient, Socket>();
 
   /** Counts from zero again. Only null lets the waiting requests pass. */
   set(rule: GateRule | null): void {
     this.#rule = rule;
-    this.#counts.clear();
-    this.#reached = 0;
-    if (rule === null) for (const dialled of this.#held.splice(0)) dialled.uncork();
+    this.#tally = startTally();
+    if (rule === null) for (const client of this.#held.keys()) this.#release(client);
   }
 
   view(): GateView {
-    return { requests: [...this.#counts.values()], held: this.#held.length };
+    const { kinds, held, logins } = this.#tally;
+    const waiting = [...this.#held.keys()].filter(({ requests }) => !requests.isCancelled).length;
+    return { kinds, held, logins, waiting };
   }
 
-  /** Call this before the request is written to `dialled`. Returns whether the request has to wait. */
-  noteRequest(node: NodeId, dialled: Socket): boolean {
-    const rule = this.#rule;
-    if (rule?.nodes.includes(node) !== true) return false;
-    const count = (this.#counts.get(dialled) ?? 0) + 1;
-    this.#counts.set(dialled, count);
-    if (count !== rule.holds?.nth) return false;
-    this.#reached += 1;
-    if (this.#reached !== rule.holds.skip + 1) return false;
+  watch(node: NodeId, dialler: Socket): ChunkListener {
+    const client: GatedClient = { dialler, requests: new ClientRequests(), cameAt: this.#tally };
+    // The node has to see the end of a client that gives up, or it would keep the locks of that client.
+    for (const event of ['end', 'close']) dialler.once(event, () => this.#release(client));
+    return (chunk, heardAt, dialled) => {
+      const rule = this.#rule;
+      if (!client.requests.note(chunk, heardAt) || dialled === null || !rule?.nodes.includes(node)) return;
+      if (this.#held.has(client) || (rule.holds === 'old' && client.cameAt === this.#tally)) return;
+      client.isProbe ??= isProbe(dialler, rule.pids);
+      void this.#stop(client, chunk, dialled);
+    };
+  }
+
+  /** Each request waits at least until the gate knows its sender. */
+  async #stop(client: GatedClient, chunk: Buffer, dialled: Socket): Promise<void> {
     dialled.cork();
-    this.#held.push(dialled);
+    if ((await client.isProbe) !== true && client.dialler.readable && this.#judge(client, chunk))
+      this.#held.set(client, dialled);
+    else dialled.uncork();
+  }
+
+  /** Returns whether the request has to wait. */
+  #judge({ requests }: GatedClient, chunk: Buffer): boolean {
+    if (this.#rule === null) return false;
+    const [{ holds }, tally] = [this.#rule, this.#tally];
+    const kind = findRequestKind(chunk);
+    if (holds === null) {
+      tally.kinds.push(kind);
+      return false;
+    }
+    if (typeof holds === 'object') {
+      const matches =
+        'kind' in holds ? kind === holds.kind : !holds.except.includes(kind) && ++tally.others === holds.nth;
+      if (!matches || tally.held > 0) return false;
+    }
+    tally.held += 1;
+    if (requests.count === 1) tally.logins += 1;
     return true;
   }
+
+  #release(client: GatedClient): void {
+    this.#held.get(client)?.uncork();
+    this.#held.delete(client);
+  }
+}
+
+function startTally(): Tally {
+  return { kinds: [], others: 0, held: 0, logins: 0 };
+}
+
+/** A client of unknown origin counts as the server, which may run in a container. */
+async function isProbe({ localPort = 0, remotePort = 0 }: Socket, pids: GateRule['pids']): Promise<boolean> {
+  const roots = new Map(Object.entries({ server: [pids.server], drill: [pids.drill] }));
+  const end = { localPort: remotePort, remotePort: localPort };
+  return (await findSocketOwner(end, () => roots).catch(() => null)) === 'drill';
 }

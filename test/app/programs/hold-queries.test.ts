@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { listPlaces } from '../../../src/app/programs/drill/hold-queries.ts';
+import { listTargets } from '../../../src/app/programs/drill/hold-queries.ts';
 
-const list = (...requests: number[]) => listPlaces(requests).map(({ nth, skip }) => `${nth}+${skip}`);
+const sample = (during: string, after = '') => ({ during: during.split(''), after: after.split('') });
+const list = (...samples: Parameters<typeof listTargets>) =>
+  listTargets(...samples).map((target) => Object.values(target)[0] as unknown);
 
-test('each request of a probe gets a place, and the last of each connection comes first', () => {
-  expect(list(1)).toEqual(['1+0']);
-  expect(list(2, 1, 2)).toEqual(['2+1', '1+1', '2+0', '1+2', '1+0']);
+test('each kind that comes in both samples is one target, also that of a loop', () => {
+  expect(list(sample('abbbc', 'pp'), sample('pabbc'))).toEqual(['a', 'b', 'c', 'p']);
 });
 
-test('a long connection hides neither a short one nor the first request', () => {
-  expect(list(3, 50)).toHaveLength(12);
-  expect(list(3, 50).slice(0, 2)).toEqual(['50+0', '3+0']);
-  expect(list(50).at(-1)).toBe('1+0');
+test('each other request of a probe is a target, but a fast loop adds only a few', () => {
+  expect(list(sample('a1'), sample('a234567'))).toEqual(['a', 1, 2, 3, 4, 5, 6]);
+  expect(list(sample('a', '123456789'), sample('a'))).toEqual(['a', 1, 2, 3, 4]);
 });

@@ -33,21 +33,6 @@ test('a connection stays open without a successor, and ends when there is one', 
   await until('the reset', () => old.error === 'ECONNRESET');
 });
 
-test('a silenced request counts as unanswered, unless its protocol can cancel it', async () => {
-  const { proxy, send, awaitText } = await startEntrance();
-  const count = async () => (await proxy.counters()).addressConnections;
-  await proxy.route([{ nodes: ['n1'], old: 'silent' }]);
-  const grpc = await send('PRI * HTTP/2.0');
-  await awaitText('n1', 'PRI * HTTP/2.0');
-  const other = await send('a');
-  await awaitText('n1', 'PRI * HTTP/2.0a');
-  await proxy.route([{ nodes: ['n2'], old: 'silent' }]);
-  await new Promise((resolve) => grpc.socket.write('a cancelled request', resolve));
-  other.socket.write('a query');
-  await until('the query', async () => (await count()).unanswered! > 0);
-  expect(await count()).toMatchObject({ silenced: 2, unanswered: 1 });
-});
-
 test('a node that is down is skipped, and the faults of the chosen link apply', async () => {
   const { proxy, send, faults, link, textAt, awaitText } = await startEntrance();
   await proxy.route([{ nodes: ['n1', 'n2'] }]);

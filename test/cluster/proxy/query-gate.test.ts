@@ -1,35 +1,75 @@
 import { expect, test } from 'vitest';
 import { clientPlace, linkName } from '../../../src/model/place.ts';
+import type { GateRule } from '../../../src/model/query-gate.ts';
 import { until } from '../../support/until.ts';
 import { startNet } from './support.ts';
 
-const ping = '\u0001\0\0\0\u000E';
+/** No system has a process with this number. */
+const nobody = 2 ** 30;
 
-test('the gate holds the Nth request of a connection, and counts neither a ping nor a second chunk', async () => {
+async function startGate(pids = { server: process.pid, drill: nobody }) {
   const { proxy, dial, nodes } = await startNet(['n1']);
   const server = nodes.get('n1')!.client;
-  await proxy.setGate({ nodes: ['n1'], holds: { nth: 2, skip: 0 } });
-  const client = await dial(linkName({ from: clientPlace, to: 'n1' }));
-  async function send(text: string) {
-    client.socket.write(text);
-    await until(text, () => server.text().endsWith(text));
-  }
-  async function reply() {
-    const { length } = client.received();
-    server.accepted[0]!.socket.write('ok');
-    await until('the reply', () => client.received().length > length);
-  }
-  await send('the start of a login');
-  await send('the rest of the login');
-  await reply();
-  await send(ping);
-  await reply();
-  client.socket.write('insert into orders');
-  await until('the query at the gate', async () => (await proxy.viewGate()).held === 1);
-  expect(await proxy.viewGate()).toEqual({ requests: [2], held: 1 });
-  await proxy.setGate({ nodes: ['n1'], holds: null });
-  expect(await proxy.viewGate()).toEqual({ requests: [], held: 1 });
-  expect(server.text().endsWith(ping)).toBe(true);
+  const awaitText = (text: string) => until(text, () => server.text().includes(text));
+  return {
+    proxy,
+    server,
+    awaitText,
+    arm: (holds: GateRule['holds']) => proxy.setGate({ nodes: ['n1'], pids, holds }),
+    awaitWaiting: (count: number) =>
+      until('the gate', async () => (await proxy.viewGate()).waiting === count),
+    async connect() {
+      const at = server.accepted.length;
+      const client = await dial(linkName({ from: clientPlace, to: 'n1' }));
+      await until('the connection', () => server.accepted.length > at);
+      const ask = async (text: string) => {
+        const { length } = client.received();
+        client.socket.write(text);
+        await awaitText(text);
+        server.accepted[at]!.socket.write('ok');
+        await until('the reply', () => client.received().length > length);
+      };
+      return { socket: client.socket, ask };
+    },
+  };
+}
+
+test('the gate holds one request of a kind, until its client gives up', async () => {
+  const { proxy, server, arm, connect, awaitText, awaitWaiting } = await startGate();
+  const [first, second] = [await connect(), await connect()];
+  await arm(null);
+  await first.ask('insert 1');
+  await arm({ kind: (await proxy.viewGate()).kinds[0]! });
+  await first.ask('select x');
+  first.socket.write('insert 2');
+  await awaitWaiting(1);
+  await second.ask('insert 3');
+  expect(server.text()).not.toContain('insert 2');
+  expect(await proxy.viewGate()).toMatchObject({ held: 1, logins: 0 });
+  first.socket.end();
+  await awaitText('insert 2');
+  await awaitWaiting(0);
+});
+
+test('`old` spares a new connection, and `all` counts its login', async () => {
+  const { proxy, arm, connect, awaitText, awaitWaiting } = await startGate();
+  const old = await connect();
+  await old.ask('the first login');
+  await arm('old');
+  old.socket.write('a query');
+  await awaitWaiting(1);
+  await (await connect()).ask('the second login');
+  await arm('all');
+  (await connect()).socket.write('the third login');
+  await awaitWaiting(2);
+  expect(await proxy.viewGate()).toMatchObject({ held: 1, logins: 1 });
   await proxy.setGate(null);
-  await until('the query at the server', () => server.text().endsWith('insert into orders'));
+  await awaitText('a query');
+});
+
+test('the gate ignores a probe', async () => {
+  const { proxy, arm, connect } = await startGate({ server: nobody, drill: process.pid });
+  await arm('all');
+  await (await connect()).ask('a job');
+  expect(await proxy.viewGate()).toMatchObject({ held: 0 });
 });

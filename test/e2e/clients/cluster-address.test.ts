@@ -108,11 +108,6 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
     addressConnections: { readersAtLeader: 0, readersStayed: 1, readersSilenced: 1, atOldLeader: 0 },
   });
   expect(second.closed || second.ended).toBe(false);
-  const countUnanswered = async () => (await json<Snapshot>('status')).addressConnections!.unanswered;
-  second.socket.write('*1\r\n$4\r\nQUIT\r\n');
-  expect(await countUnanswered()).toBe(0);
-  second.socket.write('GET a\r\n');
-  await until('a request without an answer', async () => (await countUnanswered()) === 1);
 
   await ok('reset');
   await until('the end of the silence', () => second.closed);

@@ -58,6 +58,7 @@ export class DrilledCluster {
   static async prepare(cluster: ClusterConnection, [leader, replicas]: AddressPlan): Promise<DrilledCluster> {
     const { nodes, options } = await cluster.recentSnapshot();
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
+    await cluster.request('gate', { rule: null });
     await cluster.request('address', { behaviour: 'close' });
     // With these settings, an old leader follows only with an empty disk.
     const wipe = ['keep', 'refuse'].includes(options['rejoin'] ?? '') || options['fencing'] === 'off';
@@ -145,8 +146,7 @@ export class DrilledCluster {
     }
   }
 
-  /** Null lets the requests at the gate pass. */
-  async setGate(rule: GateRule | null): Promise<void> {
+  async setGate(rule: GateRule): Promise<void> {
     await this.#cluster.request('gate', { rule });
   }
 

@@ -27,7 +27,7 @@ export function describeFate(
   { scenario, withinMs, sinceFault, connections, errors, caveats }: ScenarioFacts,
 ): ScenarioJudgement {
   const verdict = fate.verdict === 'leaks' ? 'hangs' : fate.verdict;
-  const { atOldLeader, readersAtLeader = 0, unanswered = 0 } = connections;
+  const { atOldLeader, readersAtLeader = 0 } = connections;
   const failed = sinceFault.filter(hasFailed).length;
   const within = exactDuration(withinMs);
   const isSilent = scenario.addresses.includes('silent');
@@ -66,7 +66,7 @@ export function describeFate(
     case 'leaks':
       return {
         verdict,
-        summary: `${countWithVerb(unanswered, 'query', 'still hang')} inside the server after ${within}; probes pass on other connections`,
+        summary: `${countWithVerb(fate.queries, 'query', 'still hang')} inside the server after ${within}; probes pass on other connections`,
         errors,
         fix: timeoutFix,
         notes: [keepalive],

@@ -1,88 +1,167 @@
 /**
  * A node that freezes between two probes tests only the first step of the next one. That is often a login or a check of the
- * connection, whose timeout the queries lack. So before a freeze, one probe counts the requests to the database, and each
- * further probe is stopped at another of them. All these requests stay without an answer.
+ * connection, whose timeout the queries lack. So before a freeze, the proxy leaves one request of each kind without an answer,
+ * also those of the server's own loops, and at last the login of a new connection.
  */
-import type { GateView, RequestPlace } from '../../../model/query-gate.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import type { GateRule, GateTarget, GateView, RequestKind } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
-import { firstProbeMs, type Prober } from './prober.ts';
+import type { Prober } from './prober.ts';
+import type { ProbeRun } from './recovery.ts';
 
-/** Each held request takes a connection of the server's pool. */
-const mostPlaces = 12;
 /** A cache may answer some probes without the database. */
 const cachedMs = 3000;
-/** A server with one worker needs a timeout for each place. */
-const longestMs = 10_000;
-/** A slower loop of a server seldom gets in the way of a probe. */
+/** The time in which the loops of a server show up. A worker gets the patience of its probe. */
 const serverLoopMs = 250;
-/** A login and a query take fewer requests. A connection that makes more stays open, so any of them serves. */
-const mostLoopRequests = 8;
+/** Further requests with random parts only repeat a loop. */
+const mostLoopRequests = 4;
+/** Keeps probes that end at once from swamping the server. */
+const pauseMs = 100;
 
-/** Returns whether any request waits, or `unused` if the probes ask these nodes nothing. The caller opens the gate again. */
-export async function holdQueries(
-  prober: Prober,
-  cluster: DrilledCluster,
-  nodes: readonly NodeId[],
-  mayBeWorker: boolean,
-): Promise<boolean | 'unused'> {
-  let seen: GateView = { requests: [], held: 0 };
-  /** Returns a test of whether the rule has fired. */
-  const arm = async (holds: RequestPlace | null): Promise<() => Promise<boolean>> => {
-    await cluster.setGate({ nodes, holds });
-    const before = seen.held;
-    return async () => (seen = await cluster.viewGate()).held > before;
-  };
-  const probeWith = async (holds: RequestPlace | null): Promise<void> => {
-    // A probe may wait for a worker or a lock that a held request has.
-    const withinMs = seen.held === 0 ? firstProbeMs : prober.patienceMs;
-    const hasFired = await arm(holds);
-    for (const endMs = prober.nowMs + cachedMs; ; await prober.wait(100)) {
-      const probe = await prober.single(0);
-      const isOver = await prober.until(
-        () => probe.exit !== null || (holds !== null && hasFired()),
-        withinMs,
+interface HolderParts {
+  readonly prober: Prober;
+  readonly cluster: DrilledCluster;
+  readonly server: UserServer;
+  /** The longest timeout that the server may have. */
+  readonly withinMs: number;
+  progress(line: string): void;
+}
+
+/** The requests of the server during a probe, and those of its loops after that. */
+interface Sample {
+  readonly during: readonly RequestKind[];
+  readonly after: readonly RequestKind[];
+}
+
+interface HoldResult {
+  /** Why a recovery proves nothing; null if the server has met each fault. */
+  readonly miss: string | null;
+  readonly notes: readonly string[];
+}
+
+/** Steers the gate of the proxy in one scenario. The gate keeps its last rule until the next scenario. */
+export class QueryHolder {
+  readonly #parts: HolderParts;
+  readonly #rule: Omit<GateRule, 'holds'>;
+
+  constructor(parts: HolderParts, nodes: readonly NodeId[]) {
+    this.#parts = parts;
+    this.#rule = { nodes, pids: { drill: process.pid, server: parts.server.pid } };
+  }
+
+  /** Returns null if the server asks these nodes nothing. Otherwise all its requests to them wait from now on. */
+  async holdEachKind(): Promise<HoldResult | null> {
+    const { withinMs, progress } = this.#parts;
+    const first = await this.#takeSample();
+    if (first.during.length === 0) return null;
+    const targets = listTargets(first, await this.#takeSample());
+    const within = exactDuration(withinMs);
+    let absent = 0;
+    for (const [at, target] of targets.entries()) {
+      progress(`the proxy holds query ${at + 1} of ${targets.length}`);
+      if (at > 0 && !(await this.#awaitPass()))
+        return {
+          miss: `a query without an answer blocked the server for ${within}, so the others are untested`,
+          notes: [],
+        };
+      await this.#arm(target);
+      if (!(await this.#probeUntil(({ held }) => held > 0, cachedMs))) absent += 1;
+    }
+    progress('the proxy holds all queries, and waits for a new connection');
+    const hasLogin = await this.#holdLogin();
+    return {
+      miss: hasLogin ? null : `the server opened no connection in ${within} of silence, so that is untested`,
+      notes:
+        absent === 0 ? [] : [`the server stopped sending ${count(absent, 'query')}, which the freeze missed`],
+    };
+  }
+
+  /** Call this after the freeze. The gate then also counts the later requests on dead connections, and lets new ones pass. */
+  holdOld(): Promise<void> {
+    return this.#arm('old');
+  }
+
+  async #takeSample(): Promise<Sample> {
+    const { prober, cluster, server } = this.#parts;
+    const endMs = prober.nowMs + (server.mayBeWorker ? prober.patienceMs : serverLoopMs);
+    await this.#arm(null);
+    await this.#probeUntil(({ kinds }, { exit }) => exit !== null && kinds.length > 0, cachedMs);
+    const during = (await cluster.viewGate()).kinds;
+    await prober.wait(endMs - prober.nowMs);
+    return { during, after: (await cluster.viewGate()).kinds.slice(during.length) };
+  }
+
+  /** A held query can take the last worker or connection, or keep a lock, until its timeout. */
+  async #awaitPass(): Promise<boolean> {
+    const { prober, withinMs } = this.#parts;
+    const endMs = prober.nowMs + prober.patienceMs;
+    let isSilent = false;
+    return await this.#probeUntil(async (_, { exit }) => {
+      // A watchdog on another connection may be the only timeout, and a real freeze would silence that too.
+      if (exit !== 0 && !isSilent && prober.nowMs > endMs) {
+        isSilent = true;
+        await this.#arm('old');
+      }
+      return exit === 0;
+    }, withinMs);
+  }
+
+  /** Each probe takes one more connection, until the pool has to open one. */
+  async #holdLogin(): Promise<boolean> {
+    const { prober, cluster, server, withinMs } = this.#parts;
+    await this.#arm('all');
+    const endMs = prober.nowMs + Math.max(withinMs, prober.patienceMs);
+    for (let seen = await cluster.viewGate(); seen.logins === 0;) {
+      if (prober.nowMs > endMs || server.exit !== null) return false;
+      const [before, probe] = [seen.held, await prober.single(0)];
+      const hasEnded = (): boolean => probe.exit !== null && prober.nowMs > probe.fromMs + pauseMs;
+      await prober.until(
+        async () => (seen = await cluster.viewGate()).held > before || hasEnded(),
+        prober.patienceMs,
       );
-      await hasFired();
-      if (!isOver || seen.requests.length > 0 || prober.nowMs > endMs) return;
     }
-  };
-  /** The gate cannot tell who sends a request. So the program's own loops come first, while no probe runs. */
-  const holdLoops = async (loopMs: number): Promise<void> => {
-    const look = await arm(null);
-    await prober.wait(loopMs);
-    await look();
-    const nth = Math.min(mostLoopRequests, findLongest(seen.requests));
-    if (nth === 0) return;
-    const endMs = prober.nowMs + longestMs / 2;
-    // A loop may use two connections in each turn.
-    for (let held = 0; held < mostPlaces / 2 && prober.nowMs < endMs; held += 1)
-      if (!(await prober.until(await arm({ nth, skip: held % 2 }), 2 * loopMs))) return;
-  };
-  await holdLoops(mayBeWorker ? prober.patienceMs : serverLoopMs);
-  await probeWith(null);
-  if (seen.requests.length === 0) return seen.held > 0 || 'unused';
-  const endMs = prober.nowMs + longestMs;
-  for (const place of listPlaces(seen.requests))
-    if (seen.held === 0 || prober.nowMs < endMs) await probeWith(place);
-  return seen.held > 0;
+    return true;
+  }
+
+  /** Starts one probe after the other for `forMs`, and gives each the time for a timeout. */
+  async #probeUntil(
+    holds: (view: GateView, probe: ProbeRun) => boolean | Promise<boolean>,
+    forMs: number,
+  ): Promise<boolean> {
+    const { prober, cluster, server, withinMs } = this.#parts;
+    for (const endMs = prober.nowMs + forMs; ; await prober.wait(pauseMs)) {
+      const probe = await prober.single(0);
+      const look = async (): Promise<boolean> => holds(await cluster.viewGate(), probe);
+      await prober.until(
+        () => probe.exit !== null || server.exit !== null || look(),
+        Math.max(withinMs, prober.patienceMs),
+      );
+      if (await look()) return true;
+      if (probe.exit === null || server.exit !== null || prober.nowMs > endMs) return false;
+    }
+  }
+
+  #arm(holds: GateTarget | null): Promise<void> {
+    return this.#parts.cluster.setGate({ ...this.#rule, holds });
+  }
 }
 
-function findLongest(requests: readonly number[]): number {
-  return requests.reduce((a, b) => Math.max(a, b), 0);
-}
-
-/**
- * Begins with the last request of each connection, because a server with one worker gets only to the first place. The very
- * first request is always among them, as a probe may make fewer requests than the counted one.
- */
-export function listPlaces(requests: readonly number[]): readonly RequestPlace[] {
-  const places: RequestPlace[] = [];
-  const longest = findLongest(requests);
-  for (let back = 0; back < longest; back += 1)
-    for (let at = requests.length - 1; at >= 0 && places.length < mostPlaces; at -= 1) {
-      const nth = requests[at]! - back;
-      if (nth > 0) places.push({ nth, skip: requests.slice(0, at).filter((count) => count >= nth).length });
-    }
-  return places.some(({ nth, skip }) => nth === 1 && skip === 0) ? places : [...places, { nth: 1, skip: 0 }];
+/** A kind that comes only once has random parts, or belongs to some probes only. Its position among such requests finds it. */
+export function listTargets(first: Sample, second: Sample): readonly GateTarget[] {
+  const later = new Set([...second.during, ...second.after]);
+  const except = [...new Set([...first.during, ...first.after])].filter((kind) => later.has(kind));
+  const countIn = (kinds: readonly RequestKind[]): number =>
+    kinds.filter((one) => !except.includes(one)).length;
+  const countOthers = ({ during, after }: Sample): number =>
+    countIn(during) + Math.min(mostLoopRequests, countIn(after));
+  return [
+    ...except.map((kind) => ({ kind })),
+    ...Array.from({ length: Math.max(countOthers(first), countOthers(second)) }, (_, at) => ({
+      nth: at + 1,
+      except,
+    })),
+  ];
 }

@@ -6,7 +6,7 @@ import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
 import { describeFate } from './fate-text.ts';
-import { holdQueries } from './hold-queries.ts';
+import { QueryHolder } from './hold-queries.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { hasFailed, judgeRecovery } from './recovery.ts';
@@ -43,7 +43,8 @@ export class ScenarioTrial {
   #record: TrialRecord | null = null;
   #use: ClusterUse | undefined;
   readonly #caveats = new Set<string>();
-  #miss: string | null = null;
+  /** The fault has not reached the server in full, so a recovery proves nothing. */
+  #miss: ScenarioStop | null = null;
 
   constructor(parts: TrialParts) {
     const { prober, cluster, server } = parts;
@@ -116,10 +117,7 @@ export class ScenarioTrial {
       await this.#checks.confirmFailure();
     if (fate.verdict !== 'recovered') return judgement;
     await this.#checks.confirmRecovery(sinceFault);
-    if (this.#miss !== null)
-      throw new ScenarioStop('not-decided', this.#miss, {
-        fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
-      });
+    if (this.#miss !== null) throw this.#miss;
     return judgement;
   }
 
@@ -175,7 +173,9 @@ export class ScenarioTrial {
       freeze: (nodes) => this.#freeze(nodes),
       awaitHit: async (miss, hasHit) => {
         if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
-          this.#miss = miss;
+          this.#miss = new ScenarioStop('not-decided', miss, {
+            fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
+          });
       },
       withoutWrites: async (why, work) => {
         const fromMs = prober.nowMs;
@@ -189,23 +189,29 @@ export class ScenarioTrial {
   }
 
   async #freeze(nodes: readonly NodeId[]): Promise<void> {
-    const { scenario, cluster, prober, server } = this.#parts;
+    const { scenario, cluster, prober } = this.#parts;
     const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
-    try {
-      this.#parts.progress(step.text);
-      const holds = await holdQueries(prober, cluster, nodes, server.mayBeWorker);
-      if (holds === 'unused') await this.#requireServer();
-      if (holds === 'unused' && scenario.needs === 'followers')
-        throw new ScenarioStop(
-          'does-not-apply',
-          'the program connects to a follower, but the probe reads nothing there',
-        );
-      if (holds !== true) this.#miss = 'no query of the server was waiting when the node froze';
-      await cluster.order('pause', nodes);
-      this.#steps.unshift(step);
-    } finally {
-      await cluster.setGate(null);
+    const holder = new QueryHolder(this.#parts, nodes);
+    const result = await holder.holdEachKind();
+    if (result === null) {
+      await this.#requireServer();
+      throw scenario.needs === 'followers'
+        ? new ScenarioStop(
+            'does-not-apply',
+            'the program connects to a follower, but the server reads nothing there',
+          )
+        : new ScenarioStop('not-decided', 'the server sent the leader no query during a probe', {
+            fix: 'let the server write, and not the probe itself',
+          });
     }
+    for (const note of result.notes) this.#caveats.add(note);
+    if (result.miss !== null)
+      this.#miss = new ScenarioStop('not-decided', result.miss, {
+        fix: 'give each query a timeout, close its connection then, and choose a longer --within than that timeout',
+      });
+    await cluster.order('pause', nodes);
+    this.#steps.unshift(step);
+    await holder.holdOld();
   }
 
   async #awaitFate(backMs: number): Promise<ServerFate> {
@@ -224,10 +230,10 @@ export class ScenarioTrial {
       else if (next.verdict === 'recovered' && !hasWritten)
         hasWritten = (await this.#checks.tryWrites(withinMs + patienceMs)) === null;
       else {
-        const leaks = next.verdict === 'recovered' && (await this.#leaksUntil(backMs + withinMs));
+        const queries = next.verdict === 'recovered' ? await this.#countLeaks(backMs + withinMs) : 0;
         const how = await server.findCrash();
         if (how !== null) return { verdict: 'crashed', how };
-        return leaks ? { verdict: 'leaks' } : next;
+        return queries > 0 ? { verdict: 'leaks', queries } : next;
       }
     }
   }
@@ -241,11 +247,13 @@ export class ScenarioTrial {
   }
 
   /** A timeout around a request can leave its query waiting, and then each failover takes a part of the pool or of the workers. */
-  async #leaksUntil(deadlineMs: number): Promise<boolean> {
+  async #countLeaks(deadlineMs: number): Promise<number> {
     const { cluster, prober, server } = this.#parts;
+    let waiting = 0;
     const isOver = async (): Promise<boolean> =>
-      server.exit !== null || (await cluster.countConnections()).unanswered === 0;
-    return !(await prober.until(isOver, Math.max(prober.patienceMs, deadlineMs - prober.nowMs)));
+      server.exit !== null || (waiting = (await cluster.viewGate()).waiting) === 0;
+    await prober.until(isOver, Math.max(prober.patienceMs, deadlineMs - prober.nowMs));
+    return waiting;
   }
 
   /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */

@@ -17,7 +17,7 @@ export type ServerFate =
   | Recovery
   | { readonly verdict: 'crashed'; readonly how: string }
   /** The probes pass, but requests of the server still wait for a dead node. */
-  | { readonly verdict: 'leaks' };
+  | { readonly verdict: 'leaks'; readonly queries: number };
 
 export interface ScenarioJudgement {
   readonly verdict: DrillVerdict;

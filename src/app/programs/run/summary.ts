@@ -100,7 +100,7 @@ function sumStops(stops: readonly WriteStop[]): ProgramSummary['noWrites'] {
 function countConnections(before: Snapshot, after: Snapshot): AddressConnections {
   const counts = { ...noAddressConnections, ...after.addressConnections };
   for (const name of Object.keys(counts) as (keyof AddressConnections)[])
-    if (!['atOldLeader', 'readersAtLeader', 'unanswered'].includes(name))
+    if (!['atOldLeader', 'readersAtLeader'].includes(name))
       counts[name] -= before.addressConnections?.[name] ?? 0;
   return counts;
 }

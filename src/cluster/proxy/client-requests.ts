@@ -1,0 +1,74 @@
+/** Finds the requests in the bytes of a client without parsing its protocol: a request is what it sends first, or after a reply. */
+import { hash } from 'node:crypto';
+import type { RequestKind } from '../../model/query-gate.ts';
+
+/** The first bytes of the messages that are no query, and their sizes. A client may leave them without an answer or a timeout. */
+const courtesies = [
+  ['\u0001\0\0\0\u0001', 5], // MariaDB's QUIT
+  ['\u0001\0\0\0\u000E', 5], // MariaDB's PING
+  ['\u0005\0\0\0\u0019', 9], // MariaDB's STMT_CLOSE
+  ['X\0\0\0\u0004', 5], // PostgreSQL's Terminate
+  ['*1\r\n$4\r\nQUIT', 14],
+] as const;
+
+const http2Preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+const http2Frames = { headerBytes: 9, opensCall: 1, cancelsCall: 3 };
+
+/** The header of a message holds its length, which depends on the values. */
+const messageHeaderBytes = 5;
+/** Quoted texts, ids in hex, and numbers. The number in a name such as `s12` stays, as it tells prepared statements apart. */
+const values = /'[^']*'|\b[\da-f-]{8,}\b|\b\d+/gi;
+
+/** The requests on one connection. */
+export class ClientRequests {
+  count = 0;
+  /** The reply that came before the newest request. */
+  #after = -1;
+  /** The calls of HTTP/2, as in gRPC, since that reply. Null for other protocols, whose clients give up only by closing. */
+  #calls: number | null = null;
+
+  /** The client has cancelled its newest request, although the connection stays open. */
+  get isCancelled(): boolean {
+    return this.#calls !== null && this.#calls <= 0;
+  }
+
+  /** Returns whether `chunk` begins a request. `heardAt` changes with each reply. */
+  note(chunk: Buffer, heardAt: number): boolean {
+    const hasPreface = this.count === 0 && chunk.toString('latin1', 0, http2Preface.length) === http2Preface;
+    const isAfterReply = heardAt !== this.#after;
+    if (hasPreface || this.#calls !== null) {
+      const calls = countCalls(chunk, hasPreface ? http2Preface.length : 0);
+      this.#calls = calls + (isAfterReply ? 0 : this.#calls!);
+      if (!hasPreface && calls <= 0) return false;
+    }
+    if (!isAfterReply || isCourtesy(chunk)) return false;
+    this.#after = heardAt;
+    this.count += 1;
+    return true;
+  }
+}
+
+export function findRequestKind(chunk: Buffer): RequestKind {
+  return hash(
+    'sha1',
+    chunk
+      .toString('latin1', messageHeaderBytes)
+      .replace(values, '')
+      .replace(/[^ -~]/g, ''),
+  );
+}
+
+function isCourtesy(chunk: Buffer): boolean {
+  return courtesies.some(
+    ([start, size]) => chunk.length === size && chunk.toString('latin1').toUpperCase().startsWith(start),
+  );
+}
+
+/** The calls that the frames in `chunk` open, less those that they cancel. */
+function countCalls(chunk: Buffer, from: number): number {
+  const { headerBytes, opensCall, cancelsCall } = http2Frames;
+  let calls = 0;
+  for (let at = from; at + headerBytes <= chunk.length; at += headerBytes + chunk.readUIntBE(at, 3))
+    calls += Number(chunk[at + 3] === opensCall) - Number(chunk[at + 3] === cancelsCall);
+  return calls;
+}
