@@ -306,6 +306,16 @@ test('prose: a table has columns; a cell without room goes on below, and nothing
   ]);
 });
 
+test('prose: a table whose columns would cut a word puts the entries of a row below each other', () => {
+  const table = '| stack | fails | fix |\n| - | - | - |\n| pg | vanish | connectionTimeoutMillis of 2 s |';
+  expect(proseLines(table, 32, false).map(lineText)).toEqual([
+    'pg',
+    '  fails: vanish',
+    '  fix: connectionTimeoutMillis',
+    '    of 2 s',
+  ]);
+});
+
 test('a command that is longer than a line can be copied as it is shown', () => {
   for (const command of [
     'load register --reads 90% --region ap --read nearest --clients 8 --rate max --ops 40 --save far',

@@ -181,10 +181,24 @@ function tableLines(table: readonly TableRow[], width: number, ascii: boolean): 
     Math.max(...rows.map((row) => widthOf(row[i] ?? ''))),
   );
   const widths = sharedOut(wanted, width - gap * (count - 1));
+  const cutsWord = (entry: string, i: number): boolean =>
+    entry.split(' ').some((word) => widthOf(word) > widths[i]!);
+  if (count > 2 && rows.length > 1 && rows.some((row) => row.some(cutsWord))) return recordLines(rows, width);
   const lines = rows.map((row) => rowLines(row, widths));
   return lines.flatMap((own, i) =>
     i === 0 ? own.map((line): Line => [['bold', line]]) : own.map((line) => [line]),
   );
+}
+
+/** Puts the entries of each row below each other, because nobody can copy a word that a narrow column has cut. */
+function recordLines([head = [], ...rows]: readonly (readonly string[])[], width: number): readonly Line[] {
+  const entryLines = (entry: string, i: number): readonly Line[] =>
+    i === 0
+      ? inLines(entry, width).map((line) => [['bold', line]])
+      : inLines(head[i] ? `${head[i]}: ${entry}` : entry, width - 2 * gap).map((line, at) => [
+          ' '.repeat(at === 0 ? gap : 2 * gap) + line,
+        ]);
+  return rows.flatMap((row) => row.flatMap(entryLines));
 }
 
 /** Formats a row. Its longest entry determines the number of lines. */
