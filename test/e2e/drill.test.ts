@@ -62,6 +62,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
         /never recovered: \d+ connections? stays? at the old leader\n +\| .*read-only transaction/,
       ],
       ['hangs', 'vanish', /\d+ requests? still hangs? after 6s[^]*TCP keepalive/],
+      ['hangs-at-login', 'vanish', /\d+ requests? still hangs? after 6s; later ones pass/],
     ] as const)('fails with the bug %s in %s', async ([BUG, only, sentence]) => {
       const { exit, stdout } = await drillOrders({ BUG }, '--only', only, '--within', '6s');
       expect(stdout).toMatch(sentence);
@@ -157,16 +158,25 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(ran.exit).toBe(8);
   });
 
-  test('finds the hang of a worker at its poll, although the probe uses the database too', async () => {
+  test('finds the hang of a worker inside a job, although its poll and the probe use the database too', async () => {
     enterTempDir();
-    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
-    const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
+    const work = `${redisCli} get job && mv $job $job.done`;
+    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get poll && for job in *.job; do [ -e $job ] && ${work}; done; done`;
+    const job = `${redisCli} incr n && touch $REPLAB_PROBE.job && until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.1; done`;
     const { runs } = await drill(
       worker,
-      '--ready true --only vanish --within 6s',
-      `timeout 5 sh -c '${job}'`,
+      '--ready true --only vanish --within 5s',
+      `timeout 3 sh -c '${job}'`,
     );
     expect(runs[0]!.summary).toMatch(/^never recovered/);
+  });
+
+  test('is not green if the server opens no connection until the failover', async () => {
+    enterTempDir();
+    const watchdog = 'replab wait leader n2 && replab put moved 1 && kill $(cat pid)';
+    const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; ${redisCli} incr n & echo $! >pid; wait $!`;
+    const { runs } = await drill(`(${watchdog}) & ${serveLine(line)}`, '--only vanish --within 8s');
+    expect(runs[0]!.summary).toMatch(/^not decided: the server opened no connection during 8s/);
   });
 
   test('finds a query that still hangs although its request has timed out', async () => {

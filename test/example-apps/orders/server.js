@@ -1,4 +1,4 @@
-// A server that takes orders. BUG takes one of its four fixes out. With READERS=1, it also reads at a replica.
+// A server that takes orders. BUG takes one of its fixes out. With READERS=1, it also reads at a replica.
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import pg from 'pg';
@@ -6,7 +6,10 @@ import pg from 'pg';
 const { BUG, READERS, PORT, DATABASE_URL, REPLICA_URL } = process.env;
 if (!PORT || !DATABASE_URL || !REPLICA_URL) throw new Error('Start this server with `replab drill --serve`.');
 
-const timeouts = BUG === 'hangs' ? {} : { query_timeout: 1000, connectionTimeoutMillis: 1000 };
+const timeouts = {
+  query_timeout: BUG === 'hangs' ? 0 : 1000,
+  connectionTimeoutMillis: BUG === 'hangs-at-login' ? 0 : 1000,
+};
 
 function isFatal(error) {
   if (BUG === 'never-reconnects') return false;

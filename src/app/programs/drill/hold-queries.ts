@@ -64,7 +64,7 @@ export class QueryHolder {
       progress(`the proxy holds query ${at + 1} of ${targets.length}`);
       if (at > 0 && !(await this.#awaitPass()))
         return {
-          miss: `a query without an answer blocked the server for ${within}, so the others are untested`,
+          miss: `a query without an answer blocked the server for ${within}, so replab could not test its other queries`,
           notes: [],
         };
       await this.#arm(target);
@@ -73,7 +73,9 @@ export class QueryHolder {
     progress('the proxy holds all queries, and waits for a new connection');
     const hasLogin = await this.#holdLogin();
     return {
-      miss: hasLogin ? null : `the server opened no connection in ${within} of silence, so that is untested`,
+      miss: hasLogin
+        ? null
+        : `the server opened no connection during ${within} of silence, so replab could not test its timeout to connect`,
       notes:
         absent === 0 ? [] : [`the server stopped sending ${count(absent, 'query')}, which the freeze missed`],
     };
