@@ -27,7 +27,7 @@ export class ProgramTree {
   readonly #mark: string;
   readonly #scope: ProgramScope;
   readonly #group: GuardedGroup | undefined;
-  readonly #timer: NodeJS.Timeout | undefined;
+  #timer: NodeJS.Timeout | undefined;
   /** Only an earlier look identifies a process that has lost both its mark and its parent. */
   readonly #seen = new Set<string>();
   #ending: Promise<void> | undefined;
@@ -39,8 +39,7 @@ export class ProgramTree {
     this.#scope = scope;
     if (root.pid === undefined) return;
     if (hasOwnGroup(scope)) this.#group = guardGroup(root);
-    if (scope === 'session' || scope === 'server')
-      this.#timer = setInterval(() => void this.#look(), lookMs.running).unref();
+    if (scope === 'session' || scope === 'server') this.#followChildren();
   }
 
   signal(name: NodeJS.Signals): void {
@@ -51,8 +50,17 @@ export class ProgramTree {
     return (this.#ending ??= this.#end(graceMs));
   }
 
+  /** All programs look at the same moments, so one reading serves them. The marks cost most, and can wait for the end. */
+  #followChildren(): void {
+    const look = async (): Promise<void> => {
+      this.#followChildren();
+      this.#findIn(await readSharedTable(lookMs.ending), false);
+    };
+    this.#timer = setTimeout(() => void look(), lookMs.running - (Date.now() % lookMs.running)).unref();
+  }
+
   async #end(graceMs: number): Promise<void> {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone(graceMs))) {
       this.#kill();
       await this.#waitUntilGone(usualGraceMs);
@@ -82,7 +90,7 @@ export class ProgramTree {
     return this.#findIn(await readSharedTable(delayMs));
   }
 
-  #findIn(table: readonly ProcessRow[]): readonly number[] {
+  #findIn(table: readonly ProcessRow[], readsMarks = true): readonly number[] {
     const { pid: root, exitCode, signalCode } = this.#root;
     const ourGroup = table.find(({ pid }) => pid === process.pid)?.group;
     const rows = table.filter(
@@ -94,7 +102,8 @@ export class ProgramTree {
     // The pid of the root cannot go to another process before Node.js has seen its exit.
     const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
     for (const { pid, group, key, hasVariable } of rows)
-      if (this.#seen.has(key) || this.#group?.is(group) === true || hasVariable(this.#mark)) found.add(pid);
+      if (this.#seen.has(key) || this.#group?.is(group) === true || (readsMarks && hasVariable(this.#mark)))
+        found.add(pid);
     for (const pid of found)
       for (const row of rows)
         if (row.pid === pid || row.parent === pid || row.group === pid) {
