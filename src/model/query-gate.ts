@@ -3,14 +3,20 @@ import type { NodeId } from '../replication/node-id.ts';
 /** A digest that is equal for requests which differ only in their values. */
 export type RequestKind = string;
 
-/** The requests that have to wait. Each target except `old` and `all` hits only one. */
-export type GateTarget =
-  | { readonly kind: RequestKind }
-  /** The `nth` request that has none of these kinds. It finds a request whose kind changes each time. */
-  | { readonly nth: number; readonly except: readonly RequestKind[] }
-  /** Each request on a connection that is older than the rule. */
-  | 'old'
-  | 'all';
+/** The `nth` request of this kind. */
+export interface KindTarget {
+  readonly kind: RequestKind;
+  readonly nth: number;
+}
+
+/** The `nth` request that has none of these kinds. */
+export interface OtherTarget {
+  readonly except: readonly RequestKind[];
+  readonly nth: number;
+}
+
+/** The requests that have to wait. `old` is each request on a connection that is older than the rule. */
+export type GateTarget = KindTarget | OtherTarget | 'old' | 'all';
 
 /** The gate of the proxy sees the requests of a user's server to these nodes. */
 export interface GateRule {

@@ -289,7 +289,7 @@ export interface Methods {
   };
   /** For the rest of the cluster's life, the supervisor does not compare the data of servers. */
   'end-digests': { params: Record<string, never>; result: Record<string, never>; item: never };
-  /** Gives the gate of the proxy a new rule. Null lets the requests that wait there pass. */
+  /** Gives the gate of the proxy a new rule. Null ends its work. */
   gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
   'gate-view': { params: Record<string, never>; result: GateView; item: never };
   /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */

@@ -69,7 +69,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
         pids: v.object({ drill: jsonCount, server: jsonCount }),
         holds: v.nullable(
           v.union([
-            v.object({ kind: v.string() }),
+            v.object({ kind: v.string(), nth: jsonCount }),
             v.object({ nth: jsonCount, except: texts }),
             v.picklist(['old', 'all']),
           ]),

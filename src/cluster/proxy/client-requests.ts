@@ -16,8 +16,8 @@ const http2Frames = { headerBytes: 9, opensCall: 1, cancelsCall: 3 };
 
 /** The header of a message holds its length, which depends on the values. */
 const messageHeaderBytes = 5;
-/** Quoted texts, ids in hex, and numbers. The number in a name such as `s12` stays, as it tells prepared statements apart. */
-const values = /'[^']*'|\b[\da-f-]{8,}\b|\b\d+/gi;
+/** Quoted texts, ids in hex, numbers, and bytes that are no text. */
+const values = /'[^']*'|\b[\da-f-]{8,}\b|[^ -/:-~]/gi;
 
 /** The requests on one connection. */
 export class ClientRequests {
@@ -49,13 +49,7 @@ export class ClientRequests {
 }
 
 export function findRequestKind(chunk: Buffer): RequestKind {
-  return hash(
-    'sha1',
-    chunk
-      .toString('latin1', messageHeaderBytes)
-      .replace(values, '')
-      .replace(/[^ -~]/g, ''),
-  );
+  return hash('sha1', chunk.toString('latin1', messageHeaderBytes).replace(values, ''));
 }
 
 function isCourtesy(chunk: Buffer): boolean {

@@ -66,7 +66,7 @@ export interface Proxy {
   /** Closes all links from and to a node that was removed, and frees their ports. */
   closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
-  /** Null opens the gate of requests. */
+  /** Null ends the work of the gate. */
   setGate(rule: GateRule | null): Promise<void>;
   viewGate(): Promise<GateView>;
   switchTrace(isOn: boolean): Promise<void>;

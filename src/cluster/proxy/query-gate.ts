@@ -19,7 +19,7 @@ interface GatedClient {
 interface Tally {
   readonly kinds: RequestKind[];
   /** The requests that count towards `nth`. */
-  others: number;
+  matches: number;
   held: number;
   logins: number;
 }
@@ -31,11 +31,10 @@ export class QueryGate {
   /** The clients that wait, and their corked sockets to the node. */
   readonly #held = new Map<GatedClient, Socket>();
 
-  /** Counts from zero again. Only null lets the waiting requests pass. */
+  /** Counts from zero again. The requests that wait go on waiting. */
   set(rule: GateRule | null): void {
     this.#rule = rule;
     this.#tally = startTally();
-    if (rule === null) for (const client of this.#held.keys()) this.#release(client);
   }
 
   view(): GateView {
@@ -46,8 +45,7 @@ export class QueryGate {
 
   watch(node: NodeId, dialler: Socket): ChunkListener {
     const client: GatedClient = { dialler, requests: new ClientRequests(), cameAt: this.#tally };
-    // The node has to see the end of a client that gives up, or it would keep the locks of that client.
-    for (const event of ['end', 'close']) dialler.once(event, () => this.#release(client));
+    for (const event of ['end', 'close']) dialler.once(event, () => this.#drop(client));
     return (chunk, heardAt, dialled) => {
       const rule = this.#rule;
       if (!client.requests.note(chunk, heardAt) || dialled === null || !rule?.nodes.includes(node)) return;
@@ -75,23 +73,27 @@ export class QueryGate {
       return false;
     }
     if (typeof holds === 'object') {
-      const matches =
-        'kind' in holds ? kind === holds.kind : !holds.except.includes(kind) && ++tally.others === holds.nth;
-      if (!matches || tally.held > 0) return false;
+      if ('kind' in holds ? kind !== holds.kind : holds.except.includes(kind)) return false;
+      tally.matches += 1;
+      if (tally.matches !== holds.nth) return false;
     }
     tally.held += 1;
     if (requests.count === 1) tally.logins += 1;
     return true;
   }
 
-  #release(client: GatedClient): void {
-    this.#held.get(client)?.uncork();
+  /** The node has to free the locks of a client that gives up. It must not get the request, which might take a job from a queue. */
+  #drop(client: GatedClient): void {
+    const dialled = this.#held.get(client);
+    if (dialled === undefined) return;
     this.#held.delete(client);
+    client.dialler.destroy();
+    dialled.destroy();
   }
 }
 
 function startTally(): Tally {
-  return { kinds: [], others: 0, held: 0, logins: 0 };
+  return { kinds: [], matches: 0, held: 0, logins: 0 };
 }
 
 /** A client of unknown origin counts as the server, which may run in a container. */

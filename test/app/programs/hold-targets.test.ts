@@ -1,15 +1,31 @@
 import { expect, test } from 'vitest';
-import { listTargets } from '../../../src/app/programs/drill/hold-queries.ts';
+import { listOtherTargets, listStableTargets } from '../../../src/app/programs/drill/hold-targets.ts';
 
-const sample = (during: string, after = '') => ({ during: during.split(''), after: after.split('') });
-const list = (...samples: Parameters<typeof listTargets>) =>
-  listTargets(...samples).map((target) => Object.values(target)[0] as unknown);
-
-test('each kind that comes in both samples is one target, also that of a loop', () => {
-  expect(list(sample('abbbc', 'pp'), sample('pabbc'))).toEqual(['a', 'b', 'c', 'p']);
+const sample = (idle: string, ...probes: string[]) => ({
+  idle: idle.split(''),
+  probes: probes.map((one) => one.split('')),
 });
 
-test('each other request of a probe is a target, but a fast loop adds only a few', () => {
-  expect(list(sample('a1'), sample('a234567'))).toEqual(['a', 1, 2, 3, 4, 5, 6]);
-  expect(list(sample('a', '123456789'), sample('a'))).toEqual(['a', 1, 2, 3, 4]);
+test.for([
+  ['each request of a kind that two probes send', sample('', 'abbx', 'ay', 'ab'), 'a1 b1 b2'],
+  ['a loop that no probe has met', sample('ppq', 'a', 'a'), 'a1 p1'],
+  ['only a few turns of a loop', sample('p', 'pppppp', 'p'), 'p1 p2 p3'],
+  ['only the first of many equal requests', sample('', 'a'.repeat(99), 'a'), 'a1 a2 a3 a4 a5 a6 a7 a8'],
+] as const)('the stable targets are %s', ([, samples, expected]) => {
+  expect(
+    listStableTargets(samples)
+      .map(({ kind, nth }) => kind + nth)
+      .join(' '),
+  ).toBe(expected);
+});
+
+test('a kind that the proxy has not held counts as another request, although it seemed stable', () => {
+  expect(listOtherTargets(sample('', 'abx', 'aby'), new Set('a'))).toEqual([
+    { except: ['a'], nth: 1 },
+    { except: ['a'], nth: 2 },
+  ]);
+});
+
+test('a fast loop with changing requests adds only a few targets', () => {
+  expect(listOtherTargets(sample('123456789', 'a', 'a'), new Set('a'))).toHaveLength(3);
 });

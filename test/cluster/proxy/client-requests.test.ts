@@ -37,7 +37,7 @@ test.for([
   ["Q\0\0\0Ainsert into t values (9, 'pen')", "Q\0\0\0Cinsert into t values (10, 'book')", true],
   ['*2\r\n$3\r\nGET\r\n$12\r\njob:e3b0c442', '*2\r\n$3\r\nGET\r\n$12\r\njob:98fc1c14', true],
   ['Q\0\0\0Aselect * from a', 'Q\0\0\0Aselect * from b', false],
-  ['B\0\0\0\u0010\0s1\0', 'B\0\0\0\u0010\0s2\0', false],
+  ['B\0\0\0\u0010\0batch_1\0', 'B\0\0\0\u0010\0batch_22\0', true],
 ] as const)('%j and %j are of one kind: %s', ([a, b, isEqual]) => {
   expect(findRequestKind(bytes(a)) === findRequestKind(bytes(b))).toBe(isEqual);
 });

@@ -14,7 +14,6 @@ async function startGate(pids = { server: process.pid, drill: nobody }) {
   return {
     proxy,
     server,
-    awaitText,
     arm: (holds: GateRule['holds']) => proxy.setGate({ nodes: ['n1'], pids, holds }),
     awaitWaiting: (count: number) =>
       until('the gate', async () => (await proxy.viewGate()).waiting === count),
@@ -34,25 +33,26 @@ async function startGate(pids = { server: process.pid, drill: nobody }) {
   };
 }
 
-test('the gate holds one request of a kind, until its client gives up', async () => {
-  const { proxy, server, arm, connect, awaitText, awaitWaiting } = await startGate();
+test('the gate holds the Nth request of a kind, and drops it when its client gives up', async () => {
+  const { proxy, server, arm, connect, awaitWaiting } = await startGate();
   const [first, second] = [await connect(), await connect()];
   await arm(null);
   await first.ask('insert 1');
-  await arm({ kind: (await proxy.viewGate()).kinds[0]! });
+  await arm({ kind: (await proxy.viewGate()).kinds[0]!, nth: 2 });
   await first.ask('select x');
+  await first.ask('insert 4');
   first.socket.write('insert 2');
   await awaitWaiting(1);
   await second.ask('insert 3');
-  expect(server.text()).not.toContain('insert 2');
   expect(await proxy.viewGate()).toMatchObject({ held: 1, logins: 0 });
   first.socket.end();
-  await awaitText('insert 2');
+  await until('the end at the node', () => server.accepted[0]!.ended || server.accepted[0]!.closed);
+  expect(server.text()).not.toContain('insert 2');
   await awaitWaiting(0);
 });
 
 test('`old` spares a new connection, and `all` counts its login', async () => {
-  const { proxy, arm, connect, awaitText, awaitWaiting } = await startGate();
+  const { proxy, arm, connect, awaitWaiting } = await startGate();
   const old = await connect();
   await old.ask('the first login');
   await arm('old');
@@ -63,8 +63,6 @@ test('`old` spares a new connection, and `all` counts its login', async () => {
   (await connect()).socket.write('the third login');
   await awaitWaiting(2);
   expect(await proxy.viewGate()).toMatchObject({ held: 1, logins: 1 });
-  await proxy.setGate(null);
-  await awaitText('a query');
 });
 
 test('the gate ignores a probe', async () => {

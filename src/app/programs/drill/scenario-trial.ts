@@ -191,9 +191,10 @@ export class ScenarioTrial {
   async #freeze(nodes: readonly NodeId[]): Promise<void> {
     const { scenario, cluster, prober } = this.#parts;
     const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
+    this.#parts.progress('watching the queries of the server');
     const holder = new QueryHolder(this.#parts, nodes);
-    const result = await holder.holdEachKind();
-    if (result === null) {
+    const samples = await holder.takeSamples();
+    if (samples === null) {
       await this.#requireServer();
       throw scenario.needs === 'followers'
         ? new ScenarioStop(
@@ -204,10 +205,10 @@ export class ScenarioTrial {
             fix: 'let the server write, and not the probe itself',
           });
     }
-    for (const note of result.notes) this.#caveats.add(note);
-    if (result.miss !== null)
-      this.#miss = new ScenarioStop('not-decided', result.miss, {
-        fix: 'give each query a timeout, close its connection then, and choose a longer --within than that timeout',
+    const miss = await holder.holdEachQuery(samples);
+    if (miss !== null)
+      this.#miss = new ScenarioStop('not-decided', miss, {
+        fix: 'close a connection whose query has timed out, and give --within more time than the timeouts and pauses of the server',
       });
     await cluster.order('pause', nodes);
     this.#steps.unshift(step);

@@ -1,0 +1,39 @@
+/** Chooses the requests that the proxy holds before a freeze, from samples of the server's requests. */
+import type { KindTarget, OtherTarget, RequestKind } from '../../../model/query-gate.ts';
+
+export interface QuerySamples {
+  /** The requests while no probe ran, which come from the loops of the server. */
+  readonly idle: readonly RequestKind[];
+  readonly probes: readonly (readonly RequestKind[])[];
+}
+
+/** Prepared statements can be of one kind. Further requests of a kind come from a loop in the code, and share one timeout. */
+const mostOfKind = 8;
+/** A fast loop of the server would otherwise cost one timeout for each of its turns. */
+const mostOfLoop = 3;
+
+/** A kind is stable if two samples have it. A target finds such a request whatever else the server sends. */
+export function listStableTargets({ idle, probes }: QuerySamples): readonly KindTarget[] {
+  const samples = [...probes, idle];
+  return [...new Set(samples.flat())].flatMap((kind) => {
+    const counts = samples.map((sample) => sample.filter((one) => one === kind).length);
+    if (counts.filter(Boolean).length < 2 && counts.at(-1)! < 2) return [];
+    const most = idle.includes(kind) ? mostOfLoop : mostOfKind;
+    return countUpTo(Math.min(most, Math.max(1, ...counts.slice(0, -1)))).map((nth) => ({ kind, nth }));
+  });
+}
+
+/** A request whose kind changes has only its position among the requests of no `held` kind. */
+export function listOtherTargets(
+  { idle, probes }: QuerySamples,
+  held: ReadonlySet<RequestKind>,
+): readonly OtherTarget[] {
+  const countOthers = (sample: readonly RequestKind[]): number =>
+    sample.filter((one) => !held.has(one)).length;
+  const others = Math.max(...probes.map(countOthers)) + Math.min(mostOfLoop, countOthers(idle));
+  return countUpTo(others).map((nth) => ({ except: [...held], nth }));
+}
+
+function countUpTo(last: number): readonly number[] {
+  return Array.from({ length: last }, (_, at) => at + 1);
+}
