@@ -216,8 +216,8 @@ export class ScenarioTrial {
   }
 
   async #awaitFate(backMs: number): Promise<ServerFate> {
-    const { prober, server, withinMs } = this.#parts;
-    for (let hasWritten = false; ;) {
+    const { cluster, prober, server, withinMs } = this.#parts;
+    for (let leakEndMs: number | null = null; ;) {
       const { probes, nowMs, patienceMs } = prober;
       this.#parts.progress(
         `waiting for the server to recover: ${wholeUnits(nowMs - backMs)} of ${wholeUnits(withinMs)}`,
@@ -228,15 +228,22 @@ export class ScenarioTrial {
       else if (next === 'burst') await prober.burst();
       else if (next === 'wait') await prober.wait();
       // A server may hide just the error that this fault has left it with.
-      else if (next.verdict === 'recovered' && !hasWritten)
-        hasWritten = (await this.#checks.tryWrites(withinMs + patienceMs)) === null;
-      else {
-        const queries = next.verdict === 'recovered' ? await this.#countLeaks(backMs + withinMs) : 0;
-        const how = await server.findCrash();
-        if (how !== null) return { verdict: 'crashed', how };
-        return queries > 0 ? { verdict: 'leaks', queries } : next;
+      else if (next.verdict === 'recovered' && leakEndMs === null) {
+        if ((await this.#checks.tryWrites(withinMs + patienceMs)) === null)
+          leakEndMs = Math.max(backMs + withinMs, prober.nowMs + patienceMs);
+      } else {
+        // A timeout around a request can leave its query waiting. Each failover then takes a part of the pool or of the workers.
+        const queries = next.verdict === 'recovered' ? (await cluster.viewGate()).waiting : 0;
+        // Some clients close a connection only in a garbage collection, which needs traffic.
+        if (queries > 0 && nowMs < leakEndMs!) await this.#probe();
+        else return await this.#preferCrash(queries > 0 ? { verdict: 'leaks', queries } : next);
       }
     }
+  }
+
+  async #preferCrash(fate: ServerFate): Promise<ServerFate> {
+    const how = await this.#parts.server.findCrash();
+    return how === null ? fate : { verdict: 'crashed', how };
   }
 
   async #probe(): Promise<void> {
@@ -245,16 +252,6 @@ export class ScenarioTrial {
       this.#caveats.add(
         'the port of the server was closed for a time, so it has probably crashed and started again',
       );
-  }
-
-  /** A timeout around a request can leave its query waiting, and then each failover takes a part of the pool or of the workers. */
-  async #countLeaks(deadlineMs: number): Promise<number> {
-    const { cluster, prober, server } = this.#parts;
-    let waiting = 0;
-    const isOver = async (): Promise<boolean> =>
-      server.exit !== null || (waiting = (await cluster.viewGate()).waiting) === 0;
-    await prober.until(isOver, Math.max(prober.patienceMs, deadlineMs - prober.nowMs));
-    return waiting;
   }
 
   /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */
