@@ -80,15 +80,22 @@ export class Series {
     return { variables: { ...variables, REPLAB_JOB: String(at + 1) }, dir, signal: this.signal };
   }
 
-  /** Call `end` also if this fails. `prepareJob` gets the index of a job. */
-  async start(prepareJob?: (at: number) => PrepareData): Promise<void> {
+  /** Call `end` also if this fails. `prepareJob` gets the index of a job. The jobs beyond `most` may be left to `startNext`. */
+  async start(prepareJob?: (at: number) => PrepareData, most = Infinity): Promise<void> {
     const names = this.#clusterNames;
     const start = async (name: string, at: number): Promise<void> =>
       void this.clusters.push(await this.#host.start(name, prepareJob?.(at)));
-    // A set-up may build the program, so two must not run at once.
-    if (this.#options.setup === null) await awaitAll(names.map(start));
+    // A set-up may build the program, so it must run beside neither another nor a server.
+    if (this.#options.setup === null) await awaitAll(names.slice(0, most).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);
     this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
+  }
+
+  /** Adds the cluster of the next job. Returns false if each job has one. */
+  async startNext(): Promise<boolean> {
+    const name = this.#clusterNames[this.clusters.length];
+    if (name !== undefined) this.clusters.push(await this.#host.start(name));
+    return name !== undefined;
   }
 
   /** A series can take minutes, so a signal or an error ends it with the runs that it has. */

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { formatAgain } from '../again-line.ts';
@@ -45,7 +46,8 @@ export async function drillOnNewCluster(
     host.show((style, columns) => describeScenario(addAgain(acceptor.mark(run)), style, columns));
   };
   try {
-    await series.start();
+    // A start keeps a core busy. Later jobs also do their heavy steps while the first ones wait.
+    await series.start(undefined, availableParallelism());
     const beganMs = performance.now();
     await series.run(() => new Driller({ host, command, options, series, result, addRun }, names).drill());
     result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));

@@ -49,26 +49,28 @@ export class Driller {
     this.#parts = parts;
     // One job shows the likely failures first. Several jobs can each end with a scenario that needs a repair, and save that.
     const rank = (name: ScenarioName): number =>
-      Number(parts.series.clusters.length > 1 && drillScenarios[name].losesLeader === true);
+      Number(parts.options.jobs > 1 && drillScenarios[name].losesLeader === true);
     this.#waiting = names.toSorted((a, b) => rank(a) - rank(b));
   }
 
   async drill(): Promise<void> {
     const { series } = this.#parts;
     const signal = AbortSignal.any([series.signal, this.#stop.signal]);
-    await awaitAll(
-      series.clusters.map((started, job) =>
-        started
-          .use((cluster) => this.#work(job, cluster, signal), signal)
-          // The removal of a cluster takes time, which passes beside the work of the other jobs. The page needs no cluster.
-          .then(() => started.end())
-          .catch((error: unknown) => {
-            if (this.#stop.signal.aborted) return;
-            this.#stop.abort();
-            throw error;
-          }),
-      ),
-    );
+    const stopOthers = (error: unknown): false => {
+      if (this.#stop.signal.aborted) return false;
+      this.#stop.abort();
+      throw error;
+    };
+    const runJob = (job: number): Promise<unknown> =>
+      series.clusters[job]!.use((cluster) => this.#work(job, cluster, signal), signal)
+        // The removal of a cluster takes time, which passes beside the work of the other jobs. The page needs no cluster.
+        .then(() => series.clusters[job]!.end())
+        .catch(stopOthers);
+    const addJobs = async (): Promise<void> => {
+      if (!signal.aborted && this.#waiting.length > 0 && (await series.startNext().catch(stopOthers)))
+        await awaitAll([runJob(series.clusters.length - 1), addJobs()]);
+    };
+    await awaitAll([...series.clusters.map((_, job) => runJob(job)), addJobs()]);
   }
 
   async #work(job: number, connection: ClusterConnection, signal: AbortSignal): Promise<void> {
