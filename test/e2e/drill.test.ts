@@ -182,7 +182,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
   test('finds a query that still hangs although its request has timed out', async () => {
     const serve = serveLine(`(${redisCli} incr n &) | timeout 1 grep -q .`);
     const { exit, runs } = await drill(serve, '--only vanish --within 8s');
-    expect(runs[0]!.summary).toMatch(/still hangs? inside the server/);
+    expect(runs[0]!.summary).toMatch(/still keeps \d+ connections? with an unanswered query/);
     expect(exit).toBe(1);
   });
 

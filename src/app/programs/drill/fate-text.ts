@@ -66,7 +66,7 @@ export function describeFate(
     case 'leaks':
       return {
         verdict,
-        summary: `${countWithVerb(fate.queries, 'query', 'still hang')} inside the server after ${within}; probes pass on other connections`,
+        summary: `the server still keeps ${count(fate.queries, 'connection')} with an unanswered query after ${within}; probes pass on others`,
         errors,
         fix: timeoutFix,
         notes: [keepalive],
