@@ -27,7 +27,7 @@ export class ProgramTree {
   readonly #mark: string;
   readonly #scope: ProgramScope;
   readonly #group: GuardedGroup | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  readonly #endLooks: (() => void) | undefined;
   /** Only an earlier look identifies a process that has lost both its mark and its parent. */
   readonly #seen = new Set<string>();
   #ending: Promise<void> | undefined;
@@ -39,7 +39,8 @@ export class ProgramTree {
     this.#scope = scope;
     if (root.pid === undefined) return;
     if (hasOwnGroup(scope)) this.#group = guardGroup(root);
-    if (scope === 'session' || scope === 'server') this.#followChildren();
+    if (scope === 'session' || scope === 'server')
+      this.#endLooks = lookRegularly((table, earlier) => this.#findIn(table, earlier));
   }
 
   signal(name: NodeJS.Signals): void {
@@ -50,17 +51,8 @@ export class ProgramTree {
     return (this.#ending ??= this.#end(graceMs));
   }
 
-  /** All programs look at the same moments, so one reading serves them. The marks cost most, and can wait for the end. */
-  #followChildren(): void {
-    const look = async (): Promise<void> => {
-      this.#followChildren();
-      this.#findIn(await readSharedTable(lookMs.ending), false);
-    };
-    this.#timer = setTimeout(() => void look(), lookMs.running - (Date.now() % lookMs.running)).unref();
-  }
-
   async #end(graceMs: number): Promise<void> {
-    clearTimeout(this.#timer);
+    this.#endLooks?.();
     if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone(graceMs))) {
       this.#kill();
       await this.#waitUntilGone(usualGraceMs);
@@ -90,7 +82,7 @@ export class ProgramTree {
     return this.#findIn(await readSharedTable(delayMs));
   }
 
-  #findIn(table: readonly ProcessRow[], readsMarks = true): readonly number[] {
+  #findIn(table: readonly ProcessRow[], skipsMarkOf?: ReadonlySet<string>): readonly number[] {
     const { pid: root, exitCode, signalCode } = this.#root;
     const ourGroup = table.find(({ pid }) => pid === process.pid)?.group;
     const rows = table.filter(
@@ -102,7 +94,11 @@ export class ProgramTree {
     // The pid of the root cannot go to another process before Node.js has seen its exit.
     const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
     for (const { pid, group, key, hasVariable } of rows)
-      if (this.#seen.has(key) || this.#group?.is(group) === true || (readsMarks && hasVariable(this.#mark)))
+      if (
+        this.#seen.has(key) ||
+        this.#group?.is(group) === true ||
+        (skipsMarkOf?.has(key) !== true && hasVariable(this.#mark))
+      )
         found.add(pid);
     for (const pid of found)
       for (const row of rows)
@@ -112,6 +108,30 @@ export class ProgramTree {
         }
     return [...found];
   }
+}
+
+/** `earlier` has the keys of the last look, whose marks need no second reading. */
+type RegularLook = (table: readonly ProcessRow[], earlier: ReadonlySet<string>) => unknown;
+
+const regularLooks = new Set<RegularLook>();
+let regularTimer: NodeJS.Timeout | undefined;
+
+/** One timer serves all programs, because a reading of the table is slow. The returned function ends the looks. */
+function lookRegularly(look: RegularLook): () => void {
+  let earlier = new Set<string>();
+  const lookAll = async (): Promise<void> => {
+    const table = await readSharedTable(0);
+    for (const one of regularLooks) one(table, earlier);
+    earlier = new Set(table.map(({ key }) => key));
+  };
+  regularLooks.add(look);
+  regularTimer ??= setInterval(() => void lookAll(), lookMs.running).unref();
+  return () => {
+    regularLooks.delete(look);
+    if (regularLooks.size > 0) return;
+    clearInterval(regularTimer);
+    regularTimer = undefined;
+  };
 }
 
 let nextTable: Promise<readonly ProcessRow[]> | undefined;
