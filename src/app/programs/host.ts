@@ -20,8 +20,8 @@ export interface ProgramHost {
   logLine(cluster: string): void;
   /** The name for the new cluster. */
   readonly cluster: string;
-  /** The caller ends the cluster. */
-  start(name: string, prepare?: PrepareData): Promise<ProgramCluster>;
+  /** The caller ends the cluster. `stop` ends only the start. */
+  start(name: string, prepare?: PrepareData, stop?: AbortSignal): Promise<ProgramCluster>;
 }
 
 /** Runs after `--setup`, so that `reset` returns to the data that it leaves. */

@@ -80,8 +80,30 @@ export class Series {
     return { variables: { ...variables, REPLAB_JOB: String(at + 1) }, dir, signal: this.signal };
   }
 
-  /** Call `end` also if this fails. `prepareJob` gets the index of a job. The jobs beyond `most` may be left to `startNext`. */
-  async start(prepareJob?: (at: number) => PrepareData, most = Infinity): Promise<void> {
+  /** Call `end` also if this fails. `prepareJob` gets the index of a job. */
+  start(prepareJob: (at: number) => PrepareData): Promise<void> {
+    return this.#startTogether(Infinity, prepareJob);
+  }
+
+  /** As `start`, but may leave the jobs beyond `most` to `startNext`. */
+  startFirst(most: number): Promise<void> {
+    return this.#startTogether(most);
+  }
+
+  /** Adds the cluster of the next job. Returns false if each job has one, or if `stop` ends the start. */
+  async startNext(stop: AbortSignal): Promise<boolean> {
+    const name = this.#clusterNames[this.clusters.length];
+    if (name === undefined || stop.aborted) return false;
+    try {
+      this.clusters.push(await this.#host.start(name, undefined, stop));
+      return true;
+    } catch (error) {
+      if (stop.aborted) return false;
+      throw error;
+    }
+  }
+
+  async #startTogether(most: number, prepareJob?: (at: number) => PrepareData): Promise<void> {
     const names = this.#clusterNames;
     const start = async (name: string, at: number): Promise<void> =>
       void this.clusters.push(await this.#host.start(name, prepareJob?.(at)));
@@ -89,13 +111,6 @@ export class Series {
     if (this.#options.setup === null) await awaitAll(names.slice(0, most).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);
     this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
-  }
-
-  /** Adds the cluster of the next job. Returns false if each job has one. */
-  async startNext(): Promise<boolean> {
-    const name = this.#clusterNames[this.clusters.length];
-    if (name !== undefined) this.clusters.push(await this.#host.start(name));
-    return name !== undefined;
   }
 
   /** A series can take minutes, so a signal or an error ends it with the runs that it has. */

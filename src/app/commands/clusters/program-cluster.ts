@@ -35,7 +35,8 @@ export async function hostProgram(
     ...context,
     // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
     cluster: context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`,
-    start: (name, prepare) => startForProgram({ ...context, cluster: name }, command, options, prepare),
+    start: (name, prepare, stop) =>
+      startForProgram({ ...context, cluster: name }, command, options, prepare, stop),
   };
 }
 
@@ -73,6 +74,7 @@ async function startForProgram(
   command: ProgramCommand,
   options: ProgramValues,
   prepare?: PrepareData,
+  stop = context.signal,
 ): Promise<ProgramCluster> {
   const reservation = new AbortController();
   const [port] = await reservePorts(options.serve === null ? 0 : 1, reservation.signal);
@@ -80,7 +82,8 @@ async function startForProgram(
     ...(await buildProgramEnv(context, cluster, options.env)),
     ...(port !== undefined && { PORT: String(port) }),
   });
-  const started = await startInTime(context, context.cluster!, {
+  const signal = AbortSignal.any([context.signal, stop]);
+  const started = await startInTime({ ...context, signal }, context.cluster!, {
     ...options,
     ...(prepare && { prepare: async (cluster) => prepare(cluster, await buildEnv(cluster)) }),
   }).catch((error: unknown) => {

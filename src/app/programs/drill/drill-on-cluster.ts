@@ -47,7 +47,7 @@ export async function drillOnNewCluster(
   };
   try {
     // A start keeps a core busy. Later jobs also do their heavy steps while the first ones wait.
-    await series.start(undefined, availableParallelism());
+    await series.startFirst(availableParallelism());
     const beganMs = performance.now();
     await series.run(() => new Driller({ host, command, options, series, result, addRun }, names).drill());
     result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));

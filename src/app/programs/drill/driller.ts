@@ -41,6 +41,8 @@ export class Driller {
   readonly #waiting: ScenarioName[];
   /** Ends the other jobs after a bad probe or an error. */
   readonly #stop = new AbortController();
+  /** Ends the start of a cluster for which no scenario is left. */
+  readonly #allTaken = new AbortController();
   /** The parts of the cluster that the program uses; null before its first probes. One read at a follower counts for all scenarios. */
   #uses: Record<keyof typeof unmetNeeds, boolean> | null = null;
   #probes = 0;
@@ -56,8 +58,8 @@ export class Driller {
   async drill(): Promise<void> {
     const { series } = this.#parts;
     const signal = AbortSignal.any([series.signal, this.#stop.signal]);
-    const stopOthers = (error: unknown): false => {
-      if (this.#stop.signal.aborted) return false;
+    const stopOthers = (error: unknown): void => {
+      if (this.#stop.signal.aborted) return;
       this.#stop.abort();
       throw error;
     };
@@ -67,7 +69,8 @@ export class Driller {
         .then(() => series.clusters[job]!.end())
         .catch(stopOthers);
     const addJobs = async (): Promise<void> => {
-      if (!signal.aborted && this.#waiting.length > 0 && (await series.startNext().catch(stopOthers)))
+      const isNeedless = AbortSignal.any([signal, this.#allTaken.signal]);
+      if ((await series.startNext(isNeedless).catch(stopOthers)) === true)
         await awaitAll([runJob(series.clusters.length - 1), addJobs()]);
     };
     await awaitAll([...series.clusters.map((_, job) => runJob(job)), addJobs()]);
@@ -77,6 +80,7 @@ export class Driller {
     // A drill compares no data, and each pause between two probes would make the servers read all of theirs.
     await connection.request('end-digests', {});
     for (let name = this.#waiting.shift(); name !== undefined; name = this.#waiting.shift()) {
+      if (this.#waiting.length === 0) this.#allTaken.abort();
       const [scenario, beganMs] = [name, performance.now()];
       const { outcome, ...seen } = await this.#repeatAfterStandstill(scenario, () =>
         this.#attempt(scenario, job, connection, signal),
@@ -162,6 +166,7 @@ export class Driller {
 
   #refuseProbe(): void {
     const { result, series } = this.#parts;
+    // Only servers that have run side by side can have disturbed each other.
     if (series.clusters.length > 1) result.warnings.push(jobsAdvice);
     const takenBack = new ScenarioStop(
       'not-decided',
