@@ -2,14 +2,14 @@
 import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { AddressConnections } from '../../../model/address.ts';
-import { hasFailed, type ProbeRun } from './recovery.ts';
 import { isReadOnlyError, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
 import type { DrillScenario } from './scenarios.ts';
 
 interface ScenarioFacts {
   readonly scenario: DrillScenario;
   readonly withinMs: number;
-  readonly sinceFault: readonly ProbeRun[];
+  /** The probes that have failed since the fault. */
+  readonly failed: number;
   readonly connections: AddressConnections;
   readonly errors: readonly string[];
   /** The trial's own notes on a recovery. */
@@ -24,11 +24,10 @@ const keepalive = 'in production, TCP keepalive might end the wait; a proxy cann
 
 export function describeFate(
   fate: ServerFate,
-  { scenario, withinMs, sinceFault, connections, errors, caveats }: ScenarioFacts,
+  { scenario, withinMs, failed, connections, errors, caveats }: ScenarioFacts,
 ): ScenarioJudgement {
   const verdict = fate.verdict === 'leaks' ? 'hangs' : fate.verdict;
   const { atOldLeader, readersAtLeader = 0 } = connections;
-  const failed = sinceFault.filter(hasFailed).length;
   const within = exactDuration(withinMs);
   const isSilent = scenario.addresses.includes('silent');
   const stays = [

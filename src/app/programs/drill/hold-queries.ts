@@ -3,7 +3,7 @@
  * connection, whose timeout the queries lack. So before a freeze, the proxy leaves each query of a probe without an answer once,
  * also those of the server's own loops, and at last the login of a new connection.
  */
-import { exactDuration } from '../../../lib/duration.ts';
+import { exactDuration, wholeUnits } from '../../../lib/duration.ts';
 import type { GateRule, GateTarget, GateView, RequestKind } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { UserServer } from '../user-server.ts';
@@ -96,27 +96,29 @@ export class QueryHolder {
   async #awaitPass(): Promise<boolean> {
     if (this.#queries === 0) return true;
     const { prober } = this.#parts;
-    const lateMs = prober.nowMs + this.#waitMs / 2;
+    const beganMs = prober.nowMs;
     let isSilent = false;
     return await this.#probeUntil(async (_, { exit, fromMs }) => {
-      const isStuck = prober.nowMs > (exit === null ? Math.min(lateMs, fromMs + prober.patienceMs) : lateMs);
+      if (exit === 0) return true;
+      this.#showWait(`waiting for a timeout of query ${this.#queries}`, beganMs);
+      const hangs = exit === null && prober.nowMs > fromMs + prober.patienceMs;
       // A watchdog on another connection may be the only timeout, and a real freeze would silence that too.
-      if (exit !== 0 && isStuck && !isSilent) {
+      if (!isSilent && (hangs || prober.nowMs > beganMs + this.#waitMs / 2)) {
         isSilent = true;
         await this.#arm('old');
       }
-      return exit === 0;
+      return false;
     }, this.#waitMs);
   }
 
   /** Each probe takes one more connection, until the pool has to open one. */
   async #holdLogin(): Promise<boolean> {
-    const { prober, cluster, server, progress } = this.#parts;
-    progress('the proxy holds all queries, and waits for a new connection');
+    const { prober, cluster, server } = this.#parts;
     await this.#arm('all');
-    const endMs = prober.nowMs + this.#waitMs;
+    const beganMs = prober.nowMs;
     for (let seen = await cluster.viewGate(); seen.logins === 0;) {
-      if (prober.nowMs > endMs || server.exit !== null) return false;
+      if (prober.nowMs > beganMs + this.#waitMs || server.exit !== null) return false;
+      this.#showWait('the proxy waits for a new connection', beganMs);
       const [before, probe] = [seen.held, await prober.single(0)];
       const hasEnded = (): boolean => probe.exit !== null && prober.nowMs > probe.fromMs + pauseMs;
       await prober.until(
@@ -140,6 +142,11 @@ export class QueryHolder {
       if (await look()) return true;
       if (probe.exit === null || server.exit !== null || prober.nowMs > endMs) return false;
     }
+  }
+
+  #showWait(what: string, beganMs: number): void {
+    const { prober, progress } = this.#parts;
+    progress(`${what}: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(this.#waitMs)}`);
   }
 
   #arm(holds: GateTarget | null): Promise<void> {

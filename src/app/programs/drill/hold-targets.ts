@@ -17,9 +17,10 @@ export function listStableTargets({ idle, probes }: QuerySamples): readonly Kind
   const samples = [...probes, idle];
   return [...new Set(samples.flat())].flatMap((kind) => {
     const counts = samples.map((sample) => sample.filter((one) => one === kind).length);
-    if (counts.filter(Boolean).length < 2 && counts.at(-1)! < 2) return [];
-    const most = idle.includes(kind) ? mostOfLoop : mostOfKind;
-    return countUpTo(Math.min(most, Math.max(1, ...counts.slice(0, -1)))).map((nth) => ({ kind, nth }));
+    const [inProbe, inIdle] = [Math.max(...counts.slice(0, -1)), counts.at(-1)!];
+    if (counts.filter(Boolean).length < 2 && inIdle < 2) return [];
+    const most = inProbe > inIdle ? mostOfKind : mostOfLoop;
+    return countUpTo(Math.min(most, Math.max(1, inProbe))).map((nth) => ({ kind, nth }));
   });
 }
 

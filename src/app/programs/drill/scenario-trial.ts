@@ -42,6 +42,7 @@ export class ScenarioTrial {
   /** The checks after the verdict break the server on purpose, so the record ends before them. */
   #record: TrialRecord | null = null;
   #use: ClusterUse | undefined;
+  #faultMs = 0;
   readonly #caveats = new Set<string>();
   /** The fault has not reached the server in full, so a recovery proves nothing. */
   #miss: ScenarioStop | null = null;
@@ -105,7 +106,8 @@ export class ScenarioTrial {
     const judgement = describeFate(fate, {
       scenario,
       withinMs,
-      sinceFault,
+      // The queries that the proxy held before a freeze are no cost of the failover.
+      failed: sinceFault.filter((one) => hasFailed(one) && one.toMs! >= this.#faultMs).length,
       connections,
       caveats: [...this.#caveats],
       errors: error === null ? [] : [error],
@@ -113,6 +115,7 @@ export class ScenarioTrial {
     if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
       await this.#requireSoundDatabase(position?.epoch);
     this.#record = structuredClone(this.record);
+    this.#parts.progress('checking the probe');
     if (fate.verdict === 'never-recovered' && !isReadOnlyError(error ?? ''))
       await this.#checks.confirmFailure();
     if (fate.verdict !== 'recovered') return judgement;
@@ -143,7 +146,10 @@ export class ScenarioTrial {
       awaitAll<unknown>([this.#tryOwnWrite(ownWriteMs.during, over.signal), prober.wait(250)]);
     cluster.onStep = (text) => {
       // A loop fails only when the prober has stopped, which the next step of the trial reports.
-      if (this.#steps.length === 0) void Promise.allSettled([repeat(() => this.#probe()), repeat(write)]);
+      if (this.#steps.length === 0) {
+        this.#faultMs = prober.nowMs;
+        void Promise.allSettled([repeat(() => this.#probe()), repeat(write)]);
+      }
       this.#steps.push({ atMs: prober.nowMs, text });
       progress(text);
     };
