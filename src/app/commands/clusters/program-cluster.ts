@@ -82,8 +82,8 @@ async function startForProgram(
     ...(await buildProgramEnv(context, cluster, options.env)),
     ...(port !== undefined && { PORT: String(port) }),
   });
-  const signal = AbortSignal.any([context.signal, stop]);
-  const started = await startInTime({ ...context, signal }, context.cluster!, {
+  const stoppable = { ...context, signal: AbortSignal.any([context.signal, stop]) };
+  const started = await startInTime(stoppable, context.cluster!, {
     ...options,
     ...(prepare && { prepare: async (cluster) => prepare(cluster, await buildEnv(cluster)) }),
   }).catch((error: unknown) => {

@@ -20,6 +20,8 @@ const cachedMs = 3000;
 const serverLoopMs = 250;
 /** Keeps probes that end at once from swamping the server. */
 const pauseMs = 100;
+/** Probes that fail again and again would keep a target open for ever. */
+const mostTries = 3;
 
 interface HolderParts {
   readonly prober: Prober;
@@ -64,16 +66,15 @@ export class QueryHolder {
   /** Returns null if the server has met each fault, or else why a recovery would prove nothing. */
   async holdEachQuery(samples: QuerySamples): Promise<string | null> {
     const within = exactDuration(this.#parts.withinMs);
-    const blocked = `no probe passed for ${within} after the proxy had held a query, so the other queries are untested`;
+    const blocked = `probes did not pass again within ${within} after the proxy had held a query, so the other queries are untested`;
     const held = new Set<RequestKind>();
     for (const target of listStableTargets(samples)) {
-      if (!(await this.#awaitPass())) return blocked;
-      if (await this.#hold(target)) held.add(target.kind);
+      const outcome = await this.#hold(target);
+      if (outcome === 'blocked') return blocked;
+      if (outcome === 'held') held.add(target.kind);
     }
-    for (const target of listOtherTargets(samples, held)) {
-      if (!(await this.#awaitPass())) return blocked;
-      if (!(await this.#hold(target))) break;
-    }
+    for (const target of listOtherTargets(samples, held))
+      if ((await this.#hold(target)) === 'blocked') return blocked;
     return (await this.#holdLogin())
       ? null
       : `the server opened no connection during ${within} of silence, so its timeout to connect is untested`;
@@ -84,12 +85,20 @@ export class QueryHolder {
     return this.#arm('old');
   }
 
-  /** Returns whether the server has sent that request again. */
-  async #hold(target: GateTarget): Promise<boolean> {
-    this.#queries += 1;
-    this.#parts.progress(`the proxy holds query ${this.#queries}`);
-    await this.#arm(target);
-    return await this.#probeUntil(({ held }) => held > 0, cachedMs);
+  /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
+  async #hold(target: GateTarget): Promise<'held' | 'gone' | 'blocked'> {
+    const { prober, progress } = this.#parts;
+    for (let tries = 0; tries < mostTries && (await this.#awaitPass()); tries += 1) {
+      const before = prober.probes.length;
+      progress(`the proxy holds query ${this.#queries + 1}`);
+      await this.#arm(target);
+      if (await this.#probeUntil(({ held }) => held > 0, cachedMs)) {
+        this.#queries += 1;
+        return 'held';
+      }
+      if (prober.probes.slice(before).every(({ exit }) => exit === 0)) return 'gone';
+    }
+    return 'blocked';
   }
 
   /** A held query can take the last worker or connection, or keep a lock, until its timeout. */
