@@ -158,6 +158,18 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(ran.exit).toBe(8);
   });
 
+  test('finds the hang of a worker at its poll, although the probe uses the database too', async () => {
+    enterTempDir();
+    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
+    const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
+    const { runs } = await drill(
+      worker,
+      '--ready true --only vanish --within 6s',
+      `timeout 5 sh -c '${job}'`,
+    );
+    expect(runs[0]!.summary).toMatch(/^never recovered/);
+  });
+
   test('finds the hang of a worker inside a job, although its poll and the probe use the database too', async () => {
     enterTempDir();
     const work = `${redisCli} get job && mv $job $job.done`;
