@@ -12,7 +12,7 @@ const mostOfKind = 8;
 /** A fast loop of the server would otherwise cost one timeout for each of its turns. */
 const mostOfLoop = 3;
 
-/** A kind is stable if two samples have it. A target finds such a request whatever else the server sends. */
+/** A kind is stable if two samples have it, or if a loop repeats it. Requests of other kinds cannot shift its targets. */
 export function listStableTargets({ idle, probes }: QuerySamples): readonly KindTarget[] {
   const samples = [...probes, idle];
   return [...new Set(samples.flat())].flatMap((kind) => {
