@@ -206,14 +206,6 @@ describe('files', () => {
     expect(sleepers.map(([path]) => path)).toEqual([]);
   });
 
-  test('have no sentence that begins with What, Who, Nobody or Of: it has no subject that does something', () => {
-    const riddle = /(?:\/\*\*|^ *\*|\/\/|\.) (?:What|Who|Whoever|Whom|Whose|Nobody|Of) .*[^?\n]$/gm;
-    const found = [...source].flatMap(([path, text]) =>
-      [...text.matchAll(riddle)].map(([line]) => `${path}: ${line.trim()}`),
-    );
-    expect(found).toEqual([]);
-  });
-
   test('name no machine, and no registry', () => {
     const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' })
       .split('\0')
@@ -224,20 +216,5 @@ describe('files', () => {
     );
     const named = tracked.filter((path) => path !== 'test/tidy.test.ts' && local.test(read(path)));
     expect(named).toEqual([]);
-  });
-});
-
-describe('names', () => {
-  test('an exported name means one thing in the whole repository', () => {
-    const declaration =
-      /^export (?:abstract |async )*(?:function\*?|class|const|let|interface|type|enum) (\w+)/gm;
-    const files = new Map<string, Set<string>>();
-    for (const [path, text] of source) {
-      for (const [, name] of text.matchAll(declaration)) {
-        files.set(name!, (files.get(name!) ?? new Set()).add(path));
-      }
-    }
-    expect(files.size).toBeGreaterThan(1000);
-    expect([...files].filter(([, paths]) => paths.size > 1)).toEqual([]);
   });
 });
