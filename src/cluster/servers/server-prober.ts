@@ -1,10 +1,10 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
 import type { Endpoint } from '../control/attachment.ts';
 import { quoteServerError } from './server-error.ts';
 import type { ServerControl } from './server.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { messageOf } from '../../lib/text.ts';
+import { within } from '../control/poll.ts';
 
 /** A digest may take this share of the time of a server. A slower one is computed less often. */
 const digestShare = 0.05;
@@ -136,14 +136,4 @@ export class ServerProber {
 function stateOf(status: ReplicaStatus): string {
   if ('dataVersion' in status) return JSON.stringify(status.dataVersion);
   return JSON.stringify({ ...status, keys: 0, digest: null });
-}
-
-/** Null if the promise has not resolved after this time. */
-export async function within<T>(promise: Promise<T>, ms: number): Promise<T | null> {
-  const timer = new AbortController();
-  try {
-    return await Promise.race([promise, wait(Math.max(0, ms), null, { signal: timer.signal })]);
-  } finally {
-    timer.abort();
-  }
 }

@@ -29,10 +29,11 @@ import { lastWords } from './log-tail.ts';
 import { parentDeathCommand } from './parent-death.ts';
 import { continueTree, stopTree } from './process-tree.ts';
 import type { Endpoint } from '../control/attachment.ts';
+import { within } from '../control/poll.ts';
 import type { Installation } from './kind.ts';
 import { reservePorts } from './reserve-ports.ts';
 import { buildServerEnv, killTree, runProgram } from './run-program.ts';
-import { ServerProber, within } from './server-prober.ts';
+import { ServerProber } from './server-prober.ts';
 import type { ServerUser } from './server-user.ts';
 import type { ServerCommands, ServerControl, ServerNode, ServerRecipe, ServerSetting } from './server.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods } from '../control/message.ts';
+import { within } from '../control/poll.ts';
 import { makePrivateDir, manualHistory, paths, removeTree } from '../control/state-dir.ts';
 import type { BaselineControl } from '../servers/baseline-control.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
-import { within } from '../servers/server-prober.ts';
 import type { RunningCluster } from './cluster.ts';
 import { catchUp } from './lifecycle.ts';
 import { freeze, type NextDisk } from './node-disk.ts';

@@ -1,3 +1,4 @@
+import { within } from '../../cluster/control/poll.ts';
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import { readSettings } from '../../replication/single-leader/settings.ts';
@@ -8,7 +9,6 @@ import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaLeaderRows } from './setting-table.ts';
-import { within } from '../../cluster/servers/server-prober.ts';
 import { readBinlogTables } from './binlog-rows.ts';
 import { readBinlogTail } from './binlog-tail.ts';
 

@@ -4,8 +4,8 @@ import { createReadStream, linkSync, readFileSync, rmSync, statSync } from 'node
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
+import { within } from '../../cluster/control/poll.ts';
 import type { TailReader } from '../../cluster/servers/leader-control.ts';
-import { within } from '../../cluster/servers/server-prober.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import {
   createUnknownTail,

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
+import { within } from '../../../cluster/control/poll.ts';
 import { assert } from '../../../lib/assert.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
@@ -20,7 +21,6 @@ import type { BaselineControl } from '../../../cluster/servers/baseline-control.
 import { preparePgCopy } from '../baseline.ts';
 import { createTemplateReset } from './templates.ts';
 import type { ServerPace } from '../../../cluster/servers/lagging.ts';
-import { within } from '../../../cluster/servers/server-prober.ts';
 import { readDatabaseFacts } from './tail/fork-catalog.ts';
 import { readWalTail } from './tail/wal-tail.ts';
 import { fitStandbySlots } from './slots.ts';

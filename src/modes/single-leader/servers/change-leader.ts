@@ -9,7 +9,7 @@ import {
 } from '../../../replication/single-leader/servers/servers.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { within } from '../../../cluster/servers/server-prober.ts';
+import { within } from '../../../cluster/control/poll.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { findRunning } from '../operator/running-node.ts';
 import {

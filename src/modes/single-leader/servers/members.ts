@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../replication/check-options.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { within } from '../../../cluster/control/poll.ts';
 import type {
   ChangeCall,
   ClusterOperator,
@@ -11,7 +12,6 @@ import type {
 import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
-import { within } from '../../../cluster/servers/server-prober.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */
 const discoveryMs = 25_000;
