@@ -8,12 +8,11 @@ import {
   batchStatements,
   decodeDumpText,
   findLineEnd,
-  matchFrom,
   refuseOpenTransaction,
   skipComments,
 } from '../../cluster/client/dumps/scan.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
-import { unquoteInline } from '../../wire/resp/inline.ts';
+import { readCommandAt, splitCliLine } from '../../wire/resp/command-text.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 
 interface FileCommand extends DumpStatement {
@@ -23,8 +22,6 @@ interface FileCommand extends DumpStatement {
 /** These act on one server or on the connection, and some of them can write files or load code. */
 const notForData =
   /^(?:acl|auth|client|config|debug|failover|hello|migrate|module|monitor|[ps]?(?:un)?subscribe|p?sync|quit|replconf|replicaof|reset|shutdown|slaveof)$/i;
-const word =
-  /(?:([^ \t\r"']*)(?:"([^"\\]*(?:\\[^][^"\\]*)*)"|'([^']*(?:(?<=\\)'[^']*)*)(?<!\\)')?)(?:[ \t\r]+|$)/y;
 
 /** Reads commands as `redis-cli < FILE` takes them, one on each line, and in RESP as `redis-cli --pipe` does. */
 export const redisCommandReader: DumpReader = {
@@ -59,31 +56,15 @@ export const redisCommandReader: DumpReader = {
 
 function readLine(text: string, at: number): FileCommand {
   const line = text.slice(at, findLineEnd(text, at));
-  const words: string[] = [];
-  for (let from = 0; from < line.length; from = word.lastIndex) {
-    const [, plain, double, single] = matchFrom(word, line, from) ?? [];
-    if (plain === undefined) throw new DumpError(at, 'a quote is not closed, or no space follows it');
-    words.push(plain + unquoteInline(double, single));
-  }
+  const words = splitCliLine(line);
+  if (words === null) throw new DumpError(at, 'a quote is not closed, or no space follows it');
   return { at, text: line, words };
 }
 
 function readArray(text: string, at: number): FileCommand {
-  let end = at;
-  const take = (pattern: RegExp): number => {
-    const match = matchFrom(pattern, text, end);
-    if (match === null) throw new DumpError(at, 'the command is not valid RESP, or is cut off');
-    end += match[0].length;
-    return Number(match[1]);
-  };
-  const words: string[] = [];
-  for (let left = take(/\*([1-9]\d*)\r\n/y); left > 0; left -= 1) {
-    const length = take(/\$(\d+)\r\n/y);
-    words.push(text.slice(end, end + length));
-    end += length;
-    take(/\r\n/y);
-  }
-  return { at, text: text.slice(at, end), words };
+  const command = readCommandAt(text, at);
+  if (command === null) throw new DumpError(at, 'the command is not valid RESP, or is cut off');
+  return { at, text: text.slice(at, command.end), words: command.words };
 }
 
 async function sendCommands(commands: readonly FileCommand[], target: DumpTarget): Promise<void> {

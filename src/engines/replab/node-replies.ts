@@ -6,7 +6,7 @@ import { parsePosition } from '../../replication/position.ts';
 import type { HeldHint, Outcome, Result, Version } from '../../replication/request.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ClientOp } from '../../cluster/client/node-connection.ts';
-import { pairsOf } from '../../node/process/resp-reply.ts';
+import { pairsOf } from '../../wire/resp/value.ts';
 
 /** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
 export function readOkReply(op: ClientOp, value: RespValue): Outcome {

@@ -9,7 +9,8 @@ import type { Ask, CommandContext, RespCommand, ServedNode } from './resp-comman
 import { newSession, requestOf } from './resp-commands/session.ts';
 import { multiRefusal } from './resp-commands/transactions.ts';
 import { formatFailure, formatOverload } from './resp-outcome.ts';
-import { RespParser } from './resp-parser.ts';
+import { RespParser } from '../../wire/resp/command-parser.ts';
+import { ByteFeed } from './byte-feed.ts';
 import { decodeTexts } from './resp-text.ts';
 import { routeOf } from './shard-route.ts';
 import { ReplyOrder, type Slot } from './reply-order.ts';
@@ -46,7 +47,7 @@ export interface ClientConnectionOptions {
  */
 export class ClientConnection implements Requester, Guest, Holder {
   readonly #options: ClientConnectionOptions;
-  readonly #parser = new RespParser();
+  readonly #parser = new RespParser(new ByteFeed());
   readonly #context: CommandContext;
   readonly #replies = new ReplyOrder();
   /** The slot number of the write in `session.last`. */

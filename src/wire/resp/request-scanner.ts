@@ -1,5 +1,5 @@
 import { spellingLimits } from '../../model/commit-values.ts';
-import { splitInline } from './inline.ts';
+import { splitInline } from './command-text.ts';
 import { readLatin1, writeLatin1 } from '../latin1.ts';
 
 /** The scanner keeps only the first words of a command, and only their starts. */

@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { createLineReader, encodeLine } from '../../../src/cluster/control/framing.ts';
 import { encodeFrames, FrameDecoder } from '../../../src/node/process/frame-codec.ts';
 import { frameHeaderBytes, maxBodyBytes, maxMessageBytes } from '../../../src/node/process/frame.ts';
-import { RespParser, respBounds } from '../../../src/node/process/resp-parser.ts';
+import { RespParser, respBounds } from '../../../src/wire/resp/command-parser.ts';
+import { ByteFeed } from '../../../src/node/process/byte-feed.ts';
 import { RespReplyDecoder } from '../../../src/node/process/resp-reply.ts';
 import { encodeCommand, encodeReply } from '../../../src/node/process/resp-writer.ts';
 import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
@@ -89,7 +90,12 @@ describe('fuzz', () => {
       ),
     ),
     check: (bytes, sizes) =>
-      sameHoweverCut(() => new RespParser(), bytes, sizes, respBounds.commandBytes + respBounds.inlineBytes),
+      sameHoweverCut(
+        () => new RespParser(new ByteFeed()),
+        bytes,
+        sizes,
+        respBounds.commandBytes + respBounds.inlineBytes,
+      ),
   });
 
   fuzz({

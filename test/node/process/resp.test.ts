@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { RespParser, respBounds, type ParsedResp } from '../../../src/node/process/resp-parser.ts';
-import { splitInline } from '../../../src/wire/resp/inline.ts';
-import { RespReplyDecoder, type DecodedReply } from '../../../src/node/process/resp-reply.ts';
+import { RespParser, respBounds, type ParsedResp } from '../../../src/wire/resp/command-parser.ts';
+import { ByteFeed } from '../../../src/node/process/byte-feed.ts';
+import { splitInline } from '../../../src/wire/resp/command-text.ts';
+import type { DecodedReply } from '../../../src/wire/resp/reply-parser.ts';
+import { RespReplyDecoder } from '../../../src/node/process/resp-reply.ts';
 import { decodeText, decodeTexts } from '../../../src/node/process/resp-text.ts';
 import type { RespValue } from '../../../src/node/process/resp-value.ts';
 import { encodeCommand, encodeReply } from '../../../src/node/process/resp-writer.ts';
@@ -32,7 +34,7 @@ function decode<T extends { readonly type: string }>(
 }
 
 const parse = (bytes: Buffer | string, sizes = [1 << 20]): ParsedResp[] =>
-  decode(new RespParser(), Buffer.from(bytes), sizes);
+  decode(new RespParser(new ByteFeed()), Buffer.from(bytes), sizes);
 const faultOf = (bytes: Buffer | string): string | null => {
   const last = parse(bytes).at(-1);
   return last?.type === 'fault' ? last.text : null;
@@ -142,7 +144,7 @@ describe('commands', () => {
   });
 
   test('after a fault nothing more is read', () => {
-    const parser = new RespParser();
+    const parser = new RespParser(new ByteFeed());
     parser.push(Buffer.from('*1\r\n:1\r\n'));
     expect(parser.next()).toMatchObject({ type: 'fault' });
     parser.push(Buffer.from('PING\r\n'));

@@ -1,5 +1,5 @@
-import { splitInline } from '../../wire/resp/inline.ts';
-import { ByteFeed } from './byte-feed.ts';
+import type { RespFeed, TextBytes } from './feed.ts';
+import { splitInline } from './command-text.ts';
 
 /**
  * Limits of one command. An argument may be a little larger than the values that a store accepts. So such a write gets
@@ -29,7 +29,7 @@ export type ParsedResp =
 
 /** Reads the commands of one connection, one at a time: arrays of bulk strings, or inline commands. */
 export class RespParser {
-  readonly #feed = new ByteFeed();
+  readonly #feed: RespFeed;
   #args: string[] = [];
   #bytes = 0;
   /** The number of missing arguments of the current command; -1 between commands. */
@@ -37,6 +37,10 @@ export class RespParser {
   /** The length of the next argument; -1 when the line with its length comes next. */
   #length = -1;
   #fault: ParsedResp | null = null;
+
+  constructor(feed: RespFeed) {
+    this.#feed = feed;
+  }
 
   /** The bytes of an incomplete command: at most one command and one chunk. */
   get heldBytes(): number {
@@ -50,7 +54,7 @@ export class RespParser {
     this.#bytes = this.#length = 0;
   }
 
-  push(chunk: Buffer): void {
+  push(chunk: TextBytes): void {
     if (this.#fault === null) this.#feed.push(chunk);
   }
 
