@@ -1,4 +1,4 @@
-import type { RespFeed, TextBytes } from './feed.ts';
+import { takeBulk, takeLine, type RespFeed, type TextBytes } from './feed.ts';
 import { splitInline } from './command-text.ts';
 
 /**
@@ -99,12 +99,10 @@ export class RespParser {
       if (this.#bytes > respBounds.commandBytes) return fault('too big command');
       this.#length = length;
     }
-    if (!feed.ensure(this.#length + 2)) return null;
-    const end = feed.offset + this.#length;
-    if (feed.bytes[end] !== 13 || feed.bytes[end + 1] !== 10)
-      return fault('a bulk is longer than its length');
-    this.#args.push(feed.bytes.toString('latin1', feed.offset, end));
-    feed.offset = end + 2;
+    const arg = takeBulk(feed, this.#length, 'latin1');
+    if (arg === null) return null;
+    if (arg === false) return fault('a bulk is longer than its length');
+    this.#args.push(arg);
     this.#length = -1;
     this.#missing -= 1;
     return this.#missing === 0 ? this.#finishCommand(this.#args, this.#bytes, false) : 'more';
@@ -144,12 +142,8 @@ export class RespParser {
   }
 
   #readLine(limit: number, wrong: string): string | ParsedResp | null {
-    const feed = this.#feed;
-    const end = feed.lineEnd(limit);
-    if (end < 0) return feed.length > limit ? fault(wrong) : null;
-    const line = feed.bytes.toString('latin1', feed.offset, end);
-    feed.skipLine(end);
-    return line;
+    const line = takeLine(this.#feed, limit, 'latin1');
+    return line === false ? fault(wrong) : line;
   }
 }
 

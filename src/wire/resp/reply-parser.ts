@@ -1,4 +1,4 @@
-import type { RespFeed, TextBytes, TextEncoding } from './feed.ts';
+import { takeBulk, takeLine, type RespFeed, type TextBytes, type TextEncoding } from './feed.ts';
 import { pairsOf, type RespValue } from './value.ts';
 
 const respNull: RespValue = { kind: 'null' };
@@ -81,11 +81,9 @@ export class RespReplyParser {
   }
 
   #readLine(): Step {
-    const feed = this.#feed;
-    const end = feed.lineEnd(bounds.lineBytes);
-    if (end < 0) return feed.length > bounds.lineBytes ? fault('a line that is too long') : null;
-    const line = feed.bytes.toString('utf8', feed.offset, end);
-    feed.skipLine(end);
+    const line = takeLine(this.#feed, bounds.lineBytes, 'utf8');
+    if (line === null) return null;
+    if (line === false) return fault('a line that is too long');
     const rest = line.slice(1);
     switch (line[0]) {
       case '+':
@@ -125,12 +123,9 @@ export class RespReplyParser {
   }
 
   #readBulk(): Step {
-    const feed = this.#feed;
-    if (!feed.ensure(this.#bulkBytes + 2)) return null;
-    const end = feed.offset + this.#bulkBytes;
-    if (feed.bytes[end] !== 13 || feed.bytes[end + 1] !== 10) return fault('a bulk longer than its length');
-    const text = feed.bytes.toString(this.#encoding, feed.offset, end);
-    feed.offset = end + 2;
+    const text = takeBulk(this.#feed, this.#bulkBytes, this.#encoding);
+    if (text === null) return null;
+    if (text === false) return fault('a bulk longer than its length');
     this.#bulkBytes = -1;
     return { kind: 'bulk', text };
   }
