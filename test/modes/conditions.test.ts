@@ -162,7 +162,7 @@ describe('waitFor', () => {
   });
 
   test('a growing pause leaves short waits alone, and has a limit', () => {
-    expect([0, 125, 250, 60_000].map((waitedMs) => growingPause(waitedMs, 25))).toEqual([25, 25, 50, 100]);
+    expect([0, 125, 250, 60_000].map(growingPause(25))).toEqual([25, 25, 50, 100]);
   });
 
   test('looks again until it holds', async () => {

@@ -4,6 +4,7 @@ import { longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';
 import { advise, formatAdvice } from '../../lib/advice.ts';
 import { describeLimit } from '../../cluster/control/errors/facts.ts';
+import { within } from '../../cluster/control/poll.ts';
 
 export interface CommandRunOptions {
   readonly command: Command;
@@ -60,7 +61,7 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
   try {
     await Promise.race([work, ended.promise]);
   } catch (error) {
-    if (aborter.signal.aborted) await waitForEnd(work, unwindMs);
+    if (aborter.signal.aborted) await within(work, unwindMs).catch(() => {});
     throw error;
   } finally {
     clearTimeout(timer);
@@ -82,13 +83,6 @@ function lookFacts({ command, input, cluster }: CommandRunOptions) {
 
 function timeoutError(name: string, timeoutMs: number): ReplabError {
   return new ReplabError('timeout', { what: `replab ${name}`, ...describeLimit(timeoutMs) });
-}
-
-async function waitForEnd(work: Promise<void>, withinMs: number): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, withinMs);
-  await Promise.race([work.catch(() => {}), promise]);
-  clearTimeout(timer);
 }
 
 export interface Interrupts {

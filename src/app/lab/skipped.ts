@@ -1,7 +1,7 @@
 /** Notes about input that looks like a lab, a part of one or an answer, and that replab leaves out. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { within } from '../../cluster/control/poll.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { findLabFile, isLab, labNames } from '../commands/shared/lab-names.ts';
 import type { LabAid, TypedLines } from './aid.ts';
@@ -49,7 +49,7 @@ export async function warnOfUnreadAnswers(typed: TypedLines, aid: Pick<LabAid, '
   if (typed.isTerminal) return;
   // Input that cannot be read is left out too, and must not fail a lab that has ended.
   const hasMore = hasAnswer(typed).catch(() => true);
-  if (await Promise.race([hasMore, wait(arrivalMs, false, { ref: false })]))
+  if ((await within(hasMore, arrivalMs)) === true)
     aid.warn('The lab has ended, so replab leaves out the rest of the input.');
 }
 

@@ -1,7 +1,7 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { StreamItem } from '../commands/command.ts';
 import type { Style } from '../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
+import { within } from '../../cluster/control/poll.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid, TypedLines } from './aid.ts';
@@ -276,7 +276,11 @@ const quietMs = 1000;
 
 /** Prints that a command is running, if it takes long. */
 async function* whileRunning<T>(command: Promise<T>): AsyncGenerator<StreamItem, T> {
-  const isSlow = await Promise.race([command.then(() => false), wait(quietMs, true, { ref: false })]);
+  const isSlow =
+    (await within(
+      command.then(() => true),
+      quietMs,
+    )) === null;
   if (isSlow) yield said((style) => [style.dim('running …')]);
   return await command;
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
@@ -142,21 +142,21 @@ export class UserServer implements RunServer {
     const { ready } = this.#options;
     let missing =
       ready === null ? `nothing listens at port ${this.#setting.variables['PORT']}` : '--ready did not end';
+    const isReady = async (): Promise<boolean> => {
+      if (ready === null) return await this.#listens();
+      const { exit, output } = await runCaptured(
+        ['/bin/sh', '-c', ready],
+        { ...this.#setting, signal },
+        null,
+      );
+      if (exit === 0) return true;
+      const error = findLastError(output);
+      missing = `--ready ended with exit ${exit}${error === null ? '' : ` (${error})`}`;
+      return false;
+    };
     try {
-      for (; ; await wait(ready === null ? 20 : 100, null, { signal })) {
-        if (ready === null) {
-          if (await this.#listens()) return null;
-          continue;
-        }
-        const { exit, output } = await runCaptured(
-          ['/bin/sh', '-c', ready],
-          { ...this.#setting, signal },
-          null,
-        );
-        if (exit === 0) return null;
-        const error = findLastError(output);
-        missing = `--ready ended with exit ${exit}${error === null ? '' : ` (${error})`}`;
-      }
+      await pollUntil(isReady, { pauseMs: ready === null ? 20 : 100, signal });
+      return null;
     } catch (error) {
       if (signal.aborted) return missing;
       throw error;

@@ -65,6 +65,7 @@ export async function connectCluster(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs ?? helloMs),
+    signal,
   );
   if (isOutdated) {
     client.close();

@@ -1,6 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { growingPause } from '../control/growing-pause.ts';
+import { pollUntil } from '../control/poll.ts';
 
 export interface WaitResult<Reason> {
   readonly snapshot: Snapshot;
@@ -8,6 +8,11 @@ export interface WaitResult<Reason> {
   readonly missing: Reason | null;
   readonly rounds: number;
   readonly waitedMs: number;
+}
+
+interface WaitOptions {
+  readonly keepsShortPause?: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const leastPauseMs = 25;
@@ -20,16 +25,14 @@ export async function waitFor<Reason>(
   fresh: () => Promise<Snapshot>,
   condition: (snapshot: Snapshot) => Reason | null | Promise<Reason | null>,
   withinMs: number,
-  { keepsShortPause = false }: { readonly keepsShortPause?: boolean } = {},
+  { keepsShortPause = false, signal }: WaitOptions = {},
 ): Promise<WaitResult<Reason>> {
   const began = performance.now();
-  for (let rounds = 1; ; rounds += 1) {
+  const look = async (rounds: number): Promise<WaitResult<Reason>> => {
     const snapshot = await fresh();
     const missing = await condition(snapshot);
-    const waitedMs = performance.now() - began;
-    if (missing === null || waitedMs >= withinMs)
-      return { snapshot, missing, rounds, waitedMs: Math.round(waitedMs) };
-    const pauseMs = keepsShortPause ? leastPauseMs : growingPause(waitedMs, leastPauseMs);
-    await pause(Math.min(pauseMs, withinMs - waitedMs));
-  }
+    return { snapshot, missing, rounds, waitedMs: Math.round(performance.now() - began) };
+  };
+  const pauseMs = keepsShortPause ? leastPauseMs : growingPause(leastPauseMs);
+  return await pollUntil(look, { pauseMs, withinMs, signal, isDone: ({ missing }) => missing === null });
 }

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
@@ -8,6 +7,7 @@ import { ReplabError } from './errors/errors.ts';
 import { labRoots } from './lab-cluster.ts';
 import { isAlive, processStateOf } from './process-identity.ts';
 import { endProcesses } from './leftovers.ts';
+import { pollUntil } from './poll.ts';
 import {
   clusterDir,
   listClusters,
@@ -38,24 +38,33 @@ export const helloMs = 5000;
  * `supervisor-gone`. There are other errors for a cluster that does not exist, was kept, is damaged, or does not
  * answer.
  */
-export async function attach(root: string, name: string, deadlineMs = helloMs): Promise<Attached> {
+export async function attach(
+  root: string,
+  name: string,
+  deadlineMs = helloMs,
+  signal?: AbortSignal,
+): Promise<Attached> {
   const dir = clusterDir(root, name);
   const end = performance.now() + deadlineMs;
-  for (;;) {
+  const look = async () => {
     const record = recordOrThrow(readRecord(dir), name, root);
     if (record.phase === 'kept') throw new ReplabError('cluster-kept', { cluster: name });
     if (!isAlive(record.supervisor)) {
       const { ended } = await endProcesses(name, record);
       throw new ReplabError('supervisor-gone', { cluster: name, reaped: ended });
     }
-    const client = await connect(name, record, Math.max(1, end - performance.now()));
-    const { spec, life, unnamedLife, attached } = record;
-    const isOutdated = isRunByFirstRelease(record);
-    if (client !== null) return { client, dir, spec, life, unnamedLife, attached, isOutdated };
-    if (performance.now() > end) throw unresponsiveError(name, record, deadlineMs);
-    // The supervisor does not listen yet, or no longer. Look again.
-    await wait(20);
-  }
+    return { record, client: await connect(name, record, Math.max(1, end - performance.now())) };
+  };
+  // Without a client, the supervisor does not listen yet, or no longer.
+  const { record, client } = await pollUntil(look, {
+    pauseMs: 20,
+    withinMs: deadlineMs,
+    signal,
+    isDone: (seen) => seen.client !== null,
+  });
+  if (client === null) throw unresponsiveError(name, record, deadlineMs);
+  const { spec, life, unnamedLife, attached } = record;
+  return { client, dir, spec, life, unnamedLife, attached, isOutdated: isRunByFirstRelease(record) };
 }
 
 /** Null when no process listens on the socket. */
@@ -132,28 +141,32 @@ export async function greetClusters(
   root: string,
   withinMs = listTimeoutMs,
 ): Promise<readonly ClusterSummary[]> {
-  const end = performance.now() + withinMs;
-  const all = await Promise.all(listClusters(root).map((one) => greetUntilSettled(one, end)));
+  const all = await Promise.all(listClusters(root).map((one) => greetUntilSettled(one, withinMs)));
   return all.filter((one) => one !== null);
 }
 
 /**
  * Tries again until the supervisor answers or the cluster has another state. Null when the cluster no longer exists.
  */
-async function greetUntilSettled(entry: ClusterEntry, end: number): Promise<ClusterSummary | null> {
-  const { name, dir, read } = entry;
-  const summary = summarize(entry);
-  if (read.type !== 'record' || summary.pid === null) return read.type === 'missing' ? null : summary;
-  const answer = await greet(name, read.record, end - performance.now());
-  if (answer === 'answered') return summary;
-  const again = { name, dir, read: readRecord(dir) };
-  const now = summarize(again);
-  // The supervisor has ended meanwhile, or it does not listen because it is starting or stopping.
-  if (now.pid === null || (answer === 'not-listening' && now.state !== 'up'))
-    return again.read.type === 'missing' ? null : now;
-  if (answer === 'silent' || performance.now() > end) return { ...now, state: 'unresponsive' };
-  await wait(20);
-  return await greetUntilSettled(again, end);
+async function greetUntilSettled(first: ClusterEntry, withinMs: number): Promise<ClusterSummary | null> {
+  const { name, dir } = first;
+  const end = performance.now() + withinMs;
+  let entry = first;
+  const look = async (): Promise<ClusterSummary | null | 'unsettled'> => {
+    const { read } = entry;
+    const summary = summarize(entry);
+    if (read.type !== 'record' || summary.pid === null) return read.type === 'missing' ? null : summary;
+    const answer = await greet(name, read.record, end - performance.now());
+    if (answer === 'answered') return summary;
+    entry = { name, dir, read: readRecord(dir) };
+    const now = summarize(entry);
+    // The supervisor has ended meanwhile, or it does not listen because it is starting or stopping.
+    if (now.pid === null || (answer === 'not-listening' && now.state !== 'up'))
+      return entry.read.type === 'missing' ? null : now;
+    return answer === 'silent' ? { ...now, state: 'unresponsive' } : 'unsettled';
+  };
+  const last = await pollUntil(look, { pauseMs: 20, withinMs, isDone: (seen) => seen !== 'unsettled' });
+  return last === 'unsettled' ? { ...summarize(entry), state: 'unresponsive' } : last;
 }
 
 async function greet(

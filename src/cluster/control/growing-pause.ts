@@ -1,5 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
-
 /** A wait ends up to one pause late, and can miss a state that is shorter. */
 const mostMs = 100;
 
@@ -7,17 +5,11 @@ const mostMs = 100;
  * The pause between two questions to the nodes: a fifth of the time that a wait has taken. A fixed short pause would
  * take much processor time from the cluster that the caller waits for.
  */
-export function growingPause(waitedMs: number, leastMs: number): number {
-  return Math.max(leastMs, Math.min(mostMs, waitedMs / 5));
-}
-
-/** Begins a wait. The returned function pauses before its next question. */
-export function beginPauses(leastMs: number): () => Promise<void> {
-  const began = performance.now();
-  return () => wait(growingPause(performance.now() - began, leastMs));
+export function growingPause(leastMs: number): (waitedMs: number) => number {
+  return (waitedMs) => Math.max(leastMs, Math.min(mostMs, waitedMs / 5));
 }
 
 /** The pause between two looks at a server that starts. Redis needs only a few milliseconds, and each reset waits for it. */
-export function startPause(beganMs: number): number {
-  return Math.min(15, growingPause(performance.now() - beganMs, 2));
+export function startPause(waitedMs: number): number {
+  return Math.min(15, growingPause(2)(waitedMs));
 }

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
 import { lockDir, type DirLock } from './dir-lock.ts';
 import { entryFile } from './entries.ts';
@@ -7,6 +6,7 @@ import { ReplabError } from './errors/errors.ts';
 import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from './process-identity.ts';
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
 import { loadExeca } from './load-execa.ts';
+import { pollUntil } from './poll.ts';
 
 export interface EndedProcesses {
   /** The number of processes that were found and have ended. */
@@ -126,14 +126,14 @@ const endingMs = 2000;
  * Locks the directory of a cluster, which must exist. Waits for a supervisor that is ending. Null when a running
  * supervisor holds the lock.
  */
-export async function lockCluster(dir: string): Promise<DirLock | null> {
-  const end = performance.now() + endingMs;
-  for (;;) {
-    const lock = lockDir(dir);
-    if (lock !== null) return lock;
+export function lockCluster(dir: string): Promise<DirLock | null> {
+  const isHeld = (): boolean => {
     const read = readRecord(dir);
-    const isHeld = read.type === 'record' && read.record.phase !== 'kept' && isAlive(read.record.supervisor);
-    if (isHeld || performance.now() > end) return null;
-    await wait(10);
-  }
+    return read.type === 'record' && read.record.phase !== 'kept' && isAlive(read.record.supervisor);
+  };
+  return pollUntil(() => lockDir(dir), {
+    pauseMs: 10,
+    withinMs: endingMs,
+    isDone: (lock) => lock !== null || isHeld(),
+  });
 }

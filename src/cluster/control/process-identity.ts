@@ -1,7 +1,7 @@
 import { tryOr } from '../../lib/try-or.ts';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from './poll.ts';
 
 /**
  * Identifies a process by its pid and its start time. The pid alone is not enough for a signal, because the system
@@ -63,12 +63,8 @@ export async function waitGone(
   identities: readonly ProcessIdentity[],
   deadlineMs: number,
 ): Promise<readonly ProcessIdentity[]> {
-  const end = performance.now() + deadlineMs;
-  let left = identities.filter(isAlive);
-  while (left.length > 0 && performance.now() < end) {
-    await wait(5);
-    left = left.filter(isAlive);
-  }
+  let left = identities;
+  await pollUntil(() => (left = left.filter(isAlive)).length === 0, { pauseMs: 5, withinMs: deadlineMs });
   return left;
 }
 

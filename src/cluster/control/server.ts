@@ -2,13 +2,13 @@ import { timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, renameSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { setTimeout as wait } from 'node:timers/promises';
 import * as v from 'valibot';
 import { ReplabError, toReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, Method, Methods } from './message.ts';
 import { isParamsOf } from './params.ts';
 import { jsonInteger } from './json-schemas.ts';
+import { within } from './poll.ts';
 
 /** The second argument of a handler. */
 export interface MethodCall<M extends Method> {
@@ -67,10 +67,7 @@ export async function serveControl(options: ControlServerOptions): Promise<Contr
   return {
     async close() {
       server.close();
-      await Promise.race([
-        Promise.all([...connections].map((connection) => connection.finish())),
-        wait(closeMs, undefined, { ref: false }),
-      ]);
+      await within(Promise.all([...connections].map((connection) => connection.finish())), closeMs);
       for (const connection of connections) connection.destroy();
     },
   };

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import {
   descendantsOf,
   killIdentity,
@@ -6,6 +5,7 @@ import {
   type ProcessIdentity,
 } from '../control/process-identity.ts';
 import { assert } from '../../lib/assert.ts';
+import { pollUntil } from '../control/poll.ts';
 
 /** A process that waits for a busy disk stops only when the disk has answered. */
 const stopMs = 10_000;
@@ -16,14 +16,17 @@ const stopMs = 10_000;
  * stopped.
  */
 export async function stopTree(root: ProcessIdentity): Promise<void> {
-  const end = performance.now() + stopMs;
-  for (;;) {
+  const stopRunning = (): readonly ProcessIdentity[] => {
     const running = treeOf(root).filter((one) => ['alive', 'unknown'].includes(processStateOf(one) ?? ''));
-    if (running.length === 0) return;
-    assert(performance.now() < end, 'a process that was sent SIGSTOP stops', { pids: running.map(pidOf) });
     for (const one of running) killIdentity(one, 'SIGSTOP');
-    await wait(1);
-  }
+    return running;
+  };
+  const left = await pollUntil(stopRunning, {
+    pauseMs: 1,
+    withinMs: stopMs,
+    isDone: (running) => running.length === 0,
+  });
+  assert(left.length === 0, 'a process that was sent SIGSTOP stops', { pids: left.map(pidOf) });
 }
 
 export function continueTree(root: ProcessIdentity): void {

@@ -1,6 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { zeroPosition } from '../../replication/position.ts';
@@ -29,7 +28,7 @@ import { lastWords } from './log-tail.ts';
 import { parentDeathCommand } from './parent-death.ts';
 import { continueTree, stopTree } from './process-tree.ts';
 import type { Endpoint } from '../control/attachment.ts';
-import { within } from '../control/poll.ts';
+import { pollUntil, within } from '../control/poll.ts';
 import type { Installation } from './kind.ts';
 import { reservePorts } from './reserve-ports.ts';
 import { buildServerEnv, killTree, runProgram } from './run-program.ts';
@@ -262,22 +261,20 @@ export function reportServer(disk: DiskId, status: ReplicaStatus): ProbeReport {
 }
 
 async function awaitAnswer(control: ServerControl, recipe: ServerRecipe, node: ServerNode): Promise<void> {
-  const beganMs = performance.now();
-  const endMs = beganMs + answerMs;
-  for (
-    ;
-    recipe.missesPeers?.(node) !== true;
-    await wait(startPause(beganMs), undefined, { signal: node.signal })
-  ) {
+  const endMs = performance.now() + answerMs;
+  const answers = async (): Promise<boolean> => {
+    if (recipe.missesPeers?.(node) === true) return true;
     try {
-      if ((await within(control.status(), endMs - performance.now())) !== null) return;
+      return (await within(control.status(), endMs - performance.now())) !== null;
     } catch (error) {
       const reason = recipe.explainFailedStart?.(node, error);
       if (reason !== undefined) throw new BootError(reason, null);
       if (performance.now() >= endMs) throw error;
+      return false;
     }
-    if (performance.now() >= endMs) throw new BootError('the server did not answer in time', null);
-  }
+  };
+  if (!(await pollUntil(answers, { pauseMs: startPause, withinMs: answerMs, signal: node.signal })))
+    throw new BootError('the server did not answer in time', null);
 }
 
 /** Companions become children of the server, so that they pause and die with it. */

@@ -2,7 +2,6 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { connectControl, type ControlClient } from '../control/client.ts';
@@ -19,6 +18,7 @@ import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
 import type { AddressChoice } from '../../model/address.ts';
+import { within } from '../control/poll.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
 const orderlyMs = 1000;
@@ -94,7 +94,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
     client?.close();
     // When the channel closes, the supervisor takes down what it has started, and exits.
     if (child.connected) child.disconnect();
-    await Promise.race([exited, wait(orderlyMs, undefined, { ref: false })]);
+    await within(exited, orderlyMs);
     if (child.kill('SIGKILL')) {
       await exited;
       await endAbandoned(options, child.pid, before.type === 'record');

@@ -4,7 +4,8 @@ import { endProcesses } from '../control/leftovers.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
 import { count } from '../../lib/text.ts';
 import type { ClusterReport } from '../../replication/observer.ts';
-import { beginPauses } from '../control/growing-pause.ts';
+import { growingPause } from '../control/growing-pause.ts';
+import { pollUntil } from '../control/poll.ts';
 import type { RunningCluster } from './cluster.ts';
 import { judgeRound } from './status.ts';
 import { verifyLinks } from './verify-links.ts';
@@ -48,22 +49,24 @@ async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
 
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, sampler, events, spec, roster } = cluster;
-  const end = performance.now() + catchUpMs;
-  const pause = beginPauses(5 + nodes.length);
-  for (let said = ''; ; await pause()) {
+  let said = '';
+  const findMissing = async (): Promise<string | null> => {
     const round = await sampler.fresh();
     roster.changes.refuseIfClosed();
     if (kept) await cluster.operator.finishEarlier?.(round);
     const missing = whatIsMissing(judgeRound(cluster, round));
-    if (missing === null) return;
-    if (missing !== said) progress(missing);
-    said = missing;
-    if (performance.now() < end && !(kept && anyEnded(nodes))) continue;
-    if (!kept) throw new ReplabError('not-ready', { cluster: spec.name, detail: missing });
-    // Kept data that differ stay up, so that the user can examine them.
-    events.append(null, 'not-caught-up', { reason: missing });
-    return;
-  }
+    if (missing !== null && missing !== said) progress((said = missing));
+    return missing;
+  };
+  const missing = await pollUntil(findMissing, {
+    pauseMs: growingPause(5 + nodes.length),
+    withinMs: catchUpMs,
+    isDone: (reason) => reason === null || (kept && anyEnded(nodes)),
+  });
+  if (missing === null) return;
+  if (!kept) throw new ReplabError('not-ready', { cluster: spec.name, detail: missing });
+  // Kept data that differ stay up, so that the user can examine them.
+  events.append(null, 'not-caught-up', { reason: missing });
 }
 
 /** A node whose process has ended cannot catch up, because nothing starts it again. */

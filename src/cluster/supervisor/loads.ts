@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { readdirSync } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Changed, Facts, Methods } from '../control/message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
+import { within } from '../control/poll.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { startLoadProcess, type LoadProcess } from './load-process.ts';
 import type { RunningCluster } from './cluster.ts';
@@ -105,7 +105,7 @@ export class Loads {
     const all = Promise.all(processes.map(({ exited }) => exited));
     if (graceMs > 0 && processes.length > 0) {
       for (const { item } of this.#running.values()) item({ stop: true });
-      await Promise.race([all, wait(graceMs, undefined, { ref: false })]);
+      await within(all, graceMs);
     }
     for (const process of processes) process.kill();
     await all;

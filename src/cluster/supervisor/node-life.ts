@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeState } from '../../replication/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../servers/node-runner.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';
@@ -6,6 +5,7 @@ import type { EventLog } from './event-log.ts';
 import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
 import type { SerialQueue } from '../../lib/serial-queue.ts';
+import { within } from '../control/poll.ts';
 
 /** A node has this long to finish its turn and close its store. */
 const haltMs = 5000;
@@ -154,17 +154,13 @@ export class NodeLife {
   }
 
   async #boot(process: NodeProcess): Promise<NodeReady> {
-    const late = Promise.withResolvers<never>();
-    const timer = setTimeout(
-      () => late.reject(new Error('it did not get ready in time')),
-      this.#world.runner.bootMs,
-    );
     try {
       if (process.identity !== null) await this.#world.record.started(this.#id, process.identity);
-      const ready = await Promise.race([
+      const ready = await within(
         process.boot(this.#world.init(this.#id, this.#storage.id)),
-        late.promise,
-      ]);
+        this.#world.runner.bootMs,
+      );
+      if (ready === null) throw new Error('it did not get ready in time');
       await this.#storage.served();
       await this.#world.proxy.upstream(this.#id, ready);
       this.#ready = ready;
@@ -175,8 +171,6 @@ export class NodeLife {
       await process.exited;
       const { cluster, record } = this.#world;
       throw whyNotBooted(error, { cluster, node: this.#id, starting: record.now.phase === 'starting' });
-    } finally {
-      clearTimeout(timer);
     }
   }
 
@@ -214,7 +208,7 @@ export class NodeLife {
     const process = this.#process;
     if (process === null) return false;
     this.#expectsEnd = true;
-    if (graceMs > 0) await Promise.race([process.stop(), wait(graceMs, undefined, { ref: false })]);
+    if (graceMs > 0) await within(process.stop(), graceMs);
     process.kill();
     await process.exited;
     return process.identity !== null;

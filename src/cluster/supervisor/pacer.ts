@@ -1,10 +1,10 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { connectivityUnder, type Connectivity } from '../../faults/connectivity.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { findLag, isLag } from '../../faults/lag.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { FaultView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { pollUntil } from '../control/poll.ts';
 import type { FaultsSet } from '../proxy/message.ts';
 import { delaysHeartbeats, endlessMs, type Lagging, type ServerPace } from '../servers/lagging.ts';
 import type { RunningCluster } from './cluster.ts';
@@ -104,17 +104,20 @@ export class Pacer {
       seen.reachesSource &&
       this.#findNode(id)?.state === 'running' &&
       performance.now() - beganMs < returnMs + (isGrowing ? growMs : 0);
-    while (this.#isActive && this.#faults.some(isLag) && this.#exemptions === 0) {
+    const isSettled = async (): Promise<boolean> => {
+      if (!this.#isActive || !this.#faults.some(isLag) || this.#exemptions > 0) return true;
       await this.#world.sampler.fresh();
       await this.#refresh();
-      if (![...this.#lags].some(isAwaited)) return await this.#awaitServers();
-      await wait(50);
-    }
+      if ([...this.#lags].some(isAwaited)) return false;
+      await this.#awaitServers();
+      return true;
+    };
+    await pollUntil(isSettled, { pauseMs: 50 });
   }
 
   /** Waits until the next message gets the whole delay of a fault on links. */
   async awaitDelay(fault: string): Promise<void> {
-    while (this.#isActive && !this.#links.isInForce(fault)) await wait(growEveryMs);
+    await pollUntil(() => !this.#isActive || this.#links.isInForce(fault), { pauseMs: growEveryMs });
   }
 
   get #isActive(): boolean {

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { assert } from '../../lib/assert.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
@@ -13,6 +12,7 @@ import { createAttachedRunner } from './attached.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 import type { ServerEngine } from '../servers/server-engine.ts';
 import type { ModeName } from '../../replication/modes.ts';
+import { pollUntil } from '../control/poll.ts';
 
 /** Hosts the servers of a database, or watches those of an attached cluster. */
 export function createServerHosting(engine: ServerEngine): EngineHosting {
@@ -78,11 +78,12 @@ function isRunning({ nodes }: RunningCluster, id: NodeId): boolean {
 const spawnMs = 2000;
 
 async function awaitNode({ nodes }: RunningCluster, id: NodeId): Promise<void> {
-  for (let seenMs = performance.now(); ; await wait(10)) {
-    const node = nodes.find((one) => one.id === id);
-    if (node?.state === 'running') return;
-    if (node?.state === 'starting') seenMs = performance.now();
-    if (performance.now() - seenMs > spawnMs)
-      throw new Error(`it needs the data of ${id}, which is ${node?.state ?? 'removed'}`);
-  }
+  const readState = () => nodes.find((node) => node.id === id)?.state ?? 'removed';
+  let seenMs = performance.now();
+  const isDone = (state: string): boolean => {
+    if (state === 'starting') seenMs = performance.now();
+    return state === 'running' || performance.now() - seenMs > spawnMs;
+  };
+  const state = await pollUntil(readState, { pauseMs: 10, isDone });
+  if (state !== 'running') throw new Error(`it needs the data of ${id}, which is ${state}`);
 }

@@ -1,8 +1,8 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { isClientPlace } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
+import { pollUntil } from '../control/poll.ts';
 import { listSockets } from '../proxy/process-sockets.ts';
 import type { RunningCluster } from './cluster.ts';
 
@@ -24,7 +24,7 @@ export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly
   if (listRealServers(cluster).length === 0) return;
   const fail = (detail: string) =>
     new ReplabError('bypassed', { cluster: spec.name, engine: spec.engine, detail });
-  for (const endMs = performance.now() + connectMs; ; await wait(50)) {
+  const look = async () => {
     roster.changes.refuseIfClosed();
     const used = (await proxy.counters()).links.filter(
       (link) => !isClientPlace(link.from) && link.connections > 0,
@@ -33,18 +33,17 @@ export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly
     if (direct !== null && direct.length > 0) throw fail(direct.join('; '));
     const lonely =
       spec.nodes.length < 2 ? [] : mustConnect.filter((id) => !used.some((link) => isAt(link, id)));
-    if (lonely.length === 0) {
-      const connections = used.reduce((sum, link) => sum + link.connections, 0);
-      events.append(null, 'links-verified', {
-        links: used.length,
-        connections,
-        direct: direct?.length ?? null,
-      });
-      return;
-    }
-    if (performance.now() > endMs)
-      throw fail(`No link carries a connection between ${lonely.join(', ')} and another node`);
-  }
+    return { used, direct, lonely };
+  };
+  const { used, direct, lonely } = await pollUntil(look, {
+    pauseMs: 50,
+    withinMs: connectMs,
+    isDone: (seen) => seen.lonely.length === 0,
+  });
+  if (lonely.length > 0)
+    throw fail(`No link carries a connection between ${lonely.join(', ')} and another node`);
+  const connections = used.reduce((sum, link) => sum + link.connections, 0);
+  events.append(null, 'links-verified', { links: used.length, connections, direct: direct?.length ?? null });
 }
 
 function isAt({ from, to }: LinkView, node: NodeId): boolean {

@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import { startPause } from '../../cluster/control/growing-pause.ts';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import { withEtcdGateway } from './gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
@@ -24,9 +24,8 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
   control: (view) => new EtcdControl(view),
   // A new member first asks each other one for the cluster, and waits a second if that listens but does not serve yet.
   async awaitServices(node) {
-    const beganMs = performance.now();
-    while (node.isFirstStart && !(await servesPeers(node)))
-      await sleep(startPause(beganMs), null, { signal: node.signal });
+    if (node.isFirstStart)
+      await pollUntil(() => servesPeers(node), { pauseMs: startPause, signal: node.signal });
   },
   missesPeers(node) {
     const { members } = node.readSetting();
@@ -90,8 +89,7 @@ async function describeNewDisk(node: ServerNode): Promise<object> {
 
 /** Asks the other nodes over the links of this node to admit it. Returns the members that etcd has then. */
 async function joinCluster(node: ServerNode): Promise<readonly NodeId[]> {
-  const deadline = performance.now() + joinMs;
-  while (performance.now() < deadline) {
+  const askOthers = async (): Promise<readonly NodeId[] | null> => {
     const { members, peers } = node.readSetting();
     for (const other of members.filter((id) => id !== node.id && node.reaches(id))) {
       const signal = AbortSignal.any([node.signal, AbortSignal.timeout(joinMs)]);
@@ -105,8 +103,10 @@ async function joinCluster(node: ServerNode): Promise<readonly NodeId[]> {
       ).catch(() => null);
       if (listed !== null) return members.filter((id) => listed.includes(findPeerUrl(node, id)));
     }
-    await sleep(200, null, { signal: node.signal });
-  }
+    return null;
+  };
+  const joined = await pollUntil(askOthers, { pauseMs: 200, withinMs: joinMs, signal: node.signal });
+  if (joined !== null) return joined;
   throw new Error(
     'etcd admits a node with an empty disk only while it reaches a majority of the other members',
   );

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { MariaConnection, mariaAdmin, mariaOwnSession } from './connection.ts';
@@ -97,7 +97,7 @@ async function dumpSource(
 /** Replaces the data and the binary log of a server by a dump of `source`, which it takes through the link. */
 export async function copyMariaData(node: ServerNode, source: NodeId, admin: MariaConnection): Promise<void> {
   const began = performance.now();
-  while (!node.reaches(source)) await wait(100, null, { signal: node.signal });
+  await pollUntil(() => node.reaches(source), { pauseMs: 100, signal: node.signal });
   const { programs } = node.installation;
   const [login, dump] = [join(node.dir, 'login.cnf'), join(node.dir, 'tmp', 'dump.sql')];
   const lines = [

@@ -1,7 +1,7 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import type { MeshStatus } from '../../replication/multi-leader/servers/status.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
@@ -86,9 +86,8 @@ class MariaMeshControl implements MeshControl {
       SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '${source}'`);
     // The transaction may have halted other channels too. They pass it once the server counts it as applied.
     const others = channels.filter(({ name, halt }) => name !== source && halt !== null);
-    const endMs = performance.now() + skipMs;
-    while (others.length > 0 && (await readPosition()) === before && performance.now() < endMs)
-      await wait(10);
+    if (others.length > 0)
+      await pollUntil(async () => (await readPosition()) !== before, { pauseMs: 10, withinMs: skipMs });
     for (const { name } of others) await connection.ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`);
   }
 

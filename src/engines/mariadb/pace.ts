@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 import type { MariaAdmin, MariaChannel } from './admin.ts';
 import { quoteMariaText } from './sql-text.ts';
@@ -74,12 +74,9 @@ export class MariaPace {
     if (this.#keepsRelayLog && (!staysLate || !isHeard)) {
       await admin.ask(`CHANGE MASTER '${name}' TO MASTER_DELAY = 0, MASTER_USE_GTID = no,
         RELAY_LOG_FILE = ${quoteMariaText(relay.file)}, RELAY_LOG_POS = ${relay.position}; START SLAVE '${name}' SQL_THREAD`);
-      while (
-        (await admin.listChannels()).some(
-          (one) => one.name === name && one.isApplying && !one.relay.isApplied,
-        )
-      )
-        await wait(10);
+      const isBehind = (one: MariaChannel): boolean =>
+        one.name === name && one.isApplying && !one.relay.isApplied;
+      await pollUntil(async () => !(await admin.listChannels()).some(isBehind), { pauseMs: 10 });
     }
     await admin.ask(`STOP SLAVE '${name}'; CHANGE MASTER '${name}' TO MASTER_DELAY = ${seconds}, MASTER_USE_GTID = slave_pos;
       START SLAVE '${name}' ${isReceiving ? '' : 'SQL_THREAD'}`);
@@ -89,7 +86,7 @@ export class MariaPace {
   async #awaitStreams(): Promise<void> {
     const isAwaited = ({ name, isStreaming }: MariaChannel): boolean =>
       this.restarting.includes(name) && !isStreaming;
-    const endMs = performance.now() + reconnectMs;
-    while ((await this.#admin.listChannels()).some(isAwaited) && performance.now() < endMs) await wait(10);
+    const areStreaming = async (): Promise<boolean> => !(await this.#admin.listChannels()).some(isAwaited);
+    await pollUntil(areStreaming, { pauseMs: 10, withinMs: reconnectMs });
   }
 }

@@ -1,8 +1,9 @@
 import { readdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import { locatePgFiles } from './data-dir.ts';
 import { runProgram } from '../../cluster/servers/run-program.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /**
  * Removes what a killed server leaves: its backends, its System V objects, and its lock file. The lock file would
@@ -28,18 +29,10 @@ async function killBackends(data: string): Promise<void> {
   const isBackend = async (pid: string): Promise<boolean> =>
     (await read(pid, 'cwd')) === data && basename(await read(pid, 'exe')) === 'postgres';
   const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
-  await Promise.all(
-    pids.map(async (pid) => {
-      for (let tries = 0; tries < 1000 && (await isBackend(pid)); tries += 1) {
-        try {
-          process.kill(Number(pid), 'SIGKILL');
-        } catch {
-          return;
-        }
-        await wait(10);
-      }
-    }),
-  );
+  const kill = async (pid: string): Promise<boolean> =>
+    (await isBackend(pid)) && tryOr(() => process.kill(Number(pid), 'SIGKILL'), false);
+  const polling = { pauseMs: 10, withinMs: 10_000, isDone: (wasAlive: boolean) => !wasAlive };
+  await Promise.all(pids.map((pid) => pollUntil(() => kill(pid), polling)));
 }
 
 /** The id may belong to another program after a reboot, so the key must match too. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import type { PgLine } from './connection.ts';
 import { listPgOwnSession, locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';
@@ -47,12 +47,13 @@ export async function awaitPgCondition(
   goal: string,
   onFalse?: () => Promise<void>,
 ): Promise<void> {
-  const end = performance.now() + 60_000;
-  while ((await line.query(`select where ${condition}`)).length === 0) {
-    if (performance.now() > end) throw new Error(`PostgreSQL did not ${goal} within a minute`);
+  const holds = async (): Promise<boolean> => {
+    if ((await line.query(`select where ${condition}`)).length > 0) return true;
     await onFalse?.();
-    await wait(10);
-  }
+    return false;
+  };
+  if (!(await pollUntil(holds, { pauseMs: 10, withinMs: 60_000 })))
+    throw new Error(`PostgreSQL did not ${goal} within a minute`);
 }
 
 /** The libpq text with which a node reaches `peer` through its link. `name` shows in `pg_stat_replication`. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { copyFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import type { RedisLine } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
 
@@ -11,7 +11,7 @@ const baselineFile = 'baseline.rdb';
 export async function exportRedisBaseline(line: RedisLine, disk: string, to: string): Promise<void> {
   const isSaving = async (): Promise<boolean> =>
     parseRedisInfo(await line.call(['INFO', 'persistence'])).get('rdb_bgsave_in_progress') === '1';
-  while (await isSaving()) await wait(20);
+  await pollUntil(async () => !(await isSaving()), { pauseMs: 20 });
   await line.call(['SAVE']);
   await copyFile(join(disk, 'dump.rdb'), join(to, baselineFile));
 }

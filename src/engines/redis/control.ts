@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { within } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
@@ -179,7 +179,7 @@ export class RedisControl implements LeaderControl {
    */
   async #createBacklog(): Promise<void> {
     const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(10_000));
-    await Promise.race([caller.send(['PSYNC', '?', '-1']).catch(() => null), wait(20)]);
+    await within(caller.send(['PSYNC', '?', '-1']), 20).catch(() => null);
     caller.close();
   }
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import type { ServerNode, ServerSetting, ServerView } from '../../cluster/servers/server.ts';
 import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
@@ -83,14 +83,12 @@ export class SentinelControl {
 
   /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */
   async awaitStart({ signal, source, reaches }: ServerNode): Promise<void> {
-    for (const lastMs = performance.now() + startMs; ; await wait(15, undefined, { signal })) {
-      if ((await this.#line.connect().catch(() => null)) !== null) break;
-      if (performance.now() > lastMs) throw new Error('its Sentinel does not answer');
-    }
-    const endMs = performance.now() + handoverMs;
-    const expectsMaster = (): boolean => source !== null && reaches(source) && performance.now() < endMs;
-    while (expectsMaster() && (await this.#readMaster()).get('runid') === '')
-      await wait(15, undefined, { signal });
+    const connect = () => this.#line.connect().catch(() => null);
+    if ((await pollUntil(connect, { pauseMs: 15, withinMs: startMs, signal })) === null)
+      throw new Error('its Sentinel does not answer');
+    const isSettled = async (): Promise<boolean> =>
+      source === null || !reaches(source) || (await this.#readMaster()).get('runid') !== '';
+    await pollUntil(isSettled, { pauseMs: 15, withinMs: handoverMs, signal });
   }
 
   async configure(): Promise<void> {
@@ -168,14 +166,15 @@ export class SentinelControl {
       if (Number(readScalar(copies)) < Number(replicas))
         throw new Error('A follower does not receive the rest of the log, and the Sentinels might choose it');
       await this.#failOver();
-      for (const endMs = performance.now() + handoverMs; performance.now() < endMs; await wait(15)) {
+      const findSuccessor = async (): Promise<string | null> => {
         const address = await this.#line.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName]);
         const port = readScalar(listItems(address)[1])!;
-        if (port === this.#serverPort) continue;
-        // A Sentinel closes the clients of each server that it demotes, and only that makes them ask for the new master.
-        const closeClients = ['normal', 'pubsub'].map((type) => ['CLIENT', 'KILL', 'TYPE', type]);
-        return void (await this.#server.call(['REPLICAOF', '127.0.0.1', port], ...closeClients));
-      }
+        return port === this.#serverPort ? null : port;
+      };
+      const port = await pollUntil(findSuccessor, { pauseMs: 15, withinMs: handoverMs });
+      // A Sentinel closes the clients of each server that it demotes, and only that makes them ask for the new master.
+      const closeClients = ['normal', 'pubsub'].map((type) => ['CLIENT', 'KILL', 'TYPE', type]);
+      if (port !== null) await this.#server.call(['REPLICAOF', '127.0.0.1', port], ...closeClients);
     } finally {
       caller.close();
       await this.#server.call([
@@ -188,14 +187,19 @@ export class SentinelControl {
 
   /** A Sentinel that has just started, or has just seen a new master, needs a moment to know the replicas. */
   async #failOver(): Promise<void> {
-    for (const endMs = performance.now() + handoverMs; ; await wait(100)) {
+    const order = async (): Promise<string | null> => {
       const [reply] = await (await this.#line.connect()).send(['SENTINEL', 'FAILOVER', masterName]);
-      if (reply!.kind !== 'error' || reply!.text.startsWith('INPROG')) return;
-      if (performance.now() < endMs) continue;
+      return reply!.kind !== 'error' || reply!.text.startsWith('INPROG') ? null : reply!.text;
+    };
+    const refusal = await pollUntil(order, {
+      pauseMs: 100,
+      withinMs: handoverMs,
+      isDone: (text) => text === null,
+    });
+    if (refusal !== null)
       throw new ReplabError('no-follower', {
-        because: `the Sentinel of ${this.#view.id} answers ${reply!.text}`,
+        because: `the Sentinel of ${this.#view.id} answers ${refusal}`,
       });
-    }
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { setTimeout as wait } from 'node:timers/promises';
+import { within } from '../../cluster/control/poll.ts';
 import {
   processStateOf,
   type ProcessIdentity,
@@ -198,7 +198,7 @@ export class ReplabProcess implements NodeProcess {
     if (!this.#ended) this.#child.kill(signal);
   }
 
-  #exitsWithin(ms: number): Promise<boolean> {
-    return Promise.race([this.exited.then(() => true), wait(ms, false, { ref: false })]);
+  async #exitsWithin(ms: number): Promise<boolean> {
+    return (await within(this.exited, ms)) !== null;
   }
 }

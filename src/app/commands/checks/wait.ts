@@ -65,6 +65,7 @@ export const waitCommand = defineCommand({
           return missing;
         },
         context.timeoutMs,
+        { signal: context.signal },
       );
       const { snapshot, missing, rounds, waitedMs } = waited;
       if (missing !== null) {

@@ -79,7 +79,7 @@ async function awaitAllNodes(context: Context, cluster: ClusterConnection): Prom
     context.progress(`waiting until all nodes have the data: ${missing}`);
     return missing;
   };
-  const { missing } = await waitFor(cluster.freshSnapshot, findMissing, spreadMs);
+  const { missing } = await waitFor(cluster.freshSnapshot, findMissing, spreadMs, { signal: context.signal });
   if (missing !== null) throw refuse(missing);
 }
 

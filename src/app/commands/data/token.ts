@@ -166,7 +166,8 @@ function writesText({ writes, unknown }: SessionCounts, indeterminate: readonly 
 async function clear(context: Context, cluster: ClusterConnection, name: string): Promise<DocumentResult> {
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
   const known = identitiesIn(cluster.dir).includes(name);
-  const held = await holdIdentity({ cluster, as: name, withinMs: context.timeoutMs, unread: true });
+  const { timeoutMs: withinMs, signal } = context;
+  const held = await holdIdentity({ cluster, as: name, withinMs, signal, unread: true });
   held.clear();
   held.release();
   const json = { schema: 'replab.token-clear/1', cluster: cluster.name, as: name, changed: known };
@@ -185,7 +186,7 @@ async function add(
   const given = await sourced(context, cluster, source);
   refuseForeignToken(given, cluster);
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
-  const held = await holdIdentity({ cluster, as: name, withinMs: context.timeoutMs });
+  const held = await holdIdentity({ cluster, as: name, withinMs: context.timeoutMs, signal: context.signal });
   try {
     const state = held.record?.state ?? firstState(name);
     const seen = mergeSeen(state.seen, seenIn(given, 'the token'));

@@ -179,11 +179,11 @@ async function awaitDrain(
     return lacks === 0 ? null : `${target.id} lacks ${count(lacks, 'change')}`;
   };
   const report = (snapshot: Snapshot): UnmetReason => {
-    // The time limit of the command ends the wait.
-    context.signal.throwIfAborted();
     const missing = findMissing(snapshot);
     if (missing !== null) context.progress(`draining ${someOf(olds)}: ${missing}`);
     return missing;
   };
-  return (await waitFor(cluster.freshSnapshot, report, Infinity, { keepsShortPause: true })).waitedMs;
+  // The time limit of the command ends the wait.
+  const options = { keepsShortPause: true, signal: context.signal };
+  return (await waitFor(cluster.freshSnapshot, report, Infinity, options)).waitedMs;
 }

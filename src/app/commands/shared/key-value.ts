@@ -77,8 +77,9 @@ export async function withUser<T>(
   const asked = guaranteesIn(input);
   const showEpoch = showsEpoch(input);
   const cluster = await openClusterOf(context);
-  const held = as === null ? null : await holdUser(as, cluster, context.timeoutMs);
+  let held: HeldIdentity | null = null;
   try {
+    if (as !== null) held = await holdUser(as, cluster, context);
     const { dir, spec } = cluster;
     const history = new ManualHistory({
       dir,
@@ -120,9 +121,9 @@ export async function withUser<T>(
  * Imports the code only for a named user: the lock on a session uses SQLite, which other commands should not have to
  * load.
  */
-async function holdUser(as: string, cluster: ClusterConnection, withinMs: number): Promise<HeldIdentity> {
+async function holdUser(as: string, cluster: ClusterConnection, context: Context): Promise<HeldIdentity> {
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
-  return holdIdentity({ cluster, as, withinMs });
+  return holdIdentity({ cluster, as, withinMs: context.timeoutMs, signal: context.signal });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { within } from '../../../cluster/control/poll.ts';
 import type { StreamItem } from '../../commands/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { foldLine } from '../../../lib/fold.ts';
@@ -99,7 +99,11 @@ export class Talk {
 
   /** Prints `doing` if the work takes long. */
   async *during<T>(doing: string, work: Promise<T>): Talking<T> {
-    const isSlow = await Promise.race([work.then(() => false), wait(quietMs, true, { ref: false })]);
+    const isSlow =
+      (await within(
+        work.then(() => true),
+        quietMs,
+      )) === null;
     if (isSlow) yield this.output(`${doing} …`, 'dim');
     return await work;
   }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import type { ProgramSetting } from '../captured-run.ts';
 import { OutputFile } from '../output-file.ts';
 import { startUserProgram, type UserProgram } from '../user-program.ts';
@@ -53,10 +54,8 @@ export class Prober {
     await sleep(Math.max(0, ms), null, { signal }).catch(() => signal.throwIfAborted());
   }
 
-  async until(holds: () => boolean | Promise<boolean>, withinMs: number): Promise<boolean> {
-    const endMs = this.nowMs + withinMs;
-    for (; !(await holds()); await this.wait()) if (this.nowMs >= endMs) return false;
-    return true;
+  until(holds: () => boolean | Promise<boolean>, withinMs: number): Promise<boolean> {
+    return pollUntil(holds, { pauseMs: pollMs, withinMs, signal: this.#setting.signal });
   }
 
   /** The probe is still open if it takes longer than `withinMs`. */

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
@@ -13,6 +12,7 @@ import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { pollUntil } from '../../control/poll.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 
 const pauseMs = 10;
@@ -115,14 +115,17 @@ export class DriverConnection implements NodeConnection {
   ): Promise<Outcome | null> {
     const { points } = this.#cluster.kind.rules;
     if (after.length === 0 || points === undefined) return null;
-    const until = Math.min(performance.now() + waitMs, end - 10 * pauseMs);
-    for (;;) {
+    const look = async (): Promise<Extract<Outcome, { readonly type: 'refused' }> | null> => {
       const { point } = await driver.locate();
       if (point === null) return { type: 'refused', code: 'copying' };
-      const unseen = await points.refuseUnseen(this.#cluster, snapshot, point, after);
-      if (unseen?.code !== 'behind' || performance.now() >= until) return unseen;
-      await wait(pauseMs);
-    }
+      return await points.refuseUnseen(this.#cluster, snapshot, point, after);
+    };
+    return await pollUntil(look, {
+      pauseMs,
+      withinMs: Math.min(waitMs, end - 10 * pauseMs - performance.now()),
+      signal: this.#ended.signal,
+      isDone: (unseen) => unseen?.code !== 'behind',
+    });
   }
 
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {

@@ -1,7 +1,6 @@
 import { lstatSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { lockFile } from '../../control/dir-lock.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { encodeFileName, namedFile } from '../../control/file-names.ts';
@@ -22,6 +21,7 @@ import { describeLimit } from '../../control/errors/facts.ts';
 import { replaceJsonFile } from '../../control/cluster-record.ts';
 import { jsonInteger } from '../../control/json-schemas.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { pollUntil } from '../../control/poll.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -50,6 +50,7 @@ export interface HoldOptions {
   readonly cluster: TokenCluster & Pick<ClusterConnection, 'dir'>;
   readonly as: string;
   readonly withinMs: number;
+  readonly signal?: AbortSignal | undefined;
   /** The caller will only clear the record, so the record need not be readable. */
   readonly unread?: true;
 }
@@ -61,17 +62,13 @@ const lookAgainMs = 15;
  * long. Throws `session-unreadable` if the record cannot be read.
  */
 export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> {
-  const { as, withinMs } = options;
+  const { as } = options;
   // The life is fixed here: if a reset comes before the token is saved, the next command must refuse the token.
   const life = options.cluster.life();
   const cluster = { ...options.cluster, life: () => life };
   const home = paths.sessions(cluster.dir);
   makePrivateDir(home);
-  const lock = await takeLock(
-    join(home, `${encodeFileName(as)}.lock`),
-    options,
-    performance.now() + withinMs,
-  );
+  const lock = await takeLock(join(home, `${encodeFileName(as)}.lock`), options);
   try {
     const path = namedFile(home, as, '.json');
     return {
@@ -95,20 +92,15 @@ export function readIdentity(options: Omit<HoldOptions, 'withinMs'>): IdentityRe
   return readRecord(namedFile(paths.sessions(options.cluster.dir), options.as, '.json'), options);
 }
 
-async function takeLock(path: string, { cluster, as, withinMs }: HoldOptions, end: number) {
+async function takeLock(path: string, { cluster, as, withinMs, signal }: HoldOptions) {
   // The file of a lock is always empty. Any bytes in it are damage, and would keep SQLite from locking it.
   tryOr(() => {
     const file = lstatSync(path);
     if (file.isFile() && file.size > 0) truncateSync(path);
   }, undefined);
-  for (;;) {
-    const lock = lockFile(path);
-    if (lock !== null) return lock;
-    if (performance.now() > end) {
-      throw new ReplabError('identity-busy', { cluster: cluster.name, as, ...describeLimit(withinMs) });
-    }
-    await wait(lookAgainMs);
-  }
+  const lock = await pollUntil(() => lockFile(path), { pauseMs: lookAgainMs, withinMs, signal });
+  if (lock !== null) return lock;
+  throw new ReplabError('identity-busy', { cluster: cluster.name, as, ...describeLimit(withinMs) });
 }
 
 function readRecord(

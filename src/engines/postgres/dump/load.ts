@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import pg from 'pg';
 import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
 import {
@@ -6,6 +5,7 @@ import {
   describeOtherDatabase,
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/scan.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import { outlinePgStatement } from './adapt.ts';
@@ -135,7 +135,8 @@ class PgDumpLoad {
       const [end] = await admin.query('select pg_current_wal_flush_lsn() as lsn');
       const behind = `select from pg_replication_slots left join pg_stat_replication on pid = active_pid
         where slot_name ~ '^to_n' and greatest(confirmed_flush_lsn, replay_lsn) < '${end!['lsn']}'`;
-      while ((await admin.query(behind)).length > 0) await wait(20, null, { signal: this.#target.signal });
+      const { signal } = this.#target;
+      await pollUntil(async () => (await admin.query(behind)).length === 0, { pauseMs: 20, signal });
     });
     this.#hasRowsUnderWay = false;
   }

@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { setTimeout as wait } from 'node:timers/promises';
-import { within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import { assert } from '../../../lib/assert.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
@@ -226,10 +225,9 @@ export class PhysicalControl implements LeaderControl {
     await this.configure();
     if (!isHeld) return await this.#node.admitClients(true);
     await this.#awaitEarlierLogins();
-    const end = performance.now() + drainMs;
-    const isWriting = async (): Promise<boolean> =>
-      (await line.query(`select from ${clients} and backend_xid is not null`)).length > 0;
-    while (performance.now() < end && (await isWriting())) await wait(10);
+    const isDrained = async (): Promise<boolean> =>
+      (await line.query(`select from ${clients} and backend_xid is not null`)).length === 0;
+    await pollUntil(isDrained, { pauseMs: 10, withinMs: drainMs });
     this.#hold = 'closed';
     await this.configure();
     await awaitPgCondition(

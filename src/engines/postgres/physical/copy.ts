@@ -1,6 +1,6 @@
 import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { newFileCopyMode } from '../../../cluster/servers/server-runner.ts';
@@ -35,24 +35,24 @@ const skippedFiles = /^(?:postmaster\.|pgsql_tmp|pg_internal\.init|backup_label|
 export async function copyPgSource(node: ServerNode, source: NodeId): Promise<void> {
   const tool = node.installation.programs['pg_basebackup'];
   const began = performance.now();
-  for (let failures = 0; ;) {
+  let failures = 0;
+  const tryCopy = async (): Promise<boolean> => {
     await node.awaitNode(source);
+    if (!node.reaches(source)) return false;
     try {
-      if (node.reaches(source)) {
-        await changePgData(node, async () => {
-          await emptyPgData(node.dir);
-          if (tool === undefined)
-            await askPgSource(node, source, (connection) => copyFiles(node, connection));
-          else await runBaseBackup(node, source, tool);
-        });
-        break;
-      }
+      await changePgData(node, async () => {
+        await emptyPgData(node.dir);
+        if (tool === undefined) await askPgSource(node, source, (connection) => copyFiles(node, connection));
+        else await runBaseBackup(node, source, tool);
+      });
+      return true;
     } catch (error) {
       if (node.reaches(source)) failures += 1;
       if (failures === 3) throw error;
+      return false;
     }
-    await wait(200, null, { signal: node.signal });
-  }
+  };
+  await pollUntil(tryCopy, { pauseMs: 200, signal: node.signal });
   if (node.isFirstStart && tool !== undefined) return;
   node.note('snapshot-installed', {
     from: source,

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import { MovePlan, type MoveStep, type MoveWait } from '../../../replication/leaderless/move-plan.ts';
@@ -6,6 +5,7 @@ import { findOptionsMistake, leaderlessSettings } from '../../../replication/lea
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import {
   announceConfiguration,
   orderReplica,
@@ -76,7 +76,7 @@ export class KeyMover implements MemberOperator {
     const { spec, nodes } = this.#dependencies;
     // Steps that are under way may be for other nodes.
     await this.#running;
-    for (; ; await wait(pollMs)) {
+    const advance = async (): Promise<MovedKeys | null> => {
       call.refuseIfEnded();
       const waits = await this.#advance();
       const { partitions, keysCopied: keys, bytesCopied: bytes } = this.#plan.moved;
@@ -91,7 +91,9 @@ export class KeyMover implements MemberOperator {
           asker: waits.asker ?? null,
         });
       call.item({ progress: `${waits.why}: ${count(keys, 'key')} and ${describeBytes(bytes)} so far` });
-    }
+      return null;
+    };
+    return (await pollUntil(advance, { pauseMs: pollMs }))!;
   }
 
   get #wanted(): readonly NodeId[] {

@@ -8,7 +8,8 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { orderReplica, readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { probeLiving } from './probe-living.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 
 interface PullOrder {
   readonly node: NodeId;
@@ -80,7 +81,7 @@ async function pull(
   const id = randomUUID();
   const isOrdered = await orderReplica(dependencies, node, { kind: 'repair', id, from, collect });
   const peers = nodeList(from.filter((peer) => peer !== node));
-  for (const pause = beginPauses(2); ; await pause()) {
+  const findResult = async () => {
     call.refuseIfEnded();
     const round = (await probeLiving(dependencies)).find((one) => one.id === node)?.status?.round;
     const runs = dependencies.nodes.some((one) => one.id === node && one.state === 'running');
@@ -90,5 +91,7 @@ async function pull(
     call.item({
       progress: `${node} compares its keys with ${peers}: ${count(round?.counts.keysCopied ?? 0, 'key')} copied`,
     });
-  }
+    return null;
+  };
+  return (await pollUntil(findResult, { pauseMs: growingPause(2) }))!;
 }

@@ -5,7 +5,8 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { lossLines } from '../../../replication/single-leader/observer/loss-lines.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import { advise, type Advice } from '../../../lib/advice.ts';
 
 /** The command that lists lost writes with their values. */
@@ -21,13 +22,11 @@ const patienceMs = 2000;
  */
 export async function lossesSince(cluster: ClusterConnection, whole: Snapshot): Promise<Losses> {
   const before = withLeaders(whole, 'log');
-  const end = performance.now() + patienceMs;
-  const pause = beginPauses(20);
-  let snapshot = withLeaders(await cluster.freshSnapshot(), 'log');
-  while (isGivingUp(snapshot) && performance.now() < end) {
-    await pause();
-    snapshot = withLeaders(await cluster.freshSnapshot(), 'log');
-  }
+  const snapshot = await pollUntil(async () => withLeaders(await cluster.freshSnapshot(), 'log'), {
+    pauseMs: growingPause(20),
+    withinMs: patienceMs,
+    isDone: (seen) => !isGivingUp(seen),
+  });
   const { lost } = snapshot;
   const told = lossLines(snapshot);
   const changed = told.join() !== lossLines(before).join();

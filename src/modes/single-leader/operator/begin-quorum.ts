@@ -3,9 +3,10 @@ import { fullMembersOf } from '../../../replication/single-leader/membership.ts'
 import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import { logsOf } from './logs.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 
 type ShardLeader = AnsweredNode & { readonly shard: number };
 
@@ -32,7 +33,6 @@ export async function awaitQuorumEverywhere(
   leader: ShardLeader,
   answered: readonly AnsweredNode[],
 ): Promise<void> {
-  const endMs = performance.now() + confirmMs;
   // An earlier command may have timed out. Its repetition waits for the members that are known to lack the change.
   const isRepeated = usesQuorum(leader);
   const lacking = answered
@@ -41,23 +41,24 @@ export async function awaitQuorumEverywhere(
   const open = new Set<NodeId>(
     fullMembersOf(leader.status.membership).filter((id) => !isRepeated || lacking.includes(id)),
   );
-  for (const pause = beginPauses(10); ; await pause()) {
+  const haveAll = async (): Promise<boolean> => {
     for (const node of logsOf((await sampler.fresh()).reports, leader.shard))
       if (usesQuorum(node) && (isRepeated || node.status.settingsAt > leader.status.settingsAt))
         open.delete(node.id);
-    const [awaited] = open;
-    if (awaited === undefined) return;
-    if (performance.now() < endMs) continue;
-    const what = `The leader has the new settings, but sending them to ${awaited}`;
-    throw new ReplabError('timeout', {
-      cluster: spec.name,
-      what,
-      ...describeLimit(confirmMs),
-      awaited,
-      // The limit is fixed, so a longer --timeout would not help.
-      alternative: `The change is complete after \`replab wait -c ${spec.name} caught-up\`.`,
-    });
-  }
+    return open.size === 0;
+  };
+  await pollUntil(haveAll, { pauseMs: growingPause(10), withinMs: confirmMs });
+  const [awaited] = open;
+  if (awaited === undefined) return;
+  const what = `The leader has the new settings, but sending them to ${awaited}`;
+  throw new ReplabError('timeout', {
+    cluster: spec.name,
+    what,
+    ...describeLimit(confirmMs),
+    awaited,
+    // The limit is fixed, so a longer --timeout would not help.
+    alternative: `The change is complete after \`replab wait -c ${spec.name} caught-up\`.`,
+  });
 }
 
 function usesQuorum({ status }: AnsweredNode): boolean {

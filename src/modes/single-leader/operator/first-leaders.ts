@@ -7,7 +7,8 @@ import {
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import type { Round } from '../../../cluster/supervisor/sampler.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import { logsOf } from './logs.ts';
 
 /** A slow node may be the only one with the data, so the supervisor waits this long for the answers of all nodes. */
@@ -19,14 +20,16 @@ export async function shardsWithoutEpoch({
   nodes,
   spec,
 }: OperatorDependencies): Promise<readonly number[]> {
-  const end = performance.now() + askMs;
-  for (const pause = beginPauses(5 + nodes.length); ; await pause()) {
+  const ask = async (): Promise<readonly (boolean | null)[]> => {
     const { reports } = await sampler.fresh();
-    const known = shardsOf(spec.shards).map((shard) => knowNoEpoch(nodes.length, logsOf(reports, shard)));
-    const hasEnded = nodes.some((node) => node.process === null);
-    if (!known.includes(null) || performance.now() >= end || hasEnded)
-      return shardsOf(spec.shards).filter((shard) => known[shard] === true);
-  }
+    return shardsOf(spec.shards).map((shard) => knowNoEpoch(nodes.length, logsOf(reports, shard)));
+  };
+  const known = await pollUntil(ask, {
+    pauseMs: growingPause(5 + nodes.length),
+    withinMs: askMs,
+    isDone: (answers) => !answers.includes(null) || nodes.some((node) => node.process === null),
+  });
+  return shardsOf(spec.shards).filter((shard) => known[shard] === true);
 }
 
 /**

@@ -21,7 +21,8 @@ import type {
   Removal,
   SettingTexts,
 } from '../../../cluster/supervisor/operator.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';
 
@@ -89,17 +90,15 @@ async function awaitReconnection(
   dependencies: OperatorDependencies,
   removal: Removal,
 ): Promise<readonly LedShard[]> {
-  const endMs = performance.now() + reconnectMs;
-  const pause = beginPauses(leastPauseMs);
-  let shards = await findLeaders(dependencies);
-  if (shards.some(suspectsReachableNode))
-    removal.item({ progress: 'waiting until the leader hears all nodes that run' });
-  while (shards.some(suspectsReachableNode) && performance.now() < endMs) {
-    removal.refuseIfEnded();
-    await pause();
-    shards = await findLeaders(dependencies);
-  }
-  return shards;
+  const isDone = (shards: readonly LedShard[]): boolean => !shards.some(suspectsReachableNode);
+  const look = async (round: number): Promise<readonly LedShard[]> => {
+    if (round > 1) removal.refuseIfEnded();
+    const shards = await findLeaders(dependencies);
+    if (round === 1 && !isDone(shards))
+      removal.item({ progress: 'waiting until the leader hears all nodes that run' });
+    return shards;
+  };
+  return await pollUntil(look, { pauseMs: growingPause(leastPauseMs), withinMs: reconnectMs, isDone });
 }
 
 function suspectsReachableNode({ leader, answered }: LedShard): boolean {
@@ -138,23 +137,23 @@ async function awaitRemoval(
   removal: Removal,
 ): Promise<void> {
   const { name: cluster, regions } = dependencies.spec;
-  const endMs = performance.now() + confirmMs + 4 * longestRoundTripMs(regions);
+  const withinMs = confirmMs + 4 * longestRoundTripMs(regions);
   removal.item({ progress: `waiting until the other nodes no longer count on ${node}` });
-  for (const pause = beginPauses(leastPauseMs); ; await pause()) {
+  const findOpen = async () => {
     const open = (await lookAtShards(dependencies)).map((seen) =>
       seen === null ? { detail: 'the leader was lost during the change' } : findUnconfirmed(node, seen),
     );
     const shard = open.findIndex((one) => one !== null);
-    if (shard < 0) return;
+    if (shard < 0) return null;
     removal.refuseIfEnded();
-    if (performance.now() >= endMs)
-      throw new ReplabError('too-few-left', {
-        cluster,
-        node,
-        ...open[shard],
-        ...shardField(dependencies, shard),
-      });
-  }
+    return { ...open[shard], ...shardField(dependencies, shard) };
+  };
+  const open = await pollUntil(findOpen, {
+    pauseMs: growingPause(leastPauseMs),
+    withinMs,
+    isDone: (facts) => facts === null,
+  });
+  if (open !== null) throw new ReplabError('too-few-left', { cluster, node, ...open });
 }
 
 function fitOptions(ofUp: SettingTexts, inForce: SettingTexts, nodes: readonly NodeId[]): SettingTexts {

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
@@ -9,7 +8,7 @@ import {
 } from '../../../replication/single-leader/servers/servers.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { findRunning } from '../operator/running-node.ts';
 import {
@@ -280,17 +279,17 @@ async function awaitElection(
 /** An order during an election would be ignored, or would start a rival one. Returns a look from after the election. */
 async function outwaitElection(world: ChangeWorld, first: ServersLook): Promise<ServersLook> {
   let look = first;
-  for (const endMs = performance.now() + handoverMs; performance.now() < endMs;) {
+  const isOver = async (round: number): Promise<boolean> => {
+    if (round > 1) look = await lookAtAll(world);
     const { servers, leader } = look;
     const answers = await Promise.all(
       servers.map(({ id, control }) =>
         within(control.isElecting?.(id === leader?.id) ?? Promise.resolve(false), 1000).catch(() => false),
       ),
     );
-    if (!answers.includes(true)) break;
-    await wait(50);
-    look = await lookAtAll(world);
-  }
+    return !answers.includes(true);
+  };
+  await pollUntil(isOver, { pauseMs: 50, withinMs: handoverMs });
   return look;
 }
 

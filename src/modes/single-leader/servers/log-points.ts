@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { hasSingleLeader } from '../client/view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { zeroEpoch, zeroPosition, type Position } from '../../../replication/position.ts';
@@ -12,6 +11,7 @@ import {
 } from '../../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 
@@ -30,15 +30,15 @@ export async function awaitBranch(
   snapshot: Snapshot,
   point: LogPoint,
 ): Promise<Lineage> {
-  const end = performance.now() + newBranchMs;
   let lineage = lineageIn(snapshot);
-  for (let tries = 0; findPosition(lineage, point) === null && performance.now() < end; tries += 1) {
-    if (tries > 0) await wait(pauseMs);
+  const isKnown = (): boolean => findPosition(lineage, point) !== null;
+  const isSettled = async (): Promise<boolean> => {
     // An acknowledged write must not become an error because the supervisor is gone.
     const fresh = await cluster.freshSnapshot().catch(() => null);
-    if (fresh === null) break;
-    lineage = lineageIn(fresh);
-  }
+    if (fresh !== null) lineage = lineageIn(fresh);
+    return fresh === null || isKnown();
+  };
+  if (!isKnown()) await pollUntil(isSettled, { pauseMs, withinMs: newBranchMs });
   return lineage;
 }
 

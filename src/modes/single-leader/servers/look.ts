@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -44,17 +44,17 @@ export function lookAtRound(dependencies: OperatorDependencies, round: Round): S
 }
 
 /** Probes until `isDone` or the end of the time, and returns the last look. The pause stays short, because writes may wait. */
-export async function lookUntil(
+export function lookUntil(
   dependencies: OperatorDependencies,
   withinMs: number,
   isDone: (look: ServersLook) => boolean,
 ): Promise<ServersLook> {
-  const endMs = performance.now() + withinMs;
-  for (; ; await wait(15)) {
+  const probe = async (): Promise<ServersLook> => {
     const look = lookAtRound(dependencies, await dependencies.sampler.fresh());
     dependencies.roster.changes.refuseIfClosed();
-    if (isDone(look) || performance.now() >= endMs) return look;
-  }
+    return look;
+  };
+  return pollUntil(probe, { pauseMs: 15, withinMs, isDone });
 }
 
 /** A busy server may miss a probe. A decision without it could choose a log that lacks writes. */

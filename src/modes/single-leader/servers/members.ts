@@ -1,7 +1,6 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../replication/check-options.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import type {
   ChangeCall,
   ClusterOperator,
@@ -81,17 +80,18 @@ export function createServerMembers(
 }
 
 async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCall['item']): Promise<void> {
-  const endMs = performance.now() + discoveryMs;
-  for (let tries = 0; performance.now() < endMs; tries += 1, await wait(100)) {
+  const knowEachOther = async (round: number): Promise<boolean> => {
     const { servers, leader } = await lookAtAll(dependencies);
-    if (leader === null) return;
+    if (leader === null) return true;
     const near = servers.filter(({ id }) => id === leader.id || dependencies.faults.linksPass(id, leader.id));
     const answers = await Promise.all(
       near.map(({ control }) =>
         within(control.knowsMembers?.(near.length) ?? Promise.resolve(true), 1000).catch(() => false),
       ),
     );
-    if (answers.every((knows) => knows === true)) return;
-    if (tries === 0) item({ progress: 'waiting until the servers know each other' });
-  }
+    if (answers.every((knows) => knows === true)) return true;
+    if (round === 1) item({ progress: 'waiting until the servers know each other' });
+    return false;
+  };
+  await pollUntil(knowEachOther, { pauseMs: 100, withinMs: discoveryMs });
 }

@@ -1,10 +1,9 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import type { ServerControl } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
@@ -34,7 +33,7 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
     const status = (await sampler.fresh()).reports.get(id)?.replicas[0] as S | undefined;
     return status === undefined ? null : listHalts(status);
   };
-  let halts = await look();
+  const halts = await look();
   const control = (node.process?.control ?? null) as C | null;
   if (halts === null || control === null)
     throw new ReplabError('node-silent', { ...facts, state: node.state });
@@ -46,11 +45,10 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
     throw new ReplabError('no-answer', { ...facts, within: `${(2 * passMs) / 1000}s` });
   const event = events.append(id, 'skipped', { from: source, reason });
   const isSame = (one: ServerHalt<C>): boolean => one.source === source && one.reason === reason;
-  for (const endMs = performance.now() + passMs; performance.now() < endMs; await wait(30)) {
-    halts = (await look()) ?? halts;
-    if (!halts.some(isSame)) break;
-  }
-  const [next] = halts;
+  let last = halts;
+  const hasPassed = async (): Promise<boolean> => !(last = (await look()) ?? last).some(isSame);
+  await pollUntil(hasPassed, { pauseMs: 30, withinMs: passMs });
+  const [next] = last;
   const halted = next === undefined ? null : `halted at a transaction from ${next.source}: ${next.reason}`;
   return { changed: true, event, skipped: `from ${source}`, reason, halted };
 }

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { lockFile } from '../../../cluster/control/dir-lock.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { decodeFileName, encodeFileName } from '../../../cluster/control/file-names.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import {
   hashOf,
   storeFailure,
@@ -43,17 +43,19 @@ export function openFolderStore(dir: string, { withinMs, creates }: StoreOpening
   };
 
   const locked = async <T>(work: () => T): Promise<T> => {
-    try {
-      for (const endMs = performance.now() + withinMs; performance.now() < endMs; await pause(5)) {
-        const lock = lockFile(join(dir, lockName));
-        if (lock === null) continue;
-        try {
-          finishJournal();
-          return work();
-        } finally {
-          lock.release();
-        }
+    const tryWork = (): { readonly result: T } | null => {
+      const lock = lockFile(join(dir, lockName));
+      if (lock === null) return null;
+      try {
+        finishJournal();
+        return { result: work() };
+      } finally {
+        lock.release();
       }
+    };
+    try {
+      const done = await pollUntil(tryWork, { pauseMs: 5, withinMs });
+      if (done !== null) return done.result;
       throw storeFailure(dir, 'another process does not release its lock');
     } catch (error) {
       throw explain(error);
