@@ -20,6 +20,9 @@ export async function commandTable(): Promise<string> {
 
 /** The README's table of the pages, in the order of `replab help`. */
 export function topicTable(): string {
-  const rows = readTopics().map(({ name, summary }) => `| [${name}](docs/${name}.md) | ${summary} |`);
+  const rows = [...Map.groupBy(readTopics(), ({ group }) => group)].flatMap(([group, members]) => [
+    `| **${group}** | |`,
+    ...members.map(({ name, summary }) => `| [${name}](docs/${name}.md) | ${summary} |`),
+  ]);
   return ['| topic | explains |', '| --- | --- |', ...rows].join('\n');
 }

@@ -81,7 +81,7 @@ function markModes(word: string): string {
   return marks.length === 0 ? '' : ` (${marks.join('; ')})`;
 }
 
-/** The list of commands, by group. */
+/** The lists of commands and topics, by group. */
 export async function generalHelp(page: HelpLayout): Promise<string> {
   const { style, width, called } = page;
   const loaded = await Promise.all(
@@ -95,6 +95,13 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
       page,
     );
   });
+  const topics = [...Map.groupBy(readTopics(), ({ group }) => group)].map(([group, members]) =>
+    section(
+      `Topics: ${group.toLowerCase()}`,
+      members.map(({ name, summary }) => [name, summary]),
+      page,
+    ),
+  );
   const codes = Object.entries(exitCodes).map(
     ([name, code]) => [String(code), exitWords[name as keyof typeof exitCodes]] as const,
   );
@@ -103,11 +110,7 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
     `Usage: ${typedAs('replab COMMAND [arguments] [options]', called)}\n       ${typedAs('replab help COMMAND', called)}\n       ${typedAs('replab help TOPIC', called)}`,
     foldAt('Where a line ends with modes, the built-in nodes run that command only in these.', 0, width),
     ...lists,
-    section(
-      'Topics',
-      readTopics().map(({ name, summary }) => [name, summary]),
-      page,
-    ),
+    ...topics,
     globalSection(page),
     section('Exit codes', codes, page),
     `${style.bold('Start here')}\n${startHere.map((line) => `  ${typedAs(line, called)}`).join('\n')}`,

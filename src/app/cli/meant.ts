@@ -50,7 +50,6 @@ const synonyms: Readonly<Record<string, string>> = {
   position: 'help terms',
   glossary: 'help terms',
   quorum: 'help leaderless',
-  quorums: 'help leaderless',
   sibling: 'help leaderless',
   siblings: 'help leaderless',
   'read-repair': 'help leaderless',

@@ -1,11 +1,11 @@
 import { isCommandName, type CommandName } from '../commands/commands.ts';
-import { readTopics, type Topic } from './topics.ts';
+import { findTopic, readTopics, type Topic } from './topics.ts';
 import { meantCommand } from './meant.ts';
 import { didYouMean } from '../../lib/closest-word.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { wordsTaken } from './global-options.ts';
 import { respellCommand, respellOption } from '../commands/line-names.ts';
-import { findSpelled, isUnitOf } from '../../lib/spelling.ts';
+import { isUnitOf } from '../../lib/spelling.ts';
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 
 /** The request in a command line, known before any command is loaded. */
@@ -42,13 +42,12 @@ export function route(argv: readonly string[]): CommandRoute {
 function helpFor([word, ...more]: readonly string[]): CommandRoute {
   if (more.length > 0) throw usageError(null, '`help` takes only the name of one command or topic.');
   if (word === undefined || isCommandName(word)) return { kind: 'help', command: word ?? null };
-  const topics = readTopics();
-  const topic = topics.find(({ name }) => findSpelled(word, [name]) !== null);
-  if (topic !== undefined) return { kind: 'topic', topic };
+  const topic = findTopic(word);
+  if (topic !== null) return { kind: 'topic', topic };
   refusePasted(word);
   const meant = meantCommand(
     word,
-    topics.map(({ name }) => name),
+    readTopics().map(({ name }) => name),
   );
   throw usageError(
     null,
@@ -63,8 +62,7 @@ function nameOf(word: string): CommandName {
     const meant = didYouMean(word === '-v' ? '--version' : null);
     throw usageError(null, `There is no option ${word} before the name of a command.${meant}`);
   }
-  const isTopic = readTopics().some(({ name }) => findSpelled(word, [name]) !== null);
-  const meant = isTopic ? `help ${word}` : meantCommand(word);
+  const meant = findTopic(word) === null ? meantCommand(word) : `help ${word}`;
   throw usageError(null, `There is no command ${JSON.stringify(word)}.${didYouMean(meant)}`);
 }
 

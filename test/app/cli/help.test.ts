@@ -56,8 +56,11 @@ describe('help', () => {
     expect(topics.length).toBeGreaterThan(3);
     const general = await generalHelp(page);
     for (const topic of topics) {
-      expect(commandNames).not.toContain(topic.name);
-      expect(general).toContain(`  ${topic.name} `);
+      for (const name of [topic.name, ...topic.formerNames]) expect(commandNames).not.toContain(name);
+      const group = general
+        .split('\n\n')
+        .find((block) => block.startsWith(`Topics: ${topic.group.toLowerCase()}\n`));
+      expect(group).toContain(`\n  ${topic.name} `);
       // A title is a phrase of its own: with the topic before it, it would read "Log-kinds: …".
       expect(topic.text).toMatch(/^# [^:\n]+\n/);
       const text = readable(topic.text, 80, false);

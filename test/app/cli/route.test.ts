@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { route } from '../../../src/app/cli/route.ts';
+import { sourcesIn } from '../../house/sources.ts';
 
 describe('route', () => {
   test.for([
@@ -30,6 +31,28 @@ describe('route', () => {
     expect(() => route(['help', 'regoins'])).toThrow(/no command or topic "regoins". Did you mean regions\?/);
     for (const term of ['quorum', 'siblings', 'read-repair'])
       expect(() => route(['help', term])).toThrow(/Did you mean help leaderless\?/);
+  });
+
+  test('each topic of each release still answers', () => {
+    const released = [...sourcesIn('test/releases', /commands\.txt$/).values()].flatMap(
+      (record) => /^topics\n(.+)/m.exec(record)?.[1]!.match(/[a-z-]+/g) ?? [],
+    );
+    expect(released).toContain('quorums');
+    for (const name of released) expect(route(['help', name]), name).toMatchObject({ kind: 'topic' });
+  });
+
+  test.for([
+    ['quorums', /^## Sloppy quorums$/m],
+    ['spelling', /^#+ Units$/m],
+    ['Server_Settings', /^#+ The settings that replab changes$/m],
+    ['comparing', /^## What `diff` compares$/m],
+    ['pages', /^# Reports /],
+    ['labs', /^# Write a lab /],
+    ['redis-server', /^# Redis or Valkey as the engine$/m],
+    ['redis', /^# Redis or Valkey as the engine$[^]*^# Connect a Redis client/m],
+    ['log-kinds', /^## Statements$[^]*^## Limits of SQL$/m],
+  ] as const)('help %s has the content that a release had there', ([name, content]) => {
+    expect(route(['help', name])).toMatchObject({ topic: { text: expect.stringMatching(content) } });
   });
 
   test.for([

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Topic } from '../../../src/app/cli/topics.ts';
 import type { CommandRow } from '../../../src/app/commands/commands.ts';
 import { InterfaceRecord, kindOfText } from './record.ts';
 
@@ -22,8 +23,8 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
   const names: string[] = [];
   for (const { title, rows } of readTables(run(['help']))) {
     if (/every command/i.test(title)) addOptions(record, 'every command', rows);
-    else if (title === 'Topics' || title === 'Exit codes')
-      for (const { head } of rows) record.add(title.toLowerCase(), '.', kindOfText(head));
+    else if (/^(Topics|Exit codes)(:|$)/.test(title))
+      for (const { head } of rows) record.add(title.split(':')[0]!.toLowerCase(), '.', kindOfText(head));
     else names.push(...rows.map(({ head }) => head).filter((head) => /^[a-z-]+$/.test(head)));
   }
 
@@ -50,6 +51,7 @@ export async function readCommands(checkout: string): Promise<InterfaceRecord> {
       record.add('variables', '.', kindOfText(name));
   }
   await addCompletedWords(record, checkout);
+  await addFormerTopics(record, checkout);
   return record;
 }
 
@@ -70,6 +72,15 @@ async function addCompletedWords(record: InterfaceRecord, checkout: string): Pro
       for (const { word } of completes.words(noClusters, []))
         record.add(`replab ${name}`, path, `'${word.replace(/[:=].*/, '')}'`);
     }
+  }
+}
+
+/** The help lists a topic only under its present name, but answers to its former names too. */
+async function addFormerTopics(record: InterfaceRecord, checkout: string): Promise<void> {
+  for (const path of globSync(join(checkout, 'src/app/cli/topics.ts'))) {
+    const { readTopics } = (await import(pathToFileURL(path).href)) as { readTopics: () => Partial<Topic>[] };
+    for (const name of readTopics().flatMap(({ formerNames = [] }) => formerNames))
+      record.add('topics', '.', kindOfText(name));
   }
 }
 

@@ -15,7 +15,7 @@ export const expectCommand = defineCommand({
     'check a statement about the cluster: exit 0 if it is true, 1 if it is false, 2 if that is not known',
   notes: [
     'The statement is a JSONata expression about the current state of the cluster, the document of `replab status --json`. It can also use saved results: after `replab get x --save r1` there are `r1.value`, `r1.exit` and `r1.outcome`.',
-    '`lost.acknowledged` counts the acknowledged writes that a new leader continued without. It is a lower bound unless `lost.complete` is true, and it is 0 only if that is certain (see `replab help workloads`).',
+    '`lost.acknowledged` counts the acknowledged writes that a new leader continued without. It is a lower bound unless `lost.complete` is true, and it is 0 only if that is certain (see `replab help lost-writes`).',
     'replab checks every field name first: a field that does not exist leads to exit 3. A comparison with a value that is not known (null) is neither true nor false. If the result depends on it, the command ends with exit 2.',
   ],
   args: { expression: required('EXPRESSION', 'a JSONata expression that is true or false') },

@@ -95,7 +95,7 @@ export const labCommand = defineCommand({
     'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
     '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to hand in. Try `replab lab solve exercise-single-leader`. Exit code 10: an answer is wrong or missing. 2: replab cannot tell.',
     '`grade FILE…` runs the answers in such files again, and prints a table: `replab lab grade --dir my-labs handed-in/*.json`. Exit code 1: a file calls a wrong answer right, or cannot be graded. Otherwise 2 or 10, as for `solve`. `replab help exercises` says more.',
-    'A lab is a Markdown file. `replab help labs` explains how to write one.',
+    'A lab is a Markdown file. `replab help writing-labs` explains how to write one.',
   ],
   args: {
     action: withCompletion(fixed(...labActions), {

@@ -10,7 +10,7 @@ export const reportCommand = defineCommand({
   summary: 'write a run as an HTML page with a diagram and plots, or one scene as an SVG slide',
   notes: [
     'A cluster records its events, its state, the messages between its nodes, and the operations of `put`, `get`, `load` and the like. `down` removes the recording, and `down --keep` keeps it. The operations of other clients, and SQL, are not recorded.',
-    'The page needs no network and no server. It contains the keys and values of the run, so think of that before you pass it on. `replab help pages` explains what it shows.',
+    'The page needs no network and no server. It contains the keys and values of the run, so think of that before you pass it on. `replab help reports` explains what it shows.',
     '`replab lab run NAME --report FILE` writes the page of a lab, with its text and its numbers.',
     'A file that ends in .svg gets one scene as a slide. A scene is a section of a lab, or the time between two resets.',
   ],

@@ -9,7 +9,7 @@ export const labErrors = {
     usage,
     (f) => `${f.file}:${f.line} is not valid.`,
     (f) => detail(f, 'replab cannot run this line of the lab.'),
-    '`replab help labs` explains how a lab is written, and `replab help exercises` explains tasks. `replab lab new NAME` writes one that runs.',
+    '`replab help writing-labs` explains how a lab is written, and `replab help exercises` explains tasks. `replab lab new NAME` writes one that runs.',
   ),
   'no-such-lab': row<'lab' | 'meant' | 'isOwn' | 'dir'>(
     notFound,

@@ -114,7 +114,7 @@ export const nodeErrors = {
     refused,
     'This statement is not allowed.',
     (f) => detail(f, 'It could harm the writes of other clients.'),
-    '`replab help log-kinds` lists the limits of SQL.',
+    '`replab help sql-tables` lists the limits of SQL.',
   ),
   'sql-time-limit': row(
     refused,

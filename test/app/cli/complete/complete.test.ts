@@ -40,8 +40,9 @@ test('commands', async () => {
     'restart',
     'resume',
     'regions',
-    'redis-server',
+    'reports',
     'redis',
+    'redis-clients',
   ]);
   expect(await offered(['nonsense', ''])).toEqual([]);
 });
