@@ -63,6 +63,8 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['scripts', 'exit codes, JSON and expectations'],
     ['limits', 'the spelling, encodings and limits of all inputs', 'spelling'],
     ['figures', 'measured times, rates and sizes'],
+    ['upgrading', 'keep your clusters and scripts across releases'],
+    ['contributing', 'change, test and debug replab, or report a bug'],
   ],
 };
 
