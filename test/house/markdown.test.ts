@@ -28,7 +28,7 @@ describe('the README', () => {
 });
 
 describe('Markdown files', () => {
-  test('have no relative link that leads nowhere', () => {
+  test('have no relative link that leads nowhere, or out of the package', () => {
     expect(files.length).toBeGreaterThan(100);
     expect(files.flatMap((path) => brokenLinks(path, read(path)).map((to) => `${path}: ${to}`))).toEqual([]);
   });
@@ -39,5 +39,11 @@ describe('Markdown files', () => {
       '[e](none.md) ![f](none.svg) [g](terms.md#none)',
     ].join('\n');
     expect(brokenLinks('docs/page.md', text)).toEqual(['none.md', 'none.svg', 'terms.md#none']);
+  });
+
+  test('the check of links lets only a file outside the package link to another such file', () => {
+    const text = '[a](../test/README.md) [b](../labs) [c](../LICENSE)';
+    expect(brokenLinks('docs/page.md', text)).toEqual(['../test/README.md']);
+    expect(brokenLinks('src/page.md', text)).toEqual([]);
   });
 });

@@ -10,7 +10,16 @@ export function codeBlocksOf(path: string, language: string): string[] {
   return [...blocks].map(([, text]) => text!);
 }
 
-/** The targets of relative links and pictures that do not exist: a file, or a heading in it. */
+const packed = (JSON.parse(read('package.json')) as { files: string[] }).files;
+
+function isPacked(path: string): boolean {
+  return packed.some((entry) => `${path}/`.startsWith(`${entry}/`));
+}
+
+/**
+ * The targets of relative links and pictures that do not exist: a file, or a heading in it.
+ * For a file of the package, only the package exists, because its reader may have no clone.
+ */
 export function brokenLinks(path: string, text: string): string[] {
   const targets: string[] = [];
   void marked.walkTokens(marked.lexer(text), (token) => {
@@ -20,6 +29,7 @@ export function brokenLinks(path: string, text: string): string[] {
     if (/^[a-z]+:/.test(target)) return false;
     const [file = '', anchor] = target.split('#');
     const linked = file === '' ? path : join(dirname(path), file);
+    if (isPacked(path) && !isPacked(linked)) return true;
     if (!existsSync(join(root, linked))) return true;
     return anchor !== undefined && !anchorsOf(read(linked)).includes(anchor);
   });
