@@ -30,12 +30,13 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/traps.md': /^the client saw an error$[^]*^1$[^]*^f1 fired at n1: .*visits/m,
   'docs/own-database.md': /^ann$/m,
   'docs/sql-tables.md': /^ann$/m,
+  'docs/redis-clients.md': /^hello$/m,
   'docs/shards.md': /^2$[^]*^1$/m,
   'docs/sessions.md': /^1$[^]*^2$/m,
 };
 
-const others = ['jq', 'redis-cli', 'redis-benchmark'];
-const hasOthers = installed(others, 'apt-get install jq redis-tools');
+const others = ['redis-cli', 'redis-benchmark'];
+const hasOthers = installed(others, 'apt-get install redis-tools');
 
 describe('commands that a page shows', () => {
   for (const { page, script } of scripts) {
