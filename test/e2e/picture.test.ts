@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
 import type { Observation } from '../../src/app/observe/observation.ts';
@@ -54,6 +55,20 @@ test('multi-leader: regions are frames, and a conflict names both versions, also
   );
   await own.ok('down', '--keep');
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(lost);
+});
+
+test('the picture, the page and the slide have one name for a read that fits two kinds', async () => {
+  const { own, step } = await start('--nodes 3');
+  const writes = ['isolate n3', 'put x 1 --as alice', 'put x 2 --as bob'];
+  const picture = await step(...writes, 'get x --as alice --read n1', 'get x --as alice --read n3');
+  expect(picture).toContain('Misses own write: alice wrote "1" to x, and then read nothing from n3.');
+  for (const name of ['page.html', 'slide.svg']) {
+    const file = `${own.env['XDG_STATE_HOME']}/${name}`;
+    await own.ok('report', '-o', file);
+    const text = readFileSync(file, 'utf8');
+    expect(text).toContain('Misses own write: Alice');
+    expect(text).toContain('(misses own write)');
+  }
 });
 
 test('a row that has diverged stands in the boxes', async () => {

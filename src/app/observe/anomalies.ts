@@ -1,4 +1,7 @@
+import { tryOr } from '../../lib/try-or.ts';
 import { comparePositions, parsePosition } from '../../replication/position.ts';
+import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import type { Operation } from '../../verify/history/operation.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';
 import { listHomeCopies, type Observation, type SeenOperation } from './observation.ts';
 
@@ -33,13 +36,73 @@ export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) 
       ? { ...one, isLost: true }
       : one,
   );
-  const operations = withLosses.map((one) => {
-    const missed = findMissed(one, withLosses);
-    // Several leaders add their increments up, so a counter can come back to an earlier value.
-    const isSum = missed?.f === 'incr' && !seen.kind.rules.hasCommonLog;
-    return missed === undefined || isSum || hasVanished(missed, seen) ? one : { ...one, missed };
-  });
-  return { ...seen, operations };
+  const marked = new Map<SeenOperation, SeenOperation>();
+  for (const stale of listStaleReads(withLosses, seen).toSorted((a, b) => a.read.startMs - b.read.startMs)) {
+    // The picture finds operations by identity, and the earlier read can be marked too.
+    const before = stale.before && marked.get(stale.before);
+    marked.set(stale.read, { ...stale.read, stale: { ...stale, ...(before && { before }) } });
+  }
+  return { ...seen, operations: withLosses.map((one) => marked.get(one) ?? one) };
+}
+
+/** Asks the judge about the single commands. */
+function listStaleReads(
+  all: readonly SeenOperation[],
+  seen: Observation,
+): readonly StaleRead<SeenOperation>[] {
+  const single = all.filter(({ load }) => load === null);
+  const known = Object.entries(seen.snapshot.options).flatMap(([name, value]) =>
+    value === null ? [] : [[name, value] as const],
+  );
+  const header = { siblings: seen.kind.face.hasSiblings(Object.fromEntries(known)) };
+  const history = { header, operations: single.map(toHistoryOperation), keyed: false };
+  const found = tryOr(() => findStaleReads(history, ({ id }) => single[id]!.isLost === true), null) ?? [];
+  return found
+    .map(({ kind, read, missed, before }) => ({
+      kind,
+      read: single[read.id]!,
+      missed: single[missed.id]!,
+      ...(before && { before: single[before.id]! }),
+    }))
+    .filter((one) => one.read.f === 'read' && !mayBeGone(one, single, seen));
+}
+
+/** Times stand for the order of lines. A command without a name is a session of its own, as in a history. */
+function toHistoryOperation(
+  { client, f, key, input, startMs, answer }: SeenOperation,
+  id: number,
+): Operation {
+  const outcome = answer?.outcome ?? 'info';
+  const process = -1 - id;
+  return {
+    id,
+    line: id,
+    process,
+    session: client ?? String(process),
+    f,
+    key,
+    input,
+    output: outcome === 'ok' ? answer!.value : input,
+    outcome,
+    start: startMs,
+    end: outcome === 'info' ? Infinity : answer!.endMs,
+    startMs,
+    endMs: null,
+    node: answer?.node ?? null,
+    final: false,
+    ...(answer?.at != null && { [f === 'read' ? 'readAt' : 'at']: answer.at }),
+    ...(answer?.result != null && { result: answer.result }),
+  };
+}
+
+/** True if the missed write may be lost, or replaced by a client without a history. The node is not just behind then. */
+function mayBeGone(
+  { read, missed }: StaleRead<SeenOperation>,
+  all: readonly SeenOperation[],
+  seen: Observation,
+): boolean {
+  const newest = listPossibleWrites(read.key, all).findLast((one) => isBefore(one, read) && !one.isLost);
+  return missed.isLost === true || hasReached(read, missed) || hasVanished(newest ?? missed, seen);
 }
 
 /** Nothing is lost if the winner has the same value. Nodes that have diverged disagree about the loser. */
@@ -51,16 +114,6 @@ function hasLostConflict(write: SeenOperation, { conflicts, snapshot }: Observat
   if (defeats.length === 0 || snapshot.divergence.state === 'diverged') return false;
   const written = findWritten(write);
   return defeats.every(({ result }) => (written === null ? result.length > 0 : !result.includes(written!)));
-}
-
-/** A read is stale if all writes that can explain its answer had ended before another acknowledged write began. */
-function findMissed(read: SeenOperation, all: readonly SeenOperation[]): SeenOperation | undefined {
-  const { answer } = read;
-  if (read.f !== 'read' || read.load !== null || answer?.outcome !== 'ok') return undefined;
-  const writes = listPossibleWrites(read.key, all).filter(({ startMs }) => startMs < answer.endMs);
-  const newest = writes.findLast((one) => isBefore(one, read) && one.isLost !== true);
-  if (newest === undefined || hasReached(read, newest)) return undefined;
-  return isOlder(listTexts(answer.value), newest, writes) ? newest : undefined;
 }
 
 /** A read at or after the position of a write has not missed it. A client without a history has then replaced the value. */

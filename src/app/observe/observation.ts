@@ -2,6 +2,7 @@ import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
@@ -31,8 +32,8 @@ export interface SeenOperation {
   readonly answer: SeenAnswer | null;
   /** The write was acknowledged, and is known to be lost. */
   readonly isLost?: true;
-  /** For a stale read: the newer write that was acknowledged before the read began. */
-  readonly missed?: SeenOperation;
+  /** The judge has called this read stale. */
+  readonly stale?: StaleRead<SeenOperation>;
 }
 
 export interface SeenAnswer {

@@ -2,11 +2,10 @@ import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { partsOf } from '../../verify/checkers/parts.ts';
 import { findUnwrittenRead } from '../../verify/checkers/provenance.ts';
+import { findStaleReads, hasApplied } from '../../verify/checkers/stale-reads.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import type { History } from '../../verify/history/operation.ts';
 import { readHistory } from '../../verify/history/read-history.ts';
-import { AnswerDetails } from './answer-details.ts';
-import { listMissedWrites } from './missed-writes.ts';
 
 /** Each search finds one key, and reads the whole history. */
 const mostSearches = 50;
@@ -33,24 +32,21 @@ export function removeForeignKeys(
   let own = removeKeys(recorded, keys);
   // The keys of a load are its own, so a value that it has not written is a real finding there.
   if (name !== manualHistory) return { own, keys: [...keys] };
-  const details = new AnswerDetails(recorded);
   for (let i = 0; i < mostSearches; i += 1) {
-    const key = findKeyFromElsewhere(own.history, details);
+    const key = findKeyFromElsewhere(own.history);
     if (key === null) break;
     own = removeKeys(recorded, keys.add(key));
   }
   return { own, keys: [...keys] };
 }
 
-function findKeyFromElsewhere(history: History, details: AnswerDetails): string | null {
+function findKeyFromElsewhere(history: History): string | null {
   try {
     const findings = partsOf(history, {}).parts.map(({ subject }) => findUnwrittenRead(subject));
     const unwritten = findings.find((one) => one?.verdict === 'violated')?.witness.operations.at(-1);
     if (unwritten !== undefined) return unwritten.key;
     // If a node has applied a write and shows an older value, another client has brought that value back.
-    const replaced = listMissedWrites(history, details)?.find(({ read, missed }) =>
-      details.hasApplied(read, missed),
-    );
+    const replaced = findStaleReads(history)?.find(({ read, missed }) => hasApplied(read, missed));
     return replaced?.read.key ?? null;
   } catch (error) {
     // The check reports the mistake.

@@ -4,10 +4,9 @@ import type { CheckedClaim, CheckReport } from '../../verify/checkers/check-repo
 import type { Operation } from '../../verify/history/operation.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
-import { AnswerDetails } from './answer-details.ts';
-import { listMissedWrites, type MissedWrite } from './missed-writes.ts';
+import { deadline } from '../../verify/checkers/checker.ts';
+import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
-import { createStaleSorter, type StaleRead } from './stale-reads.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
 import { findLifeOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
 
@@ -28,6 +27,7 @@ export interface JudgedHistory extends WriteLosses {
 
 /** Without final reads or logs, the checkers of these claims would take a stale read for the final state. */
 const aboutTheEnd = new Set(['lost-writes', 'convergence']);
+const staleBudgetMs = 10_000;
 
 export async function judgeRecorded(
   recorded: RecordedHistory,
@@ -50,8 +50,12 @@ export async function judgeRecorded(
   const byLine = new Map(history.operations.map((one) => [one.line, one]));
   for (const [line, { isDiscarded }] of conflicts)
     if (isDiscarded) losses.set(line, 'discarded in a conflict');
-  const details = new AnswerDetails(recorded);
-  const missed = isChecked ? listMissedWrites(own.history, details) : null;
+  const outOfTime = deadline(() => performance.now(), staleBudgetMs);
+  // Without foreign keys, the history is read again, and has other objects for the same operations.
+  const operations = own.history.operations.map(({ line }) => byLine.get(line)!);
+  const stale = isChecked
+    ? findStaleReads({ ...own.history, operations }, ({ line }) => losses.has(line), outOfTime)
+    : null;
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
   return {
@@ -60,7 +64,7 @@ export async function judgeRecorded(
     losses,
     conflicts,
     byLine,
-    stale: missed && sortStaleReads(missed, { byLine, losses }, details),
+    stale: stale && new Map(stale.map((one) => [one.read.line, one])),
     isWhole,
     notes: [
       ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
@@ -70,15 +74,4 @@ export async function judgeRecorded(
       ...(isUnfinished ? [`Load ${name} has not ended, so its open operations count as unknown.`] : []),
     ],
   };
-}
-
-function sortStaleReads(
-  all: readonly MissedWrite[],
-  { byLine, losses }: Pick<JudgedHistory, 'byLine' | 'losses'>,
-  details: AnswerDetails,
-): JudgedHistory['stale'] {
-  const sort = createStaleSorter(all.length === 0 ? [] : [...byLine.values()], losses, details);
-  return new Map(
-    all.map(({ read, missed }) => [read.line, sort(byLine.get(read.line)!, byLine.get(missed.line)!)]),
-  );
 }

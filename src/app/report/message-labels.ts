@@ -6,7 +6,7 @@ import { shortenForNote, type MessageGist } from '../../replication/message-note
 import type { MessageLabel } from '../page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
-import { showsWrite } from './stale-reads.ts';
+import { showsWrite } from '../../verify/checkers/stale-reads.ts';
 
 /** A message that explains the run. `news` is a sentence about it, for the result. */
 export interface TellingMessage {

@@ -1,6 +1,7 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { compareText } from '../../lib/text.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import { staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
@@ -9,7 +10,6 @@ import { finalReadsLane, type PageOperation, type PageResult, type TimeRange } f
 import { clipText } from '../page/wording.ts';
 import { sayTimestamp, type ConflictPart } from './conflicts.ts';
 import { listDeletedKeys, sayValue } from './plain-words.ts';
-import { staleLabels, type StaleRead } from './stale-reads.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 
@@ -144,7 +144,9 @@ function labelOperation(operation: Operation): string {
 
 function remarkOn({ stale, conflict, isDoubtful, historyName }: TimedOperation): PageResult | null {
   if (isDoubtful && historyName === manualHistory) return { text: 'may be lost', tone: 'plain' };
-  if (stale !== null) return { text: staleLabels[stale.kind], tone: stale.kind === 'plain' ? 'warn' : 'bad' };
+  // The label stands behind the word `read`.
+  if (stale?.kind === 'plain') return { text: 'stale', tone: 'warn' };
+  if (stale !== null) return { text: staleNames[stale.kind], tone: 'bad' };
   if (conflict === null || conflict.timestamp === null) return null;
   return { text: `timestamp ${sayTimestamp(conflict.timestamp, conflict.rivalTimestamp)}`, tone: 'plain' };
 }

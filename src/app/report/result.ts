@@ -21,7 +21,8 @@ import {
   sayWrite,
 } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
-import { sayStaleRead, showsWrite, staleLabels, staleTerms, type StaleRead } from './stale-reads.ts';
+import { sayStaleRead } from './stale-reads.ts';
+import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 
 /** All that a result can speak of. */
 export interface RunEvidence {
@@ -265,7 +266,7 @@ function tellSplitBrains({ splitBrains, operations }: RunEvidence): News {
 function findWorstStale(operations: readonly TimedOperation[]): StaleRead | undefined {
   const all = operations.filter(({ stale }) => stale !== null);
   const pool = all.some(isTyped) ? all.filter(isTyped) : all;
-  const [worst] = Object.keys(staleLabels).flatMap(
+  const [worst] = Object.keys(staleNames).flatMap(
     (kind) => pool.find(({ stale }) => stale!.kind === kind)?.stale ?? [],
   );
   return worst;
@@ -275,7 +276,7 @@ function tellStaleReads({ operations }: RunEvidence): News {
   const worst = findWorstStale(operations);
   if (worst === undefined) return null;
   const all = operations.filter(({ stale }) => stale !== null);
-  const told = `${staleTerms[worst.kind]}: ${sayStaleRead(worst)}`;
+  const told = `${staleNames[worst.kind]}: ${sayStaleRead(worst)}`;
   if (all.every(isTyped)) return ['bad', told + sayOwnReads(operations, worst)];
   const tone = worst.kind === 'plain' ? 'warn' : 'bad';
   const [loads, affected] = [operations, all].map(

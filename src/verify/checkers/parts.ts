@@ -79,6 +79,6 @@ function separateKinds(history: History, options: SubjectOptions): Parts | null 
 }
 
 /** Numbers the operations again, because the id of an operation is its index. */
-function withOperations(history: History, operations: readonly Operation[]): History {
-  return { ...history, operations: operations.map((one, id) => ({ ...one, id })) };
+export function withOperations(history: History, operations: readonly Operation[]): History {
+  return { ...history, operations: operations.map((one, id) => (one.id === id ? one : { ...one, id })) };
 }

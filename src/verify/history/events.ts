@@ -28,7 +28,7 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
       `${shortText(form)}; expected an operation: a map with type, process, f, value`,
     );
   }
-  const { process, key, value = null, time, node, session, at } = form;
+  const { process, key, value = null, time, node, session, at, readAt, result } = form;
   const typeText = typeof form['type'] === 'string' ? form['type'].toLowerCase() : '';
   const type = types.find((one) => one === typeText);
   if (type === undefined) {
@@ -53,6 +53,8 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
     final: isClient && isFinal(form, line),
     at: typeof at === 'string' ? at : null,
     line,
+    ...(typeof readAt === 'string' && { readAt }),
+    ...(typeof result === 'string' && { result }),
   };
 }
 

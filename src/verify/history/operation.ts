@@ -25,6 +25,8 @@ export interface HistoryEvent {
   readonly session: string | null;
   readonly final: boolean;
   readonly at: string | null;
+  readonly readAt?: string;
+  readonly result?: string;
   readonly line: number;
 }
 
@@ -53,6 +55,10 @@ export interface Operation {
   readonly final: boolean;
   /** The position of an acknowledged write in the replication log: `1@n1/12`, or `1=1@n2/4` in shard 1. */
   readonly at?: string | undefined;
+  /** For a single command in a mode with a common log: the position at which the node answered a read. */
+  readonly readAt?: string;
+  /** For a single command: the value of a counter after `incr`. */
+  readonly result?: string;
   /** The line of the invocation. */
   readonly line: number;
 }

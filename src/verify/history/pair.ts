@@ -54,6 +54,8 @@ interface Completion {
 
 function operation(id: number, invoked: HistoryEvent, start: number, completion?: Completion): Operation {
   const outcome = completion?.type ?? 'info';
+  const readAt = completion?.event.readAt;
+  const result = completion?.event.result;
   return {
     id,
     process: invoked.process!,
@@ -71,6 +73,8 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
     final: invoked.final || (completion?.event.final ?? false),
     at: outcome === 'ok' ? (completion!.event.at ?? undefined) : undefined,
     line: invoked.line,
+    ...(readAt !== undefined && { readAt }),
+    ...(result !== undefined && { result }),
   };
 }
 

@@ -4,7 +4,7 @@ import { healthy } from '../tui/story.ts';
 import { observationOf, operationsOf } from './seen.ts';
 
 const isStale = (lines: string, values = {}) =>
-  observationOf(healthy(3, 9, 0), operationsOf(...lines.split(', ')), values).operations.at(-1)!.missed !==
+  observationOf(healthy(3, 9, 0), operationsOf(...lines.split(', ')), values).operations.at(-1)!.stale !==
   undefined;
 
 test.for([

@@ -21,7 +21,7 @@ test.for([2, 3, 5, 9, 50])('a split brain of %i nodes shows both values and who 
 });
 
 test.for([
-  ['al write x 1, al read x - n3', 'Stale read: al wrote "1" to x, and then read nothing from n3.'],
+  ['al write x 1, al read x - n3', 'Misses own write: al wrote "1" to x, and then read nothing from n3.'],
   ['al write x 1, bo read x 1, bo read x - n3', 'Back in time: bo read "1" for x, and then nothing from n3.'],
   [
     'al write x 1, bo write y 2, cy read y 2 n3, cy read x - n3',
@@ -39,7 +39,10 @@ test.for([
     'al write x 0, al write x 1 n1 info, bo read x 1, cy read x 0 n3',
     'Back in time: bo read "1", and then cy read "0"',
   ],
-  ['al write x 1, al delete x -, bo read x 1', 'Deleted, but read: bo got "1"'],
+  [
+    'al write x 1, al delete x -, bo read x 1',
+    'Stale read: bo got "1" from n1 for x, although its deletion was confirmed.',
+  ],
   ['al write x 2 n1 lost', `Lost write: n1 confirmed al's "2" for x`],
   ['al write x 2 n3 fail', "Refused: al's write of x at n3 did not happen (not leader)."],
   [`al write x ${'a'.repeat(50)}0, al write x 1, al read x ${'a'.repeat(50)}0`, 'a…aaaaaaaaaaaa0" from n1'],

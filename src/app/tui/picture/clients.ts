@@ -124,7 +124,7 @@ function describeOperation(
   story: PictureStory,
   { width, hasDetail, namesNode }: Brevity,
 ): Line {
-  const { f, key, input, answer, isLost, missed } = operation;
+  const { f, key, input, answer, isLost, stale } = operation;
   const { glyphs } = story;
   const inputs =
     key === null
@@ -147,7 +147,7 @@ function describeOperation(
     ['dim', answer === null || !hasDetail ? '' : showText(describeDetail(f, answer), 40, story)],
   ];
   if (isLost === true) return [...told, ' ', ['alarm', ` ${glyphs.cut} LOST `]];
-  if (missed !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
+  if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
   return told;
 }
 

@@ -1,6 +1,7 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
-import { count } from '../../../../lib/text.ts';
+import { beginSentence, count } from '../../../../lib/text.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
+import { staleNames } from '../../../../verify/checkers/stale-reads.ts';
 import {
   findWritten,
   goesBack,
@@ -32,44 +33,33 @@ function listRecent({ operations, news }: PictureStory): readonly SeenOperation[
 }
 
 export function tellStaleRead(story: PictureStory): Remark | null {
-  const read = story.news.findLast(({ missed }) => missed !== undefined);
+  const read = story.news.findLast(({ stale }) => stale !== undefined);
   if (read === undefined) return null;
-  const [write, key] = [read.missed!, nameSeenKey(read, story)];
+  const { kind, missed, before } = read.stale!;
+  const [name, key, written] = [nameWho(read, story), nameSeenKey(read, story), quoteWritten(missed, story)];
   const got = `${quoteSeen(listTexts(read.answer!.value), story)} from ${nameNodes(read.answer!.replicas.length > 0 ? read.answer!.replicas : [read.answer!.node!])}`;
-  const tell = (text: string, ...more: readonly SeenOperation[]): Remark => ({
+  const earlier = quoteSeen(listTexts(before?.answer?.value ?? null), story);
+  const isDeletion = findWritten(missed) === null;
+  const sentences = {
+    own: `${name} ${isDeletion ? 'deleted' : `wrote ${written} to`} ${key}, and then read ${got}`,
+    back: `${name} read ${earlier} for ${key}, and then ${got}`,
+    order: `${name} sees ${earlier}, but not the earlier ${isDeletion ? `deletion of ${key}` : written}`,
+    plain: `${name} got ${got} for ${key}, although ${isDeletion ? 'its deletion was' : `${nameSeenWrite(missed, story)} was already`} confirmed`,
+  };
+  const cause = kind === 'order' ? [missed, ...listSources(before!, story.operations).slice(0, 1)] : [missed];
+  return {
     level: 'bad',
-    text,
-    about: [read, ...more, write],
+    text: `${beginSentence(staleNames[kind])}: ${sentences[kind]}.`,
+    about: [read, ...(before === undefined ? [] : [before]), ...cause],
     key: read.key,
-  });
-  const name = nameWho(read, story);
-  if (findWritten(write) === null)
-    return tell(`Deleted, but read: ${name} got ${got} for ${key}, although its deletion was confirmed.`);
-  if (read.client !== null && read.client === write.client)
-    return tell(`Stale read: ${name} wrote ${quoteWritten(write, story)} to ${key}, and then read ${got}.`);
-  const earlier = story.operations.filter(
-    ({ client, startMs }) => client !== null && client === read.client && startMs < read.startMs,
-  );
-  for (const seen of earlier.toReversed()) {
-    const value = quoteSeen(listTexts(seen.answer?.value ?? null), story);
-    if (goesBack(seen, read, story.operations))
-      return tell(`Back in time: ${name} read ${value} for ${key}, and then ${got}.`, seen);
-    const [source] = seen.key === read.key ? [] : listSources(seen, story.operations);
-    if (source !== undefined && source.startMs > write.answer!.endMs) {
-      const text = `Wrong order: ${name} sees ${value}, but not the earlier ${quoteWritten(write, story)}.`;
-      return tell(text, seen, write, source);
-    }
-  }
-  return tell(
-    `Stale read: ${name} got ${got} for ${key}, although ${nameSeenWrite(write, story)} was already confirmed.`,
-  );
+  };
 }
 
 export function tellRepair(story: PictureStory): Remark | null {
   const [repair] = story.repairs;
   if (repair === undefined) return null;
   const { node, reads } = repair;
-  if (story.news.at(-1)?.missed !== undefined && !reads.includes(story.news.at(-1)!)) return null;
+  if (story.news.at(-1)?.stale !== undefined && !reads.includes(story.news.at(-1)!)) return null;
   if (reads.length === 0)
     return {
       level: 'good',
@@ -178,7 +168,7 @@ export function tellUnsteadyRead(story: PictureStory): Remark | null {
   );
   return {
     level: 'bad',
-    text: `Back in time: ${newer}, and then ${older}, which is older.`,
+    text: `${beginSentence(staleNames.back)}: ${newer}, and then ${older}, which is older.`,
     about: [second, first, ...sources],
     key: first.key,
   };
