@@ -7,9 +7,9 @@ import { checkers } from '../../src/verify/checkers/checkers.ts';
 import { writeHistory } from '../../src/verify/history/write-history.ts';
 import type { Bench } from './cluster.ts';
 import { stringHistory } from './histories.ts';
-import { repeat, timed, type Figure } from './measure.ts';
+import { repeat, seriesOf, timed, type Figure, type Series } from './measure.ts';
 
-const gnuTime = '/usr/bin/time';
+export const gnuTime = '/usr/bin/time';
 
 /** `check` as a whole process, on the history of a real load and on one that is hard to search. */
 export async function checkCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -19,34 +19,45 @@ export async function checkCost(bench: Bench, runs: number): Promise<readonly Fi
   }
   const dir = mkdtempSync(join(tmpdir(), 'rl-bench-'));
   const [load, strings] = [join(dir, 'load.ndjson'), join(dir, 'strings.ndjson')];
-  const measure = async (what: string, ...args: readonly string[]): Promise<readonly Figure[]> => {
-    const results = await repeat(runs, () => runCheck(bench, args));
-    const name = `\`check\` of ${what} (${[...new Set(results.map(({ verdicts }) => verdicts))].join(' or ')})`;
-    return [
-      { name, unit: 'ms', values: results.map(({ ms }) => ms) },
-      { name: `${name}: peak memory`, unit: 'MB', values: results.map(({ mb }) => mb) },
-    ];
-  };
   try {
-    await bench.withCluster(3, async (name) => {
-      const report = await bench.replab(
-        ...`load register -c ${name} --ops 200000 --rate max --timeout 10m`.split(' '),
+    const loadMs = await bench.withCluster(3, async (name) => {
+      const { ms, value } = await timed(() =>
+        bench.replab(...`load register -c ${name} --ops 200000 --rate max --timeout 10m`.split(' ')),
       );
-      copyFileSync((JSON.parse(report) as { readonly history: string }).history, load);
+      copyFileSync((JSON.parse(value) as { readonly history: string }).history, load);
+      return ms;
     });
     writeFileSync(strings, writeHistory(stringHistory(2000, 50, ['1', '6', '7', '9']).operations));
     const all = checkers.map(({ name }) => name).join(',');
+    const long = await repeat(runs, () => runCheck(bench, [load, '--as', all, '--budget', '5m']));
+    const hard = await repeat(runs, () => runCheck(bench, [strings, '--as', 'linearizable']));
     return [
-      ...(await measure('a load of 200,000 operations, all claims', load, '--as', all, '--budget', '5m')),
-      ...(await measure('2,000 operations of 50 clients on strings', strings, '--as', 'linearizable')),
+      ...figuresOf('200,000 operations, all claims', long, [
+        { name: 'the `load` that made them', values: [loadMs] },
+      ]),
+      ...figuresOf('2,000 operations on strings, linearizability', hard, []),
     ];
   } finally {
     rmSync(dir, { recursive: true });
   }
 }
 
+interface CheckRun {
+  readonly ms: number;
+  readonly mb: number;
+  readonly verdicts: string;
+}
+
+function figuresOf(what: string, results: readonly CheckRun[], beside: readonly Series[]): readonly Figure[] {
+  const verdicts = [...new Set(results.map((result) => result.verdicts))].join(' or ');
+  return [
+    { ...seriesOf(`\`check\` of ${what} (${verdicts})`, results, 'ms'), unit: 'ms', beside },
+    { ...seriesOf('its peak memory', results, 'mb'), unit: 'MB' },
+  ];
+}
+
 /** Also counts the verdicts, because a check that gives up is fast too. */
-async function runCheck({ program, env }: Bench, args: readonly string[]) {
+async function runCheck({ program, env }: Bench, args: readonly string[]): Promise<CheckRun> {
   const { ms, value } = await timed(() =>
     execa(gnuTime, ['-f', '%M', program, 'check', ...args, '--json'], {
       env,

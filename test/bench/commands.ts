@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import type { Bench } from './cluster.ts';
-import type { Figure } from './measure.ts';
+import { seriesOf, type Figure } from './measure.ts';
 
 const shortCommands: Readonly<Record<string, readonly string[]>> = {
-  '`get x`': ['get', 'x'],
-  '`put x 2`': ['put', 'x', '2'],
+  '`get`': ['get', 'x'],
+  '`put`': ['put', 'x', '2'],
   '`status`': ['status'],
   '`version`': ['version'],
-  'a tab: `replab kill @le`': ['__complete', 'bash', ' @=:', 'replab kill @le'],
+  'a completion in the shell': ['__complete', 'bash', ' @=:', 'replab kill @le'],
 };
 
 /** Short commands as whole processes, in turn with a Node.js that does nothing. */
@@ -21,15 +21,15 @@ export async function commands(bench: Bench, runs: number): Promise<readonly Fig
       execFileSync(program, args, { env, stdio: 'pipe' });
       return performance.now() - start;
     };
-    return Object.entries(shortCommands).flatMap(([title, args]): Figure[] => {
-      const pairs = Array.from({ length: runs * 10 }, () => ({
-        bare: time(process.execPath, ['-e', '0']),
-        ms: time(bench.program, args),
-      }));
-      return [
-        { name: title, unit: 'ms', values: pairs.map(({ ms }) => ms) },
-        { name: '… / `node -e 0`', unit: 'x', values: pairs.map(({ ms, bare }) => ms / bare) },
-      ];
-    });
+    const rounds = Array.from({ length: runs * 10 }, () => ({
+      bare: time(process.execPath, ['-e', '0']),
+      times: Object.values(shortCommands).map((args) => time(bench.program, args)),
+    }));
+    return Object.keys(shortCommands).map((title, at): Figure => ({
+      name: title,
+      unit: 'ms',
+      values: rounds.map(({ times }) => times[at]!),
+      beside: [seriesOf('`node -e 0`', rounds, 'bare')],
+    }));
   });
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { findEngine } from '../../src/engines/engines.ts';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import type { Bench } from './cluster.ts';
-import { repeat, type Figure } from './measure.ts';
+import { repeat, seriesOf, type Figure } from './measure.ts';
 
 const orders = join(import.meta.dirname, '../example-apps/orders');
 const server = [process.execPath, join(orders, 'server.js')].map(quoteLiterally).join(' ');
@@ -11,25 +11,19 @@ const request = 'curl -fsS 127.0.0.1:${PORT:?}';
 /** Whole commands, with the start and the end of their clusters. */
 export async function drillCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
   if (await lacksPostgres()) return [];
-  const figures: Figure[] = [];
-  for (const [scenarios, serve] of [
-    [7, `READERS=1 ${server}`],
-    [5, server],
-  ] as const) {
-    const time = (jobs: string) =>
-      timeOrders(bench, ['drill', '--serve', serve, '--jobs', jobs], `${request} -d item=book`);
-    const alone: number[] = [];
-    const shares = await repeat(runs, async () => {
-      alone.push(await time('1'));
-      return (await time('4')) / alone.at(-1)!;
-    });
-    const name = `a passing \`drill\` of ${scenarios} scenarios`;
-    figures.push(
-      { name, unit: 'ms', values: alone },
-      { name: `${name}, time with 4 jobs ÷ time with 1`, unit: 'x', values: shares },
-    );
-  }
-  return figures;
+  // The last two scenarios apply only to a server that reads at a follower.
+  const time = (jobs: string): Promise<number> =>
+    timeOrders(bench, ['drill', '--serve', `READERS=1 ${server}`, '--jobs', jobs], `${request} -d item=book`);
+  const rounds = await repeat(runs, async () => ({ one: await time('1'), four: await time('4') }));
+  const one = seriesOf('a passing `drill` of 7 scenarios', rounds, 'one');
+  return [
+    { ...one, unit: 'ms' },
+    {
+      ...seriesOf('the same with `--jobs 4`', rounds, 'four'),
+      unit: 'ms',
+      beside: [{ ...one, name: 'one job' }],
+    },
+  ];
 }
 
 export async function keptServerGain(bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -44,17 +38,15 @@ export async function keptServerGain(bench: Bench, runs: number): Promise<readon
     join(bench.env['XDG_STATE_HOME']!, 'accepted.yaml'),
   ];
   const program = `for item in book pen tea; do until ${request} -d item=$item; do :; done; done`;
-  const values = await repeat(
-    runs,
-    async () =>
-      (await timeOrders(bench, flags, program)) /
-      (await timeOrders(bench, [...flags, '--keep-server'], program)),
-  );
+  const rounds = await repeat(runs, async () => ({
+    anew: await timeOrders(bench, flags, program),
+    kept: await timeOrders(bench, [...flags, '--keep-server'], program),
+  }));
   return [
     {
-      name: '`sweep` of a server that starts in 5 s, time without ÷ with `--keep-server`',
-      unit: 'x',
-      values,
+      ...seriesOf('`sweep --keep-server` of a server that starts in 5 s', rounds, 'kept'),
+      unit: 'ms',
+      beside: [seriesOf('a new server for each run', rounds, 'anew')],
     },
   ];
 }

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import type { Bench } from './cluster.ts';
-import { repeat, runProcess, type Figure } from './measure.ts';
+import { repeat, runProcess, seriesOf, type Figure } from './measure.ts';
 import { cpuSecondsOf, end, present, startHaproxy, startNginx, startRedis, type Peer } from './peers.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 
@@ -11,7 +11,7 @@ const blobBytes = 65_536;
 
 /**
  * A hop of our proxy beside nginx (stream) and HAProxy, one thread each, before the same redis-server, by
- * redis-benchmark: what a hop adds to a round trip, round trips a second with 50 clients, and processor time for
+ * redis-benchmark: the time of a round trip, round trips a second with 50 clients, and processor time for
  * bytes carried (GETs of 64 KiB).
  */
 export async function hop(_bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -22,7 +22,7 @@ export async function hop(_bench: Bench, runs: number): Promise<readonly Figure[
     { name: 'replab', peer: await startOurs(redis.port) },
   ];
   try {
-    if (programs.has('nginx')) hops.push({ name: 'nginx stream', peer: await startNginx(redis.port) });
+    if (programs.has('nginx')) hops.push({ name: 'nginx', peer: await startNginx(redis.port) });
     if (programs.has('haproxy')) hops.push({ name: 'HAProxy', peer: await startHaproxy(redis.port) });
     await runProcess(
       'redis-cli',
@@ -40,48 +40,40 @@ async function measure(
   hops: readonly { readonly name: string; readonly peer: Peer }[],
   runs: number,
 ): Promise<readonly Figure[]> {
+  const targets = [...hops, { name: 'a direct connection', peer: redis }];
   const rounds = await repeat(runs, async () => {
-    const direct = await redisBenchmark(redis.port, { test: 'ping_mbulk', clients: 1, forMs });
     const each = [];
-    for (const { peer } of hops) {
+    for (const { peer } of targets) {
       const one = await redisBenchmark(peer.port, { test: 'ping_mbulk', clients: 1, forMs });
       const many = await redisBenchmark(peer.port, { test: 'ping_mbulk', clients: 50, forMs });
       const before = peer.cpuSeconds();
       const gigabytes = await carry(peer.port);
       const cpu = (peer.cpuSeconds() - before) / gigabytes;
-      each.push({ addedMs: one.p50Ms - direct.p50Ms, perSecond: many.perSecond, cpu });
+      // The percentiles of redis-benchmark have steps of 8 µs, which is too coarse here.
+      each.push({ microseconds: 1e6 / one.perSecond, perSecond: many.perSecond, cpu });
     }
     return each;
   });
-  const column = (i: number, of: (one: (typeof rounds)[0][0]) => number): number[] =>
-    rounds.map((round) => of(round[i]!));
-  return hops.flatMap(({ name }, i): readonly Figure[] => [
-    {
-      name: `hop of ${name}: added to the median round trip`,
-      unit: 'ms',
-      values: column(i, ({ addedMs }) => addedMs),
-    },
-    {
-      name: `hop of ${name}: round trips, 50 clients`,
-      unit: 'ops/s',
-      values: column(i, ({ perSecond }) => perSecond),
-    },
-    { name: `hop of ${name}: processor time`, unit: 's/GB', values: column(i, ({ cpu }) => cpu) },
-    ...(i === 0
-      ? []
-      : ([
-          {
-            name: `… added, replab / ${name}`,
-            unit: 'x',
-            values: rounds.map((round) => round[0]!.addedMs / round[i]!.addedMs),
-          },
-          {
-            name: `… round trips, replab / ${name}`,
-            unit: 'x',
-            values: rounds.map((round) => round[0]!.perSecond / round[i]!.perSecond),
-          },
-        ] as const)),
-  ]);
+  const compare = (
+    name: string,
+    unit: Figure['unit'],
+    field: keyof (typeof rounds)[0][0],
+    count: number,
+  ): Figure => {
+    const [ours, ...beside] = targets.slice(0, count).map((target, at) =>
+      seriesOf(
+        target.name,
+        rounds.map((round) => round[at]!),
+        field,
+      ),
+    );
+    return { name, unit, values: ours!.values, beside };
+  };
+  return [
+    compare('a round trip through the proxy', 'µs', 'microseconds', targets.length),
+    compare('round trips of 50 clients', 'ops/s', 'perSecond', targets.length),
+    compare('processor time of the proxy', 's/GB', 'cpu', hops.length),
+  ];
 }
 
 /** Reads the blob over and over; the gigabytes that took. */

@@ -1,38 +1,57 @@
 /**
  * Measures the built package and prints a Markdown table of medians for each part, or with `--json` every value.
+ * `--write` measures the parts of docs/figures.md, and writes its tables.
  *
  *   npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]
+ *   npm run bench -- --write [--from FILE]
  */
 import { cpus, loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../support/root.ts';
 import { withBench } from './cluster.ts';
-import { toMarkdown, type Figure } from './measure.ts';
-import { parts } from './parts.ts';
-
-type PartName = keyof typeof parts;
+import type { Figure } from './measure.ts';
+import { parts, type PartName } from './parts.ts';
+import { formatSpreads } from './tables.ts';
+import { writePage } from './write-page.ts';
 
 // Each Node.js reads these certificates when it starts. That slows a bare process too, and so flatters the ratios.
 delete process.env['NODE_EXTRA_CA_CERTS'];
+// Debian puts nginx and HAProxy there, outside the path of most users.
+process.env['PATH'] += ':/usr/sbin';
 
 const names = Object.keys(parts) as PartName[];
-const { positionals, values: options } = parseArgs({
+const {
+  positionals,
+  values: options,
+  tokens,
+} = parseArgs({
+  tokens: true,
   allowPositionals: true,
   options: {
     runs: { type: 'string', default: '5' },
     package: { type: 'string', default: root },
     json: { type: 'boolean', default: false },
+    write: { type: 'boolean', default: false },
+    from: { type: 'string' },
   },
 });
 const runs = Number(options.runs);
 const unknown = positionals.filter((name) => !names.includes(name as PartName));
+const ofPage = tokens.filter((token) => token.kind === 'option' && ['write', 'from'].includes(token.name));
+// The page always comes from the same parts and runs.
+const isMixed = ofPage.length > 0 && (!options.write || ofPage.length < tokens.length);
 
-if (unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
+if (isMixed || unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
   console.error(
-    `usage: npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]; parts: ${names.join(', ')}`,
+    `usage: npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]\n       npm run bench -- --write [--from FILE]\nparts: ${names.join(', ')}`,
   );
   process.exitCode = 3;
+} else if (options.write) {
+  await writePage(options.from).catch((error: unknown) => {
+    console.error(error instanceof Error ? error.message : error);
+    process.exitCode = 1;
+  });
 } else {
   const loadBefore = loadavg()[0]!;
   const figures = await measure(
@@ -62,7 +81,7 @@ async function measure(wanted: readonly PartName[]): Promise<readonly Figure[]> 
       console.error(`measuring ${name} …`);
       const measured = await parts[name](bench, runs);
       // A whole run is long, and a part that fails must not lose the earlier ones.
-      if (!options.json) console.log(`## ${name}\n\n${toMarkdown(measured)}\n`);
+      if (!options.json) console.log(`## ${name}\n\n${formatSpreads(measured)}\n`);
       figures.push(...measured);
     }
     return figures;

@@ -1,10 +1,17 @@
 import { execa } from 'execa';
 
-/** One measured figure: every run's value, in `unit`. */
-export interface Figure {
+/** The value of every run. */
+export interface Series {
   readonly name: string;
-  readonly unit: 'ms' | 'µs' | 'MB' | 'ops/s' | 's/GB' | 'kB/s' | '%' | 'x' | 'kB' | 'keys' | 'siblings';
   readonly values: readonly number[];
+}
+
+export interface Figure extends Series {
+  readonly unit: 'ms' | 'µs' | 'MB' | 'ops/s' | 's/GB' | 'kB/s' | '%' | 'x' | 'kB' | 'keys' | 'siblings';
+  /** The peers of the figure, in the same unit. */
+  readonly beside?: readonly Series[];
+  /** A detail is for developers, and docs/figures.md leaves it out. */
+  readonly isDetail?: boolean;
 }
 
 export function median(values: readonly number[]): number {
@@ -27,6 +34,15 @@ export async function repeat<T>(runs: number, work: () => Promise<T>): Promise<T
   return results;
 }
 
+/** One field of each round, as a series. */
+export function seriesOf<K extends string>(
+  name: string,
+  rounds: readonly Readonly<Record<NoInfer<K>, number>>[],
+  field: K,
+): Series {
+  return { name, values: rounds.map((round) => round[field]) };
+}
+
 /** Runs a whole process to its end and gives its stdout; rejects, with its stderr, unless it exits 0. */
 export async function runProcess(
   file: string,
@@ -35,17 +51,4 @@ export async function runProcess(
 ): Promise<string> {
   const { stdout } = await execa(file, args, { env, extendEnv: false, stdin: 'ignore' });
   return stdout;
-}
-
-/** A row a figure, in Markdown: the median, and the spread that says how quiet the machine was. */
-export function toMarkdown(figures: readonly Figure[]): string {
-  const rows = figures.map(({ name, unit, values }) => {
-    const [low, high] = [Math.min(...values), Math.max(...values)];
-    return `| ${name} | ${print(median(values))} ${unit} | ${print(low)} to ${print(high)} | ${values.length} |`;
-  });
-  return ['| what | median | lowest to highest | runs |', '| --- | ---: | ---: | ---: |', ...rows].join('\n');
-}
-
-function print(value: number): string {
-  return value >= 100 ? String(Math.round(value)) : value.toPrecision(3);
 }

@@ -5,6 +5,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../support/until.ts';
+import { load } from './load.ts';
 
 /** A program beside ours, that listens on a port of 127.0.0.1. */
 export interface Peer {
@@ -26,6 +27,14 @@ export function present<T extends string>(programs: readonly T[]): ReadonlySet<T
   return new Set(there);
 }
 
+/** For each durability of replab, the nearest setting of Redis. */
+export const redisSettings = {
+  normal: { title: 'Redis, no append-only file', args: ['--appendonly', 'no'] },
+  full: { title: 'Redis, `appendfsync always`', args: ['--appendonly', 'yes', '--appendfsync', 'always'] },
+} as const;
+
+export type Durability = keyof typeof redisSettings;
+
 /** `args`: as on the command line of redis-server. Data and log of its own, nothing kept. */
 export async function startRedis(...args: readonly string[]): Promise<Peer> {
   return await start((port, dir) => [
@@ -35,36 +44,40 @@ export async function startRedis(...args: readonly string[]): Promise<Peer> {
   ]);
 }
 
-/** Runs `work` with the port of a leader that has two followers: see `fixtures/minimal-node.ts`. */
-export async function withMinimalNodes<T>(
-  durability: string,
-  work: (port: number) => Promise<T>,
-): Promise<T> {
-  const script = join(import.meta.dirname, 'fixtures/minimal-node.ts');
+/** A leader with two replicas, which have copied it. */
+export async function startReplicatedRedis(durability: Durability): Promise<Pick<Peer, 'port' | 'stop'>> {
   const peers: Peer[] = [];
-  const startNode = async (...followers: readonly number[]): Promise<number> => {
-    const peer = await start((port, dir) =>
-      [process.execPath, script, port, join(dir, 'data.db'), durability, ...followers].map(String),
-    );
-    peers.push(peer);
-    return peer.port;
-  };
+  const stop = async (): Promise<void> => void (await Promise.all(peers.map((peer) => peer.stop())));
   try {
-    return await work(await startNode(await startNode(), await startNode()));
-  } finally {
-    await Promise.all(peers.map((peer) => peer.stop()));
+    const { args } = redisSettings[durability];
+    peers.push(await startRedis(...args));
+    const { port } = peers[0]!;
+    for (let i = 0; i < 2; i += 1) peers.push(await startRedis(...args, '--replicaof', `127.0.0.1 ${port}`));
+    // Both have synchronised once they acknowledge a write.
+    await load(port, { clients: 1, forMs: 1, waitFor: 2 });
+    return { port, stop };
+  } catch (error) {
+    await stop();
+    throw error;
   }
+}
+
+const streamModule = '/usr/lib/nginx/modules/ngx_stream_module.so';
+
+/** Debian has the module in a package of its own. Other builds of nginx contain it. */
+export function hasStreamModule(): boolean {
+  const { stderr } = spawnSync('nginx', ['-V'], { encoding: 'utf8' });
+  return existsSync(streamModule) || /--with-stream(\s|$)/.test(stderr);
 }
 
 /** As TCP proxies, one process and one thread each, before `upstream`. */
 export async function startNginx(upstream: number): Promise<Peer> {
   return await start((port, dir) => {
-    const dynamic = '/usr/lib/nginx/modules/ngx_stream_module.so';
-    const load = existsSync(dynamic) ? `load_module ${dynamic};` : '';
+    const module = existsSync(streamModule) ? `load_module ${streamModule};` : '';
     const server = `server { listen 127.0.0.1:${port}; proxy_pass 127.0.0.1:${upstream}; }`;
     writeFileSync(
       join(dir, 'conf'),
-      `${load} daemon off; master_process off; pid ${dir}/pid; error_log ${dir}/log;
+      `${module} daemon off; master_process off; pid ${dir}/pid; error_log ${dir}/log;
        events { worker_connections 1024; } stream { ${server} }`,
     );
     return ['nginx', '-p', dir, '-c', join(dir, 'conf'), '-e', join(dir, 'log')];

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
-import { timed } from './measure.ts';
+import { findPostgres } from '../../src/engines/postgres/find-postgres.ts';
+import { runProcess, timed } from './measure.ts';
 
 /** Three servers that a script has started with the engine's own tools. They have no proxy between them. */
 export interface PlainCluster {
@@ -35,4 +36,27 @@ export async function withPlainCluster<T>(
     child.stdin.end();
     await child.finally(() => rmSync(dir, { recursive: true, force: true }));
   }
+}
+
+/** Runs psql or pgbench at the primary. */
+export type PostgresTool = (program: string, args: readonly string[], options?: string) => Promise<string>;
+
+/** Gives no figures if PostgreSQL is missing. */
+export async function withPlainPostgres<T>(
+  work: (tool: PostgresTool) => Promise<readonly T[]>,
+): Promise<readonly T[]> {
+  const installation = await findPostgres(process.env);
+  if (installation === null) {
+    console.error('  no PostgreSQL here: it is skipped');
+    return [];
+  }
+  return await withPlainCluster('postgres', installation.server, ({ port }) => {
+    const address = ['-h', '127.0.0.1', '-p', String(port), '-U', 'postgres'];
+    return work((program, args, options = '') =>
+      runProcess(join(dirname(installation.server), program), [...address, ...args], {
+        PGDATABASE: 'postgres',
+        PGOPTIONS: options,
+      }),
+    );
+  });
 }

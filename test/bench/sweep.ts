@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { engines, findEngine } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
-import { repeat, type Figure } from './measure.ts';
+import { repeat, seriesOf, type Figure } from './measure.ts';
 
 const seedRows = 1000;
 const numbers = Array.from({ length: seedRows }, (_, i) => i);
@@ -29,21 +29,22 @@ export async function sweepCost(bench: Bench, runs: number): Promise<readonly Fi
       continue;
     }
     writeFileSync(file, name === 'redis' ? seedCommands : seedSql);
-    for (const init of [[], ['--init', file]])
-      figures.push({
-        name: `a run of \`sweep\`, ${title}, ${init.length === 0 ? 'empty' : `\`--init\` of ${seedRows} rows`}`,
-        unit: 'ms',
-        values: await repeat(runs, () => timeSweep(bench, ['--engine', name, ...init])),
-      });
+    const rounds = await repeat(runs, () => timeSweep(bench, ['--engine', name, '--init', file]));
+    figures.push({
+      ...seriesOf(`\`sweep\` adds to each run, ${database?.title ?? 'built-in nodes'}`, rounds, 'added'),
+      unit: 'ms',
+      beside: [seriesOf('the program itself', rounds, 'own')],
+    });
   }
   return figures;
 }
 
-async function timeSweep(bench: Bench, flags: readonly string[]): Promise<number> {
+async function timeSweep(bench: Bench, flags: readonly string[]): Promise<Record<'added' | 'own', number>> {
   const answer = await bench.replab('sweep', '--json', ...flags, '--', 'sh', '-c', program);
   const { tookMs, programRuns } = JSON.parse(answer) as SweepTimes;
   // The first run needs no reset, and must not lower the figure.
-  return (tookMs - programRuns.tookMs) / (programRuns.count - 1);
+  const added = (tookMs - programRuns.tookMs) / (programRuns.count - 1);
+  return { added, own: programRuns.tookMs / programRuns.count };
 }
 
 /** The whole command with 1 job and with 4, for a program that waits 2 s and makes 12 commits on Redis. */
@@ -59,6 +60,7 @@ export async function sweepJobs(bench: Bench, runs: number): Promise<readonly Fi
     await bench.replab('sweep', '--engine', 'redis', '--jobs', jobs, '--', 'sh', '-c', waiting);
     return performance.now() - beganMs;
   };
-  const values = await repeat(runs, async () => (await time('1')) / (await time('4')));
-  return [{ name: '`sweep` of a program that waits, time with 1 job ÷ time with 4', unit: 'x', values }];
+  const rounds = await repeat(runs, async () => ({ one: await time('1'), four: await time('4') }));
+  const name = '`sweep --jobs 4` of a program that waits';
+  return [{ ...seriesOf(name, rounds, 'four'), unit: 'ms', beside: [seriesOf('one job', rounds, 'one')] }];
 }

@@ -14,6 +14,14 @@ interface Client {
 const ways = ['plain', 'unarmed', 'armed'] as const;
 type Way = (typeof ways)[number];
 
+/** For each protocol, the page shows a cheap call, and one for which a trap costs much. */
+const shownCalls = [
+  'PostgreSQL, a read',
+  'PostgreSQL, an insert, extended protocol',
+  'Redis, SET',
+  'Redis, a pipeline of 16 SETs',
+];
+
 const callsInRun = 500;
 /** A run of slow calls ends early. */
 const runMs = 2000;
@@ -58,7 +66,7 @@ const connectors: Readonly<Record<WireProtocol, (url: string) => Promise<Client>
   },
 };
 
-/** The latency through a link that reads the protocol, divided by that through a link that does not. */
+/** The latency through a link that reads the protocol, beside that through a link that does not. */
 export async function tapCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   for (const { name, title, database, wire } of engines) {
@@ -112,13 +120,17 @@ async function compare(title: string, clients: readonly Client[], runs: number):
   for (const call of Object.keys(clients[0]!.calls)) {
     // The first run only warms up the compiler.
     const [, ...rounds] = await repeat(runs + 1, () => timeInTurn(clients, call));
-    figures.push({ name: `${title}, ${call}: plain`, unit: 'ms', values: rounds.map((ms) => ms[0]!) });
-    for (const at of [1, 2])
-      figures.push({
-        name: `${title}, ${call}: ${ways[at]} / plain`,
-        unit: 'x',
-        values: rounds.map((ms) => ms[at]! / ms[0]!),
-      });
+    const valuesOf = (way: Way): readonly number[] => rounds.map((ms) => ms[ways.indexOf(way)]!);
+    const name = `${title}, ${call}`;
+    const common = {
+      unit: 'ms',
+      beside: [{ name: 'a plain link', values: valuesOf('plain') }],
+      isDetail: !shownCalls.includes(name),
+    } as const;
+    figures.push(
+      { ...common, name, values: valuesOf('unarmed') },
+      { ...common, name: 'the same, while a trap is armed', values: valuesOf('armed') },
+    );
   }
   return figures;
 }

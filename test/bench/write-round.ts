@@ -1,5 +1,5 @@
 import type { Bench } from './cluster.ts';
-import { timed, type Figure } from './measure.ts';
+import { seriesOf, timed, type Figure, type Series } from './measure.ts';
 import { cpuSecondsOf } from './peers.ts';
 import { redisBenchmark, type BenchmarkResult } from './redis-benchmark.ts';
 
@@ -35,10 +35,19 @@ export async function prepareWriteRounds(bench: Bench, name: string): Promise<()
   return round;
 }
 
-export function costsOfRounds(rounds: readonly WriteRound[]): readonly Figure[] {
-  return [
+/** The rate of the rounds beside its peers, and what the rounds cost. */
+export function figuresOfRounds(
+  name: string,
+  rounds: readonly WriteRound[],
+  beside: readonly Series[],
+): readonly Figure[] {
+  const costs: readonly Figure[] = [
     { name: '… processor time at n1', unit: 'µs', values: rounds.map((one) => one.microseconds[0]!) },
     { name: '… at each other node', unit: 'µs', values: rounds.flatMap((one) => one.microseconds.slice(1)) },
-    { name: '… `wait converged` afterwards', unit: 'ms', values: rounds.map((one) => one.waitMs) },
+    { ...seriesOf('… `wait converged` afterwards', rounds, 'waitMs'), unit: 'ms' },
+  ];
+  return [
+    { ...seriesOf(name, rounds, 'perSecond'), unit: 'ops/s', beside },
+    ...costs.map((cost) => ({ ...cost, isDetail: true })),
   ];
 }
