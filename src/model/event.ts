@@ -1,3 +1,6 @@
+import { eventFields, faultStartFields } from '../replication/events/event-fields.ts';
+import type { AnyFields, EventName, FaultStartName, SeenEvent } from '../replication/events/event.ts';
+import { fitsTypes, type FieldTypes } from '../replication/events/field-types.ts';
 import type { NodeId } from '../replication/node-id.ts';
 
 /**
@@ -5,17 +8,44 @@ import type { NodeId } from '../replication/node-id.ts';
  * that changes something answers with the `seq` of its event. `tMs` is the time since `up`. `node` is the node that the
  * event is about, or null.
  */
-export interface ClusterEvent {
+export interface StoredEvent {
   readonly seq: number;
   readonly tMs: number;
   readonly node: NodeId | null;
   readonly name: string;
-  readonly fields: Readonly<Record<string, string | number | boolean | null>>;
+  readonly fields: AnyFields;
 }
 
-/** The events that end the process of a node, each with the word for the node's state afterwards. */
-export const processEndings: Readonly<Record<string, string>> = {
-  killed: 'killed',
-  stopped: 'stopped',
-  exited: 'crashed',
-};
+/** An event whose fields have the types of its name. Any release may have written a `StoredEvent`. */
+export type ClusterEvent<Name extends EventName = EventName> = SeenEvent<Name> & { readonly seq: number };
+
+/** Converts an event of a file or a supervisor. One that fits no row of the table becomes the event `unknown`. */
+export function readEvent(stored: StoredEvent): ClusterEvent {
+  const { fields } = stored;
+  // In the first release, a replica that halted reported `stopped`, as the end of a process does.
+  const name = stored.name === 'stopped' && 'at' in fields ? 'halted' : stored.name;
+  const types: Readonly<Record<string, FieldTypes>> = eventFields;
+  return Object.hasOwn(types, name) && fitsTypes(fields, { ...types[name], shard: 'number?' })
+    ? ({ ...stored, name } as ClusterEvent)
+    : { ...stored, name: 'unknown', fields: { event: name, text: formatFields(fields) } };
+}
+
+/** The fields as in the event log, but the field `text` without its name. */
+export function formatFields(fields: AnyFields): string {
+  return Object.entries(fields)
+    .filter(([, value]) => value !== null && value !== '')
+    .map(([name, value]) => (name === 'text' ? String(value) : `${name}=${String(value)}`))
+    .join(' ');
+}
+
+export function isFaultStart<Event extends SeenEvent>(
+  event: Event,
+): event is Extract<Event, { readonly name: FaultStartName }> {
+  return Object.hasOwn(faultStartFields, event.name);
+}
+
+/** The ids of the faults that this event heals, or replaces with a new one. */
+export function listEndedFaults(event: SeenEvent): readonly string[] {
+  if (event.name === 'healed' || event.name === 'expired') return event.fields.ids.split(' ');
+  return (isFaultStart(event) ? event.fields.replaced?.split(' ') : undefined) ?? [];
+}

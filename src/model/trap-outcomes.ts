@@ -1,4 +1,5 @@
 import type { NodeId } from '../replication/node-id.ts';
+import { isNamed } from '../replication/events/event.ts';
 import type { ClusterEvent } from './event.ts';
 import type { FaultView } from './snapshot.ts';
 
@@ -19,8 +20,7 @@ export function listTrapOutcomes(
   events: readonly ClusterEvent[],
 ): readonly TrapOutcome[] {
   const texts = new Map(before.filter(({ trap }) => trap?.fired === null).map(({ id, text }) => [id, text]));
-  for (const { name, fields } of events)
-    if (name === 'trap') texts.set(String(fields['id']), String(fields['text']));
+  for (const { name, fields } of events) if (name === 'trap') texts.set(fields.id, fields.text);
   const hits = findTrapHits(events);
   return [...texts].map(([id, text]) => ({ id, text, hit: hits.get(id) ?? null }));
 }
@@ -29,10 +29,7 @@ export function listTrapOutcomes(
 export function findTrapHits(events: readonly ClusterEvent[]): ReadonlyMap<string, TrapHit> {
   return new Map(
     events
-      .filter(({ name }) => name === 'trap-fired')
-      .map(({ node, fields }) => [
-        String(fields['id']),
-        { node: node!, statement: String(fields['statement']) },
-      ]),
+      .filter(isNamed('trap-fired'))
+      .map(({ node, fields: { id, statement } }) => [id, { node: node!, statement }]),
   );
 }

@@ -1,4 +1,5 @@
-import type { SeenEvent, ShownReplica } from './observer.ts';
+import type { ShownReplica } from './observer.ts';
+import type { SeenEvent } from './events/event.ts';
 import type { NodeId } from './node-id.ts';
 import type { ModeOptions } from './protocol.ts';
 

@@ -1,6 +1,7 @@
 import type { ValueShape } from '../lib/shape.ts';
 import type { DiskId, NodeId } from './node-id.ts';
-import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
+import type { ModeOptions, ReplicaStatus } from './protocol.ts';
+import type { SeenEvent } from './events/event.ts';
 import type { Configuration } from './layout.ts';
 import type { ModePage } from './mode-page.ts';
 import type { ModePicture } from './mode-picture.ts';
@@ -22,14 +23,6 @@ export interface Observer<S extends ReplicaStatus = ReplicaStatus> {
   /** Called after all data were removed. Everything that was remembered about them is then out of date. */
   forget(): void;
   report(nodes: readonly SeenNode<S>[], nowMs: number): ClusterReport;
-}
-
-/** An event of a replica or of the supervisor. `tMs` is the time since `up`. */
-export interface SeenEvent {
-  readonly tMs: number;
-  readonly node: NodeId | null;
-  readonly name: string;
-  readonly fields: TraceEvent['fields'];
 }
 
 /** The answer of a node to a probe. */
@@ -167,8 +160,6 @@ export interface ModeFields {
   briefOptions?(options: ClusterReport['options']): readonly string[];
   /** Lines for `status` about the past of the cluster, from the fields in `cluster`. */
   recount?(snapshot: object): readonly string[];
-  /** The fields of an event in words; null if names and values are clear enough. */
-  describeEvent?(event: SeenEvent): string | null;
   readonly page: ModePage;
   readonly picture: ModePicture;
 }

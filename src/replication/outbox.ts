@@ -1,6 +1,7 @@
 import { messageClasses } from './message-class.ts';
 import type { NodeId } from './node-id.ts';
-import type { Effect, Message, TraceEvent, TraceName } from './protocol.ts';
+import type { Effect, Message } from './protocol.ts';
+import type { EventFields, TraceEvent, EventName } from './events/event.ts';
 import type { Outcome, RequestId } from './request.ts';
 
 /** Collects the effects of one step. `M`: the messages of the mode. */
@@ -24,8 +25,8 @@ export class Outbox<M extends Message> {
     this.#effects.push({ type: 'shut-down', node, afterMs, why });
   }
 
-  trace(name: TraceName, fields: TraceEvent['fields']): void {
-    this.#effects.push({ type: 'trace', event: { name, fields } });
+  trace<Name extends EventName>(name: Name, fields: EventFields[Name]): void {
+    this.#effects.push({ type: 'trace', event: { name, fields } as TraceEvent });
   }
 
   takeEffects(): readonly Effect[] {

@@ -1,3 +1,4 @@
+import type { TraceEvent } from './events/event.ts';
 import type { Rng } from '../lib/rng.ts';
 import type { Entry } from './entry.ts';
 import type { Configuration, Layout } from './layout.ts';
@@ -109,79 +110,6 @@ export interface ShutDownOrder {
   readonly afterMs: number;
   readonly why: string;
 }
-
-/**
- * An event inside a replica: it appears in the event log and on screens, and tests use it to see what a run covered.
- */
-export interface TraceEvent {
-  readonly name: TraceName;
-  readonly fields: Readonly<Record<string, string | number | boolean | null>>;
-}
-
-export type TraceName =
-  | 'promoted'
-  | 'stepped-down'
-  /** New writes wait, because another node will take over. */
-  | 'writes-held'
-  /** The leader remains the leader, and carries out the writes that waited. */
-  | 'writes-resumed'
-  /** The three phases of an automatic failover have ended, each after `ms`. */
-  | 'failover-detected'
-  | 'failover-chosen'
-  | 'failover-reconfigured'
-  | 'voted'
-  | 'lease-lapsed'
-  | 'lease-renewed'
-  | 'split-brain-seen'
-  | 'safety-catch'
-  | 'members'
-  | 'kept-out'
-  /** A client has deleted a key that the leader does not have, and that a lost write may have created. */
-  | 'deleted-absent'
-  | 'following'
-  | 'subscribed'
-  | 'suspected'
-  | 'unsuspected'
-  /** The leader's entries do not form a valid log, because its disk is damaged. The follower took none of them. */
-  | 'entries-refused'
-  | 'snapshot-taken'
-  | 'snapshot-progress'
-  | 'snapshot-installed'
-  /** The copy has ended without an install. */
-  | 'snapshot-sent'
-  | 'snapshot-abandoned'
-  | 'caught-up'
-  | 'trimmed'
-  | 'rewound'
-  | 'discarded'
-  | 'write-unknown'
-  | 'sync-lost'
-  | 'sync-degraded'
-  | 'sync-restored'
-  | 'designated'
-  | 'config'
-  | 'hints-delivered'
-  | 'hints-expired'
-  | 'repaired'
-  | 'tombstones-collected'
-  | 'partitions-dropped'
-  | 'conflict'
-  | 'handler-failed'
-  /** The node asks a third one for changes that their origin does not deliver. */
-  | 'rerouted'
-  | 'hop-limit'
-  | 'stamp-ignored'
-  | 'state-sent'
-  | 'state-merged'
-  | 'salvaged'
-  /** The replica applies no more entries. */
-  | 'halted'
-  | 'skipped'
-  /** A transaction of `sql --hold` has begun. */
-  | 'transaction-open'
-  | 'recovered'
-  /** From the host: it dropped messages to a peer, because the queue was full. */
-  | 'send-dropped';
 
 export interface Boot {
   /** Letters and digits that differ from cluster to cluster. The simulator has only one cluster, and leaves them out. */

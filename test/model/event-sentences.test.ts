@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 import { describeEvent } from '../../src/model/event-sentences/describe-event.ts';
-import type { ClusterEvent } from '../../src/model/event.ts';
+import { readEvent, type ClusterEvent, type StoredEvent } from '../../src/model/event.ts';
+import { eventFields } from '../../src/replication/events/event-fields.ts';
 
-// test/releases/interface.test.ts checks that every event in the source has a sentence.
-
-function createEvent(node: string | null, name: string, fields: ClusterEvent['fields']): ClusterEvent {
-  return { seq: 1, tMs: 0, node, name, fields };
+function createEvent(node: string | null, name: string, fields: StoredEvent['fields']): ClusterEvent {
+  return readEvent({ seq: 1, tMs: 0, node, name, fields });
 }
 
 test.for([
@@ -26,6 +25,9 @@ test.for([
     { id: 'f1', effect: 'lose-reply', statement: 'select\n  pay(\u001B)' },
   ],
   ['n2 reported grew size=3', 'grew', { size: 3 }],
+  ['n2 reported healed ids=7', 'healed', { ids: 7 }],
+  ['n2 reported constructor', 'constructor', {}],
+  ['n2 halted at entry 4: no such table', 'stopped', { reason: 'no such table', at: '1@n1/4' }],
   ['n2 reported repaired from=n1', 'repaired', { from: 'n1' }],
 ] as const)('%s', ([sentence, name, fields]) => {
   expect(describeEvent(createEvent('n2', name, fields))).toBe(sentence);
@@ -51,4 +53,20 @@ test('the end of a fault names its kind if the log has its start', () => {
   const start = createEvent(null, 'isolate', { id: 'f1', text: 'isolate n1' });
   expect(describeEvent(healed, [start])).toBe('The cut f1 ended; it had held back 4 data messages');
   expect(describeEvent(healed)).toBe('The fault f1 ended; it had affected 4 data messages');
+});
+
+test('every event has a whole sentence without its optional fields', () => {
+  const samples: StoredEvent['fields'] = { string: 'cut n1:n2 1', number: 1, boolean: true };
+  const sentences = Object.entries(eventFields).map(([name, types]) => {
+    const required = Object.entries<string>(types).filter(([, type]) => !type.endsWith('?'));
+    const fields = required.map(([field, type]) => [field, type.split('|')[0]!] as const);
+    return describeEvent(
+      createEvent(
+        'n1',
+        name,
+        Object.fromEntries(fields.map(([field, type]) => [field, samples[type] ?? type])),
+      ),
+    );
+  });
+  expect(sentences.filter((sentence) => /^n1 reported|undefined|NaN/.test(sentence))).toEqual([]);
 });

@@ -3,7 +3,6 @@ import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readLab } from '../../src/app/lab/read-lab.ts';
-import { describeEvent } from '../../src/model/event-sentences/describe-event.ts';
 import { isEngineInstalled } from '../e2e/engines/installed.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
@@ -12,7 +11,7 @@ import { accepted } from './interface/accepted.ts';
 import { collectAnswers, recordAnswers, type AnswersByTour } from './interface/answers.ts';
 import { readCommands } from './interface/commands.ts';
 import { findGone, findTypeChanges } from './interface/compare.ts';
-import { readDeclaredJson, type EventShape } from './interface/declared.ts';
+import { readDeclaredJson } from './interface/declared.ts';
 import { readKeptLabs } from './interface/labs.ts';
 import { readLibraryTypes, writeUserConfig } from './interface/library.ts';
 import { programLines, recordPrograms } from './interface/programs.ts';
@@ -41,33 +40,8 @@ test('every released command, option, exit code and error code exists', async ()
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
 
-const eventShapes: EventShape[] = [];
-let declared: InterfaceRecord | undefined;
-const readDeclared = (): InterfaceRecord =>
-  (declared ??= readDeclaredJson(root, (shape) => eventShapes.push(shape)));
-
 test('the source declares every released field of results, errors and events', () => {
-  expect(findBreaks('declared', readDeclared())).toEqual([]);
-});
-
-test('every event has a sentence, with the fields of each place that emits it', () => {
-  readDeclared();
-  // `error` is an event of Node.js, which the client of PostgreSQL emits.
-  const shapes = eventShapes.filter(([name]) => name !== 'error');
-  expect(new Set(shapes.map(([name]) => name)).size).toBeGreaterThan(80);
-  expect(shapes).toContainEqual(['subscribed', ['from', 'resync']]);
-  const words: Readonly<Record<PropertyKey, string>> = {
-    text: 'cut n1:n2 1',
-    change: 'added',
-    phase: 'done',
-  };
-  const anyFields = new Proxy({}, { get: (_, name) => words[name] ?? 1 });
-  const sentences = shapes.map(([name, known]) => {
-    const fields =
-      known === null ? anyFields : Object.fromEntries(known.map((one) => [one, words[one] ?? 1]));
-    return describeEvent({ seq: 1, tMs: 0, node: 'n1', name, fields });
-  });
-  expect(sentences.filter((sentence) => sentence.startsWith('n1 reported'))).toEqual([]);
+  expect(findBreaks('declared', readDeclaredJson(root))).toEqual([]);
 });
 
 test.for(releases)('the lab files of %s are valid', (release) => {

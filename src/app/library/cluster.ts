@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
 import { openCluster } from '../../modes/open-cluster.ts';
 import type { ConditionName } from '../../modes/conditions.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { readEvent, type StoredEvent } from '../../model/event.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
@@ -303,7 +303,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     const hit: Trap['hit'] = async () => {
       // A client can see its connection break before the supervisor hears of it. A fresh snapshot asks the proxy.
       await this.#connection.freshSnapshot();
-      return findTrapHits(await this.events(events)).get(fault.id) ?? null;
+      return findTrapHits((await this.events(events)).map(readEvent)).get(fault.id) ?? null;
     };
     return { ...fault, hit };
   }
@@ -333,9 +333,9 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   }
 
   /** The events after the one with the number `after`. */
-  async events(after = 0): Promise<readonly ClusterEvent[]> {
+  async events(after = 0): Promise<readonly StoredEvent[]> {
     const { document } = await this.run(['events', `--after=${after}`]);
-    return document['items'] as readonly ClusterEvent[];
+    return document['items'] as readonly StoredEvent[];
   }
 
   /**

@@ -49,7 +49,7 @@ export type { Document, Ran, Settings } from './command-line.ts';
 export type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';
 export type { DefaultSnapshot as Snapshot, LeaderlessSnapshot, MultiLeaderSnapshot } from './snapshots.ts';
-export type { ClusterEvent } from '../../model/event.ts';
+export type { StoredEvent as ClusterEvent } from '../../model/event.ts';
 export type { DroppedRow, FailoverDrop } from '../../model/dropped-rows.ts';
 export type { LostReport, LostChange } from '../../model/lost-report.ts';
 export type { TrapEffect } from '../../model/commit.ts';

@@ -5,8 +5,9 @@ import { countBefore } from '../../lib/sorted.ts';
 import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
-import { cutEventKey, listEventVersions } from '../../replication/conflict-event.ts';
+import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
 import type { PlacedWrite } from '../../replication/mode-page.ts';
+import { isNamed } from '../../replication/events/event.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { mostSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
@@ -77,9 +78,10 @@ function listRecordedConflicts(
   operations: readonly SeenOperation[],
 ): readonly ListedConflict[] {
   const writes = Map.groupBy(operations.filter(isAcknowledgedWrite), ({ key }) => key && cutEventKey(key));
-  return events.toReversed().flatMap((event): readonly ListedConflict[] => {
-    const listed = listEventVersions(event);
-    const alike = writes.get(String(event.fields['key'])) ?? [];
+  const conflicts = events.filter(isNamed('conflict'));
+  return conflicts.toReversed().flatMap(({ fields }): readonly ListedConflict[] => {
+    const listed = listEventVersions(fields);
+    const alike = writes.get(fields.key) ?? [];
     const key = alike.find(({ answer }) => listed.some(({ at }) => at === answer!.at))?.key;
     if (key == null) return [];
     const own = alike.filter((one) => one.key === key);
@@ -110,7 +112,7 @@ function listRecordedConflicts(
         state,
         versions,
         result,
-        resolution: String(event.fields['resolution']),
+        resolution: fields.resolution,
         error: null,
         seenBy: [],
       },

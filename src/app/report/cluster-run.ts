@@ -2,6 +2,7 @@ import type { LoggedCommand } from '../../cluster/control/command-log.ts';
 import { requireKind } from '../../engines/engines.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { PageRun } from '../page/page-data.ts';
+import { isNamed } from '../../replication/events/event.ts';
 import { formatWallTime, listFacts } from './facts.ts';
 import { writeRepeatScript } from './script.ts';
 import type { CountedTimeline, TimelineRequest } from './timeline.ts';
@@ -14,7 +15,7 @@ export function describeClusterRun(
 ): PageRun {
   const { spec, originMs, version, events } = recording;
   const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
-  const started = events.find(({ name, fields }) => name === 'load-started' && fields['id'] === load)?.fields;
+  const started = events.filter(isNamed('load-started')).find(({ fields }) => fields.id === load)?.fields;
   const { database } = requireKind(spec).engine;
   const name = database === null ? spec.name : `${spec.name} (${database.title})`;
   return {
@@ -24,8 +25,8 @@ export function describeClusterRun(
     facts: listFacts({
       began: formatWallTime(originMs + fromMs),
       lasted: formatDuration(toMs - fromMs),
-      workload: started?.['workload']?.toString() ?? null,
-      seed: started?.['seed']?.toString() ?? null,
+      workload: started?.workload ?? null,
+      seed: started?.seed?.toString() ?? null,
       version,
     }),
     again: writeRepeatScript(commands, log.isComplete),

@@ -1,6 +1,11 @@
 import type { ClusterEvent } from '../../model/event.ts';
-import { cutEventKey, listEventVersions, type EventVersion } from '../../replication/conflict-event.ts';
+import {
+  cutEventKey,
+  listEventVersions,
+  type EventVersion,
+} from '../../replication/events/conflict-event.ts';
 import type { Operation } from '../../verify/history/operation.ts';
+import { isNamed } from '../../replication/events/event.ts';
 
 /** The part that a write had in a conflict. */
 export interface ConflictPart extends Omit<EventVersion, 'at'> {
@@ -18,10 +23,10 @@ export function findConflictParts(
 ): ReadonlyMap<number, ConflictPart> {
   const writes = new Map(operations.map((one) => [`${one.at} ${cutEventKey(one.key ?? '')}`, one]));
   const parts = new Map<number, ConflictPart>();
-  for (const { name, fields } of events) {
-    const versions = listEventVersions({ name, fields }).map(({ at, ...own }) => ({
+  for (const { fields } of events.filter(isNamed('conflict'))) {
+    const versions = listEventVersions(fields).map(({ at, ...own }) => ({
       ...own,
-      write: writes.get(`${at} ${fields['key']}`),
+      write: writes.get(`${at} ${fields.key}`),
     }));
     for (const { write, ...own } of versions) {
       if (write === undefined || parts.get(write.line)?.isDiscarded === true) continue;
@@ -31,7 +36,7 @@ export function findConflictParts(
         ...own,
         rival: rival?.write ?? null,
         rivalTimestamp: rival?.timestamp ?? null,
-        resolution: String(fields['resolution']),
+        resolution: fields.resolution,
       });
     }
   }

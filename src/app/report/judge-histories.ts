@@ -57,7 +57,7 @@ export async function judgeRecorded(
     ? findStaleReads({ ...own.history, operations }, ({ line }) => losses.has(line), outOfTime)
     : null;
   const isUnfinished =
-    name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
+    name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields.id === name);
   return {
     ...found,
     claims,

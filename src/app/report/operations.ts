@@ -65,12 +65,10 @@ export function findLostRequests(
   );
   return new Set(
     events.flatMap(({ name, node, tMs, fields }) => {
-      if (name !== 'trap-fired' || fields['effect'] !== 'lose-request') return [];
-      const armed = events.find((one) => one.name === 'trap' && one.fields['id'] === fields['id']);
+      if (name !== 'trap-fired' || fields.effect !== 'lose-request') return [];
+      const armed = events.find((one) => one.name === 'trap' && one.fields.id === fields.id);
       const last = unanswered.findLast((one) => isDuring(one, { fromMs: armed?.tMs ?? 0, toMs: tMs }));
-      const isNamed = String(fields['statement'])
-        .split(' ')
-        .some((word) => word === last?.operation.key);
+      const isNamed = fields.statement.split(' ').some((word) => word === last?.operation.key);
       return isNamed && last?.operation.node === node ? [last] : [];
     }),
   );

@@ -1,7 +1,14 @@
 import { sayEpoch } from '../../model/event-sentences/sentence.ts';
 import type { Recording } from '../../cluster/recording/recording.ts';
-import { faultKinds } from '../../faults/faults.ts';
-import { processEndings, type ClusterEvent } from '../../model/event.ts';
+import { isFaultStart, listEndedFaults } from '../../model/event.ts';
+import {
+  isDown,
+  replayEvent,
+  runningNode,
+  withRole,
+  type NodeStates,
+  type ReplayedNode,
+} from '../../model/node-states.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
@@ -34,10 +41,6 @@ class OpenRanges<T extends object> {
     }
   }
 
-  listOpen(): readonly T[] {
-    return [...this.#open.values()];
-  }
-
   finish(endMs: number): readonly (T & TimeRange)[] {
     this.end(endMs, () => true);
     return this.#ended.toSorted((a, b) => a.fromMs - b.fromMs);
@@ -49,110 +52,72 @@ export function listFaultRanges({
   endMs,
 }: Pick<Recording, 'events' | 'endMs'>): readonly NamedRange[] {
   const ranges = new OpenRanges<{ readonly text: string }>();
-  for (const { name, tMs, fields } of events) {
+  for (const event of events) {
+    const { name, tMs, fields } = event;
     if (['reset', 'down', 'up'].includes(name)) ranges.end(tMs, () => true);
-    const ended = String(fields['ids'] ?? fields['replaced'] ?? '').split(' ');
+    const ended = listEndedFaults(event);
     ranges.end(tMs, (_, id) => ended.includes(id));
     // A trap that has fired does nothing more, unless it keeps a connection silent.
-    if (name === 'trap-fired' && fields['effect'] !== 'hang') ranges.end(tMs, (_, id) => id === fields['id']);
-    if (Object.hasOwn(faultKinds, name))
-      ranges.begin(String(fields['id']), tMs, { text: String(fields['text']) });
+    if (name === 'trap-fired' && fields.effect !== 'hang') ranges.end(tMs, (_, id) => id === fields.id);
+    if (isFaultStart(event)) ranges.begin(event.fields.id, tMs, { text: event.fields.text });
   }
   return ranges.finish(endMs);
 }
 
-const endings: typeof processEndings = { ...processEndings, 'node-removed': 'removed' };
+type OpenSpan = Omit<NodeSpan, keyof TimeRange>;
 
-/**
- * The times in which nodes lead, are paused or are down. Events give the exact times. But a node that leads again after
- * a restart has no event for that, so snapshots count for a node until its first event about leading or following.
- */
+/** The times in which nodes lead, are paused or are down. */
 export function listNodeSpans(
   { events, snapshots, endMs }: Pick<Recording, 'events' | 'snapshots' | 'endMs'>,
   mode: ModePage,
 ): readonly NodeSpan[] {
-  const tracker = new NodeTracker(mode);
-  for (const one of [...events, ...snapshots].toSorted((a, b) => a.tMs - b.tMs)) {
-    if ('schema' in one) tracker.takeSnapshot(one);
-    else tracker.takeEvent(one);
+  const spans = new OpenRanges<OpenSpan>();
+  const isSharded =
+    events.some(({ fields }) => fields.shard !== undefined) ||
+    (snapshots[0]?.nodes[0]?.replicas.length ?? 1) > 1;
+  let nodes: NodeStates = new Map();
+  for (const moment of [...events, ...snapshots].toSorted((a, b) => a.tMs - b.tMs)) {
+    const before = nodes;
+    nodes = 'schema' in moment ? addSeenRoles(nodes, moment, mode) : replayEvent(nodes, moment);
+    for (const [node, state] of nodes === before ? [] : nodes) {
+      if (state === before.get(node)) continue;
+      const open = new Map(listOpenSpans(node, state, isSharded).map((one) => [JSON.stringify(one), one]));
+      spans.end(moment.tMs, (one, name) => one.node === node && !open.has(name));
+      for (const [name, one] of open) spans.begin(name, moment.tMs, one);
+    }
   }
-  return tracker.spans.finish(endMs);
+  return spans.finish(endMs);
 }
 
-class NodeTracker {
-  readonly spans = new OpenRanges<Omit<NodeSpan, keyof TimeRange>>();
-  readonly #mode: ModePage;
-  readonly #pids = new Map<string, unknown>();
-  /** The nodes that have started, with the shards for which an event has shown their role since then. */
-  readonly #running = new Map<string, { readonly sinceMs: number; readonly told: Set<number> }>();
+function listOpenSpans(node: string, state: ReplayedNode, isSharded: boolean): readonly OpenSpan[] {
+  if (isDown(state)) return [{ node, shard: 0, kind: 'down', text: state.process }];
+  const led = [...state.roles].flatMap(([shard, { leads, epoch }]): readonly OpenSpan[] => {
+    const text = `leads${isSharded ? ` shard ${shard}` : ''}${epoch === undefined ? '' : ` in ${sayEpoch(epoch)}`}`;
+    return leads ? [{ node, shard, kind: 'leads', text }] : [];
+  });
+  return state.process === 'paused' ? [...led, { node, shard: 0, kind: 'paused', text: 'paused' }] : led;
+}
 
-  constructor(mode: ModePage) {
-    this.#mode = mode;
-  }
-
-  takeEvent({ name, node, tMs, fields }: ClusterEvent): void {
-    // A reset in place restarts no server, and each keeps its role.
-    if ((name === 'reset' && fields['inPlace'] !== true) || name === 'up') {
-      this.spans.end(tMs, ({ kind }) => kind !== 'down');
-      this.#running.clear();
-    }
-    if (node === null) return;
-    const shard = Number(fields['shard'] ?? 0);
-    const endOwn = (kind?: NodeSpan['kind']): void =>
-      this.spans.end(tMs, (one) => one.node === node && (kind ?? one.kind) === one.kind);
-    if (name === 'started') {
-      endOwn();
-      // After a reset the process stays, and its answers from before look new. So only the event `promoted` counts then.
-      const isSameProcess = 'pid' in fields && this.#pids.get(node) === fields['pid'];
-      this.#pids.set(node, fields['pid']);
-      this.#running.set(node, { sinceMs: isSameProcess ? Infinity : tMs, told: new Set() });
-    } else if (Object.hasOwn(endings, name)) {
-      endOwn();
-      this.#running.delete(node);
-      this.spans.begin(`${node} down`, tMs, { node, shard: 0, kind: 'down', text: endings[name]! });
-    } else if (name === 'paused') {
-      this.spans.begin(`${node} paused`, tMs, { node, shard: 0, kind: 'paused', text: 'paused' });
-    } else if (name === 'resumed') endOwn('paused');
-    else if (['promoted', 'following', 'stepped-down'].includes(name)) {
-      this.#running.get(node)?.told.add(shard);
-      this.#endLead(node, shard, tMs);
-      if ('heldMs' in fields) this.#handOver(shard, tMs);
-      const ofShard = 'shard' in fields ? ` shard ${shard}` : '';
-      if (name === 'promoted')
-        this.#beginLead(node, shard, tMs, `leads${ofShard} in ${sayEpoch(fields['epoch'])}`);
+/** A snapshot counts for a node from its start until its first event about leading or following. */
+function addSeenRoles(nodes: NodeStates, { nodes: views, tMs }: Snapshot, mode: ModePage): NodeStates {
+  const after = new Map(nodes);
+  for (const { id, pid, seenMs, replicas } of views) {
+    let node = nodes.get(id) ?? runningNode;
+    const { start } = node;
+    if (seenMs === null || isDown(node) || node.isResetting) continue;
+    // A snapshot can show an answer from before a restart, and in the same process that answer looks new. Attached
+    // servers have no process here, and no starts.
+    if (start === null ? pid !== null : start.isSameProcess || tMs - seenMs <= start.atMs + 1) continue;
+    for (const replica of replicas) {
+      const known = node.roles.get(replica.shard);
+      if (replica.role === null || (start !== null && known !== undefined && known.isSeen !== true)) continue;
+      const leads = mode.isLeading?.({ ...replica }) === true;
+      if (leads === (known?.leads ?? false)) continue;
+      node = withRole(node, replica.shard, { leads, isSeen: true });
+      after.set(id, node);
     }
   }
-
-  takeSnapshot({ nodes, tMs }: Snapshot): void {
-    for (const { id, pid, seenMs, replicas } of nodes) {
-      const running = this.#running.get(id);
-      // A snapshot can show an answer from before a restart. Attached servers have no process here, and no such events.
-      const sinceMs = running?.sinceMs ?? (pid === null ? -Infinity : Infinity);
-      if (seenMs === null || tMs - seenMs <= sinceMs + 1) continue;
-      for (const replica of replicas) {
-        const { shard, role } = replica;
-        if (role === null || running?.told.has(shard) === true) continue;
-        if (this.#mode.isLeading?.({ ...replica }) !== true) this.#endLead(id, shard, tMs);
-        else this.#beginLead(id, shard, tMs, replicas.length > 1 ? `leads shard ${shard}` : 'leads');
-      }
-    }
-  }
-
-  /** In a switchover, the old server refuses writes before its successor leads, but its own event comes later. */
-  #handOver(shard: number, atMs: number): void {
-    const [old, ...others] = this.spans.listOpen().filter(({ kind }) => kind === 'leads');
-    if (old === undefined || others.length > 0) return;
-    this.#running.get(old.node)?.told.add(shard);
-    this.#endLead(old.node, shard, atMs);
-  }
-
-  #beginLead(node: string, shard: number, atMs: number, text: string): void {
-    this.spans.begin(`${node} leads ${shard}`, atMs, { node, shard, kind: 'leads', text });
-  }
-
-  #endLead(node: string, shard: number, atMs: number): void {
-    this.spans.end(atMs, (_, name) => name === `${node} leads ${shard}`);
-  }
+  return after;
 }
 
 /** The times in which several nodes lead the same shard. */

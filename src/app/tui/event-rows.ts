@@ -1,18 +1,16 @@
-import type { ClusterEvent } from '../../model/event.ts';
+import { formatFields, type ClusterEvent } from '../../model/event.ts';
 import { count } from '../../lib/text.ts';
-import { describeEvent } from '../../model/event-sentences/describe-event.ts';
-import { describeEventFields } from '../../model/event-words.ts';
+import { describeEvent, describeEventDetails } from '../../model/event-sentences/describe-event.ts';
+import { replayEvent, type NodeStates } from '../../model/node-states.ts';
+import { isNamed } from '../../replication/events/event.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
-
-/** The state of a node as events show it. It is unknown until an event shows it. */
-export type LaneState = 'up' | 'down' | 'leads' | 'paused';
 
 /** One line of the list: an event, or several `discarded` events in a row from one node. */
 export interface EventRow {
   readonly events: readonly [ClusterEvent, ...ClusterEvent[]];
   /** The state of each node before the event. */
-  readonly before: ReadonlyMap<string, LaneState>;
+  readonly before: NodeStates;
 }
 
 /** The rows of the events whose sentence, name or fields contain `filter`, oldest first. */
@@ -20,7 +18,13 @@ export function eventRows(all: readonly ClusterEvent[], filter: string): readonl
   return runsOf(
     withLanes(all).filter(
       ({ event }) =>
-        filter === '' || passes(filter, event.name, describeEvent(event, all), describeEventFields(event)),
+        filter === '' ||
+        passes(
+          filter,
+          event.name,
+          describeEvent(event, all),
+          describeEventDetails(event) ?? formatFields(event.fields),
+        ),
     ),
   );
 }
@@ -32,7 +36,7 @@ export function rowText({ events }: EventRow, ascii: boolean, log: readonly Clus
 
 interface Laned {
   readonly event: ClusterEvent;
-  readonly before: ReadonlyMap<string, LaneState>;
+  readonly before: NodeStates;
 }
 
 /** Joins `discarded` events, because a node reports each entry that its log loses, and these can be hundreds. */
@@ -50,56 +54,20 @@ function runsOf(all: readonly Laned[]): readonly EventRow[] {
 const mostKeys = 5;
 
 function describeDiscards(events: EventRow['events']): string {
-  const acknowledged = events.filter(({ fields }) => fields['acknowledged'] === true).length;
+  const discards = events.filter(isNamed('discarded'));
+  const acknowledged = discards.filter(({ fields }) => fields.acknowledged === true).length;
   const harm = acknowledged === 0 ? '' : ` (${acknowledged} acknowledged)`;
-  const keys = [
-    ...new Set(events.flatMap(({ fields: { key } }) => (typeof key === 'string' && key !== '' ? [key] : []))),
-  ];
+  const keys = [...new Set(discards.flatMap(({ fields: { key } }) => key || []))];
   const more = keys.length > mostKeys ? ` and ${keys.length - mostKeys} more` : '';
   const named = keys.length === 0 ? '' : `: ${keys.slice(0, mostKeys).join(', ')}${more}`;
   return `${events[0].node} discarded ${count(events.length, 'entry')}${harm}${named}`;
 }
 
 function withLanes(all: readonly ClusterEvent[]): readonly Laned[] {
-  let now: ReadonlyMap<string, LaneState> = new Map();
-  const frozen = new Map<string, LaneState>();
+  let now: NodeStates = new Map();
   return all.map((event) => {
     const before = now;
-    const { node } = event;
-    if (node === null) return { event, before };
-    const was = now.get(node);
-    const lane = laneAfter(event, was, frozen.get(node));
-    if (lane === 'paused' && was !== undefined && was !== 'paused') frozen.set(node, was);
-    if (lane !== was && lane !== undefined) now = new Map([...now, [node, lane]]);
+    now = replayEvent(before, event);
     return { event, before };
   });
 }
-
-/** `frozen`: the state of the node before it was paused. The event `resumed` restores it. */
-function laneAfter({ name }: ClusterEvent, was?: LaneState, frozen?: LaneState): LaneState | undefined {
-  if (name === 'resumed') return frozen ?? 'up';
-  if (told.has(name)) return was ?? 'up';
-  return lanes[name] ?? was;
-}
-
-const lanes: Readonly<Record<string, LaneState>> = {
-  started: 'up',
-  killed: 'down',
-  stopped: 'down',
-  exited: 'down',
-  paused: 'paused',
-  promoted: 'leads',
-  following: 'up',
-  'stepped-down': 'up',
-};
-
-/** The events that only a running node reports. */
-const told: ReadonlySet<string> = new Set([
-  'subscribed',
-  'suspected',
-  'rewound',
-  'discarded',
-  'recovered',
-  'halted',
-  'skipped',
-]);

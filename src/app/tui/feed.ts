@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { readEvent, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 
 export interface FeedListener {
@@ -32,7 +32,7 @@ export async function follow(
       cluster.request(
         'events',
         { after: Math.max(0, from.events - pastEvents), follow: true },
-        { onItem: (event) => heard.event(event) },
+        { onItem: (event) => heard.event(readEvent(event)) },
       ),
       cluster.request(
         'watch',

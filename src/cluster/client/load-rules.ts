@@ -5,6 +5,7 @@ import type { OkAnswer } from './node-connection.ts';
 import { someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { FinalPage } from '../../verify/history/value.ts';
+import type { EventName } from '../../replication/events/event.ts';
 
 /** The rules for loads that depend on the mode. */
 export interface LoadRules {
@@ -14,7 +15,7 @@ export interface LoadRules {
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
   watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
   /** The events that can end a promise, besides those that `endsPromises` knows for the mode. */
-  readonly endingEvents?: readonly string[];
+  readonly endingEvents?: readonly EventName[];
 }
 
 /** Measures when the replicas have the writes of a load. */

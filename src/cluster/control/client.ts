@@ -3,7 +3,7 @@ import { createConnection, type Socket } from 'node:net';
 import { errorFromWire, ReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, ControlRequest, Method, Methods } from './message.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { readEvent, type ClusterEvent } from '../../model/event.ts';
 
 export interface RequestOptions<M extends Method> {
   onItem?(item: Methods[M]['item']): void;
@@ -127,6 +127,10 @@ export async function requestEvents(
   after = 0,
 ): Promise<readonly ClusterEvent[]> {
   const events: ClusterEvent[] = [];
-  await client.request('events', { after, follow: false }, { onItem: (event) => events.push(event) });
+  await client.request(
+    'events',
+    { after, follow: false },
+    { onItem: (event) => events.push(readEvent(event)) },
+  );
   return events;
 }

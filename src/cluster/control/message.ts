@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../model/event.ts';
+import type { StoredEvent } from '../../model/event.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { FaultParams } from '../../faults/fault.ts';
@@ -81,7 +81,7 @@ export interface Methods {
   events: {
     params: { readonly after: number; readonly follow: boolean };
     result: { readonly last: number };
-    item: ClusterEvent;
+    item: StoredEvent;
   };
   fault: {
     params: {

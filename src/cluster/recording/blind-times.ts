@@ -1,5 +1,6 @@
-import { processEndings, type ClusterEvent } from '../../model/event.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
+import { endsProcess } from '../../model/node-states.ts';
 
 /** A time in which a node may have run, but from which its journal has nothing. */
 export interface BlindTime {
@@ -47,7 +48,7 @@ function findStandstillUs(events: readonly ClusterEvent[], latestUs: number): nu
   for (const { name, tMs } of events) {
     if (name === 'paused') pausedUs ??= tMs * 1000;
     else if (name === 'resumed') pausedUs = null;
-    else if (Object.hasOwn(processEndings, name) || name === 'up') return pausedUs ?? tMs * 1000;
+    else if (endsProcess({ name }) || name === 'up') return pausedUs ?? tMs * 1000;
   }
   return latestUs;
 }

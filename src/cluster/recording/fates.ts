@@ -66,7 +66,7 @@ function listDiscardsUs(id: NodeId, { events, beginningsUs }: FateEvidence): rea
     const atUs = tMs * 1000;
     // The event of a reset comes before the nodes halt. The frames are gone when the node begins again.
     if (name === 'reset') return [beginningsUs.get(id)?.find((us) => us > atUs) ?? Infinity];
-    const isGone = name === 'node-removed' || (name === 'killed' && fields['process'] !== true);
+    const isGone = name === 'node-removed' || (name === 'killed' && fields.process !== true);
     return name === 'up' || (isGone && node === id) ? [atUs] : [];
   });
   return times.filter((us) => us < Infinity).toSorted((a, b) => a - b);

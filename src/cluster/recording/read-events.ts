@@ -1,9 +1,9 @@
-import type { ClusterEvent } from '../../model/event.ts';
+import { readEvent, type ClusterEvent, type StoredEvent } from '../../model/event.ts';
 import { paths } from '../control/state-dir.ts';
 import { count } from '../../lib/text.ts';
 import { parseOrNull, readWholeLines } from './files.ts';
 
-type EventLine = Partial<ClusterEvent & { readonly axisMs: number }> | null;
+type EventLine = Partial<StoredEvent & { readonly axisMs: number }> | null;
 
 /** Reads the events with their times on the axis, and adds to `gaps`. */
 export function readRecordedEvents(dir: string, gaps: string[]): readonly ClusterEvent[] {
@@ -11,7 +11,7 @@ export function readRecordedEvents(dir: string, gaps: string[]): readonly Cluste
   const events = lines.flatMap((text): ClusterEvent[] => {
     const { seq, axisMs, node = null, name, fields } = (parseOrNull(text) as EventLine) ?? {};
     if (typeof seq !== 'number' || typeof axisMs !== 'number' || typeof name !== 'string') return [];
-    return fields instanceof Object ? [{ seq, tMs: axisMs, node, name, fields }] : [];
+    return fields instanceof Object ? [readEvent({ seq, tMs: axisMs, node, name, fields })] : [];
   });
   const missing = (events.at(-1)?.seq ?? 0) - events.length;
   if (events.length === 0) gaps.push('The events of the cluster cannot be read.');

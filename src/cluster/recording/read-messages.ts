@@ -134,7 +134,7 @@ function describeBlind(
   events: readonly ClusterEvent[],
 ): readonly string[] {
   const offUs = events.flatMap(({ name, fields, tMs }) =>
-    name === 'up' && fields['recorded'] === false ? [tMs * 1000] : [],
+    name === 'up' && fields.recorded === false ? [tMs * 1000] : [],
   );
   return [...nodes].flatMap(([id, { isDamaged }]) => {
     const holes = blind

@@ -15,6 +15,7 @@ import { openMessages } from './read-messages.ts';
 import { readRecordedSnapshots } from './read-snapshots.ts';
 import type { RecordedHistory, Recording } from './recording.ts';
 import { readSavedDrops } from '../control/drop-files.ts';
+import { isNamed } from '../../replication/events/event.ts';
 
 const aboutSchema = 'replab.recording/1';
 
@@ -128,9 +129,9 @@ function copyIfThere(from: string, to: string): void {
 }
 
 function describeUnrecorded(events: readonly ClusterEvent[], snapshots: number): string[] {
-  const ups = events.filter(({ name }) => name === 'up');
+  const ups = events.filter(isNamed('up'));
   const gaps = ups.flatMap(({ tMs, fields }, i) => {
-    if (fields['recorded'] !== false) return [];
+    if (fields.recorded !== false) return [];
     const next = ups[i + 1];
     const until = next === undefined ? 'on' : `to ${formatAxisTime(next.tMs)}`;
     const when = ups.length === 1 ? '' : ` from ${formatAxisTime(tMs)} ${until}`;

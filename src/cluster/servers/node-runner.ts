@@ -3,7 +3,8 @@ import type { NodeConditions } from '../../faults/conditions.ts';
 import type { MemberAddresses, NodeInit, NodeReport } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
+import type { OperatorCommand, ShutDownOrder } from '../../replication/protocol.ts';
+import type { EmitEvent } from '../../replication/events/event.ts';
 import type { Outcome } from '../../replication/request.ts';
 import type { StoreErrorCode } from '../../node/store/store-error.ts';
 import { nothingSynced, type LostUnsynced, type Synced } from '../../node/store/disk-files.ts';
@@ -52,7 +53,7 @@ export interface NodeStart {
   readonly logFile: string;
   /** Set in the environment of the process, so that leftover processes can be found (`markVariable`). */
   readonly mark: string;
-  onEvent(name: string, fields: TraceEvent['fields']): void;
+  readonly onEvent: EmitEvent;
   /** Other nodes may call these services from now on, although the node does not serve clients yet. */
   onServices?(ports: Readonly<Record<string, number>>): void;
   /** With false, the addresses of the node refuse new clients until true or the next start. Never rejects. */

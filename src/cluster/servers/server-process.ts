@@ -138,7 +138,7 @@ export class ServerProcess implements NodeProcess {
     const services = [...new Set(['server', ...(world.recipe.services ?? [])])];
     const { signal } = this.#ended;
     const free = await reservePorts(services.length, signal);
-    const note: ServerNode['note'] = (name, fields = {}) => this.#start.onEvent(name, fields);
+    const note = this.#start.onEvent;
     const view = {
       id,
       endpoint: world.buildEndpoint(free[0]!),

@@ -1,6 +1,7 @@
 import type { Durability, ServerConfig } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
+import type { ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
+import type { EmitEvent } from '../../replication/events/event.ts';
 import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
 import type { BaselineControl } from './baseline-control.ts';
@@ -69,7 +70,7 @@ export interface ServerView {
   /** The node that a server means by an address in its settings; null if it is none of the cluster. */
   findNode(host: string, port: number): NodeId | null;
   /** Adds an event of this node to the events of the cluster. */
-  note(name: string, fields?: TraceEvent['fields']): void;
+  readonly note: EmitEvent;
 }
 
 export interface ServerNode extends ServerView {

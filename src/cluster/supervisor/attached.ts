@@ -24,7 +24,7 @@ export function createAttachedRunner(
     start({ node: id, onEvent, admitClients }) {
       const view: ServerView = {
         ...viewAttachedServer(spec, attached.servers, id),
-        note: (name, fields = {}) => onEvent(name, fields),
+        note: onEvent,
       };
       return new AttachedServer(recipe, view, admitClients);
     },

@@ -38,7 +38,7 @@ export async function saveBaseline(
   record.change({
     baseline: { nodes: saved.map(({ id }) => id), regions: spec.regions?.of ?? {}, fingerprints, life },
   });
-  return { changed: true, event: events.append(null, 'baseline-saved') };
+  return { changed: true, event: events.append(null, 'baseline-saved', {}) };
 }
 
 /** A `put` in `--setup` has begun this history, which lacks the writes of `--init` and of other clients. */

@@ -30,6 +30,7 @@ import type { Installation } from '../servers/kind.ts';
 import type { SupervisorKind } from './supervisor-kind.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
+import { readEvent } from '../../model/event.ts';
 import { Pacer } from './pacer.ts';
 
 /** The parts of a running cluster. */
@@ -101,7 +102,7 @@ export async function createCluster(
   const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
   const { spec, nodes, ports } = roster;
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
-  const observer = observeCluster(face, record, replacedDisks(events.after(0), nodes));
+  const observer = observeCluster(face, record, replacedDisks(events.after(0).map(readEvent), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });

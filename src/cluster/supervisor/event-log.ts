@@ -1,18 +1,17 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
-import type { ClusterEvent } from '../../model/event.ts';
+import type { ClusterEvent, StoredEvent } from '../../model/event.ts';
+import type { EventFields, EventName } from '../../replication/events/event.ts';
 import { roundRecordingTime } from '../../node/process/recording/axis.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { tryOr } from '../../lib/try-or.ts';
-
-type Fields = ClusterEvent['fields'];
 
 export interface EventLog {
   /** The number of the newest event; 0 before the first. */
   readonly last: number;
   /** Returns the number of the new event. */
-  append(node: NodeId | null, name: string, fields?: Fields): number;
+  append<Name extends EventName>(node: NodeId | null, name: Name, fields: EventFields[Name]): number;
   /** The events with a number above `seq`, the oldest first. */
-  after(seq: number): readonly ClusterEvent[];
+  after(seq: number): readonly StoredEvent[];
   /** Calls `listener` for each new event. The returned function ends that. */
   subscribe(listener: (event: ClusterEvent) => void): () => void;
   close(): void;
@@ -39,9 +38,9 @@ export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs):
     get last() {
       return last;
     },
-    append(node, name, fields = {}) {
+    append(node, name, fields) {
       last += 1;
-      const event: ClusterEvent = { seq: last, tMs: Math.round(nowMs()), node, name, fields };
+      const event = { seq: last, tMs: Math.round(nowMs()), node, name, fields } as ClusterEvent;
       try {
         writeSync(file, `${JSON.stringify({ ...event, axisMs: roundRecordingTime(axisMs()) })}\n`);
       } catch {
@@ -71,20 +70,20 @@ export function readLastAxisMs(path: string): number {
   return readLines(path).at(-1)?.axisMs ?? 0;
 }
 
-function readEvents(path: string): ClusterEvent[] {
+function readEvents(path: string): StoredEvent[] {
   return readLines(path).map(({ seq, tMs, node, name, fields }) => ({ seq, tMs, node, name, fields }));
 }
 
-function readLines(path: string): (ClusterEvent & { readonly axisMs?: number })[] {
+function readLines(path: string): (StoredEvent & { readonly axisMs?: number })[] {
   const lines = readOrEmpty(path).split('\n');
   return lines.flatMap((line) => parse(line) ?? []);
 }
 
 /** Null if the line is not a complete event, for example after a crash. */
-function parse(line: string): ClusterEvent | null {
+function parse(line: string): StoredEvent | null {
   if (!line.endsWith('}')) return null;
-  const event = tryOr(() => JSON.parse(line) as Partial<ClusterEvent> | null, null);
-  return typeof event?.seq === 'number' ? (event as ClusterEvent) : null;
+  const event = tryOr(() => JSON.parse(line) as Partial<StoredEvent> | null, null);
+  return typeof event?.seq === 'number' ? (event as StoredEvent) : null;
 }
 
 function endsInsideLine(path: string): boolean {

@@ -35,7 +35,7 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
     await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
   } else await awaitAnswers(cluster);
   record.change({ phase: 'ready' });
-  events.append(null, 'ready');
+  events.append(null, 'ready', {});
   sampler.start();
 }
 

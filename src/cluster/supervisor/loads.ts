@@ -154,5 +154,5 @@ function numberIn(name: string): number {
 }
 
 function factsOf({ workload, clients, ratePerS, read, seed }: LoadPlan) {
-  return { workload, clients, rate: ratePerS ?? 'max', read, seed } satisfies Facts;
+  return { workload, clients, rate: ratePerS ?? ('max' as const), read, seed } satisfies Facts;
 }

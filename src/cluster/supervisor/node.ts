@@ -252,7 +252,7 @@ export class ManagedNode {
     this.#pauseEnds.set(nameOf(process), null);
     if (process.state() !== 'paused') return unchanged;
     process.resume();
-    return { ...unchanged, changed: true, event: this.#life.emit('resumed') };
+    return { ...unchanged, changed: true, event: this.#life.emit('resumed', {}) };
   }
 
   /**

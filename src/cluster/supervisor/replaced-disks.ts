@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../model/event.ts';
-import { diskLossBy } from '../../replication/disk-loss.ts';
+import { diskLossBy } from '../../replication/events/disk-loss.ts';
 import { diskOf, lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 
 /**

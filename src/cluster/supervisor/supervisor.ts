@@ -165,7 +165,12 @@ export class Supervisor implements Life {
     this.#lost = this.claim.record.lost();
     if (this.#lost === null) return null;
     console.error(this.#lost.message);
-    this.#cluster.events.append(null, 'state-lost', this.#lost.facts);
+    // The facts of an error can name a shard, but those of this error do not.
+    this.#cluster.events.append(
+      null,
+      'state-lost',
+      this.#lost.facts as ReplabError['facts'] & { shard?: never },
+    );
     // The data are kept, because the directory may only have been renamed.
     this.down(true, () => {}).catch((error: unknown) => console.error(error));
     return this.#lost;

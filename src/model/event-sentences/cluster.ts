@@ -1,7 +1,7 @@
+import type { clusterFields } from '../../replication/events/event-fields.ts';
 import { sayCount, sayIf, sayTime, type EventSentences } from './sentence.ts';
 
-/** The events of the supervisor and of processes, which every mode has. */
-export const clusterSentences: EventSentences = {
+export const clusterSentences: EventSentences<keyof typeof clusterFields> = {
   up: (_, { nodes, mode, kept }) =>
     `A ${mode} cluster of ${sayCount(nodes, 'node')} started${sayIf(kept, ' from its kept data')}`,
   ready: () => 'The cluster became ready',
@@ -16,41 +16,68 @@ export const clusterSentences: EventSentences = {
   'proxy-ended': (_, { reason }) => `The proxy failed: ${reason}`,
   'links-verified': (_, { links, direct }) =>
     `replab saw ${sayCount(links, 'link')} pass its proxy${sayIf(direct, `, and ${sayCount(direct, 'connection')} bypass it`)}`,
-  set: (who, fields) =>
-    `${who} set ${Object.entries(fields)
-      .filter(([name]) => name !== 'shard')
-      .map(([name, value]) => `${name} to ${value === '' ? 'nothing' : value}`)
-      .join(', ')}`,
+  set: {
+    sentence: (who, fields) =>
+      `${who} set ${Object.entries(fields)
+        .filter(([name]) => name !== 'shard')
+        .map(([name, value]) => `${name} to ${value === '' ? 'nothing' : value}`)
+        .join(', ')}`,
+    title: 'settings changed',
+  },
   'settings-failed': (who, { reason }) => `${who} could not apply its settings: ${reason}`,
-  'load-started': (_, { id, workload, clients }) =>
-    `The load ${id} (${workload}) started with ${sayCount(clients, 'client')}`,
-  'load-stopped': (_, { id, ops, ok }) =>
-    `The load ${id} ended${sayIf(ops, `; ${ok} of ${sayCount(ops, 'operation')} succeeded`)}`,
+  'load-started': {
+    sentence: (_, { id, workload, clients }) =>
+      `The load ${id} (${workload}) started with ${sayCount(clients, 'client')}`,
+    label: ({ id, workload }) => `load ${id} (${workload}) begins`,
+  },
+  'load-stopped': {
+    sentence: (_, { id, ops, ok }) =>
+      `The load ${id} ended${sayIf(ops, `; ${ok} of ${sayCount(ops, 'operation')} succeeded`)}`,
+    label: ({ id }) => `load ${id} ends`,
+  },
   'node-added': (who, { region }) => `${who} was added to the cluster${sayIf(region, ` in ${region}`)}`,
   'node-removed': (who, { forced }) => `${who} was removed from the cluster${sayIf(forced, ' by force')}`,
   started: (who) => `${who} started`,
-  killed: (who, { lostFrames, unsyncedCommits }) => {
-    const lost = [
-      sayIf(unsyncedCommits, sayCount(unsyncedCommits, 'unsynced commit')),
-      sayIf(lostFrames, `${sayCount(lostFrames, 'message')} in flight`),
-    ].filter(Boolean);
-    return `${who} was killed${sayIf(lost.length, `, and lost ${lost.join(' and ')}`)}`;
+  killed: {
+    sentence: (who, { lostFrames, unsyncedCommits }) => {
+      const lost = [
+        sayIf(unsyncedCommits, sayCount(unsyncedCommits, 'unsynced commit')),
+        sayIf(lostFrames, `${sayCount(lostFrames, 'message')} in flight`),
+      ].filter(Boolean);
+      return `${who} was killed${sayIf(lost.length, `, and lost ${lost.join(' and ')}`)}`;
+    },
+    label: () => 'killed',
   },
-  stopped: (who) => `${who} stopped`,
+  stopped: {
+    sentence: (who) => `${who} stopped`,
+    label: () => 'stopped',
+  },
   exited: (who, { code, signal, reason }) => {
     const why = reason ?? signal ?? (typeof code === 'number' ? `exit code ${code}` : null);
     return `${who} crashed${sayIf(why, `: ${why}`)}`;
   },
   'shut-down': (who, { why }) => `${who} was shut down: ${why}`,
-  paused: (who, { forMs }) => `${who} was paused${sayIf(forMs, ` for ${sayTime(forMs)}`)}`,
+  paused: {
+    sentence: (who, { forMs }) => `${who} was paused${sayIf(forMs, ` for ${sayTime(forMs)}`)}`,
+    label: () => 'paused',
+  },
   resumed: (who) => `${who} resumed`,
   wiped: (who) => `${who} lost its disk and got an empty one`,
   'disk-saved': (who, { name }) => `The disk of ${who} was saved as ${name}`,
   'disk-restored': (who, { name }) => `The disk of ${who} was restored from ${name}`,
   recovered: (who, { reason }) => `${who} reloaded its state from disk after an error: ${reason}`,
   'send-dropped': (who, { to }) => `${who} dropped messages to ${to}, because its queue was full`,
-  suspected: (who, { node }) => `${who} stopped hearing from ${node}`,
-  unsuspected: (who, { node }) => `${who} heard from ${node} again`,
-  'write-unknown': (who, { code }) =>
-    `${who} could not confirm a write: ${code === 'stepped-down' ? 'it stepped down' : code === 'not-replicated' ? 'too few replicas answered' : code}`,
+  suspected: {
+    sentence: (who, { node }) => `${who} stopped hearing from ${node}`,
+    title: 'suspects a node',
+  },
+  unsuspected: {
+    sentence: (who, { node }) => `${who} heard from ${node} again`,
+    title: 'hears a node again',
+  },
+  'write-unknown': {
+    sentence: (who, { code }) =>
+      `${who} could not confirm a write: ${code === 'stepped-down' ? 'it stepped down' : code === 'not-replicated' ? 'too few replicas answered' : code}`,
+    title: 'outcome unknown',
+  },
 };

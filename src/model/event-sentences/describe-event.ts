@@ -1,4 +1,4 @@
-import { describeEventFields } from '../event-words.ts';
+import type { EventName } from '../../replication/events/event.ts';
 import type { ClusterEvent } from '../event.ts';
 import { clusterSentences } from './cluster.ts';
 import { faultSentences } from './faults.ts';
@@ -6,31 +6,48 @@ import { leaderlessSentences } from './leaderless.ts';
 import { leadershipSentences } from './single-leader/leadership.ts';
 import { logSentences } from './single-leader/log.ts';
 import { multiLeaderSentences } from './multi-leader.ts';
+import type { EventSentences, EventWords } from './sentence.ts';
 
-const sentences = new Map(
-  [
-    clusterSentences,
-    faultSentences,
-    leadershipSentences,
-    logSentences,
-    multiLeaderSentences,
-    leaderlessSentences,
-  ].flatMap((table) => Object.entries(table)),
-);
+const sentences: EventSentences<EventName> = {
+  ...clusterSentences,
+  ...faultSentences,
+  ...leadershipSentences,
+  ...logSentences,
+  ...multiLeaderSentences,
+  ...leaderlessSentences,
+  unknown: (who, { event, text }) => `${who} reported ${event} ${text}`.trimEnd(),
+};
 
-/** An absent field leaves one of these words in a sentence. */
-const hole = /undefined|NaN/;
+function findWords({ name }: ClusterEvent): EventWords<ClusterEvent['fields']> {
+  const row = sentences[name];
+  // The compiler does not see that the row and the fields belong to the same name.
+  return (typeof row === 'function' ? { sentence: row } : row) as EventWords<ClusterEvent['fields']>;
+}
 
 /**
  * An event as a sentence without a full stop: `n2 became the leader of epoch 2`. It can contain users' text, unescaped.
- * With the `log` of the cluster, the end of a fault names the fault's kind. An event of another version of replab, whose
- * name or fields do not fit a sentence, is given with its fields.
+ * With the `log` of the cluster, the end of a fault names the fault's kind.
  */
 export function describeEvent(event: ClusterEvent, log: readonly ClusterEvent[] = []): string {
-  const { node, name, fields } = event;
-  const who = node ?? 'The cluster';
-  const sentence = sentences.get(name)?.(who, fields, log);
-  if (sentence === undefined || (hole.test(sentence) && !hole.test(JSON.stringify(fields))))
-    return `${who} reported ${name} ${describeEventFields(event)}`.trimEnd();
-  return fields['shard'] === undefined ? sentence : `${sentence} (shard ${fields['shard']})`;
+  const { node, fields } = event;
+  const sentence = findWords(event).sentence(node ?? 'The cluster', fields, log);
+  return fields.shard === undefined ? sentence : `${sentence} (shard ${fields.shard})`;
+}
+
+/** The fields of an event in words; null if their names and values are clear enough. */
+export function describeEventDetails(event: ClusterEvent): string | null {
+  const { fields } = event;
+  const text = findWords(event).details?.(fields) ?? null;
+  return text === null || fields.shard === undefined ? text : `${text} shard=${fields.shard}`;
+}
+
+/** The three lengths in which a page names an event. */
+export function labelEvent(event: ClusterEvent): {
+  readonly text: string;
+  readonly title: string;
+  readonly short: string;
+} {
+  const name = event.name === 'unknown' ? event.fields.event : event.name;
+  const { label, loss, title = name.replaceAll('-', ' ') } = findWords(event);
+  return { title, text: label?.(event.fields) ?? describeEvent(event), short: loss?.(event.fields) ?? title };
 }

@@ -1,8 +1,9 @@
+import type { faultFields } from '../../replication/events/event-fields.ts';
+import type { EventFields, FaultStartName } from '../../replication/events/event.ts';
+import { isFaultStart } from '../event.ts';
 import type { TrapEffect } from '../commit.ts';
 import { shortenStatement } from '../trap-words.ts';
-import { sayCount, sayIf, sayNames, sayTime, type EventSentences } from './sentence.ts';
-
-type Sentence = EventSentences[string];
+import { sayCount, sayIf, sayNames, sayTime, type EventSentences, type EventWords } from './sentence.ts';
 
 interface FaultWords {
   readonly noun: string;
@@ -10,7 +11,7 @@ interface FaultWords {
   did(target: string, options: readonly string[]): string;
 }
 
-const faultWords: Readonly<Record<string, FaultWords>> = {
+const faultWords: Readonly<Record<FaultStartName, FaultWords>> = {
   partition: {
     noun: 'partition',
     did: (target) => {
@@ -62,9 +63,9 @@ function sayOptions(options: readonly string[]): string {
   return options.join(' ').replace(/^--/, '').replaceAll(' --', ', ');
 }
 
-function sayStart({ noun, did }: FaultWords): Sentence {
-  return (_, { id, text, forMs, replaced }) => {
-    const [, target = String(text), ...options] = String(text).split(' ');
+function sayStart({ noun, did }: FaultWords): EventWords<EventFields[FaultStartName]> {
+  const sentence = (_: string, { id, text, forMs, replaced }: EventFields[FaultStartName]): string => {
+    const [, target = text, ...options] = text.split(' ');
     return [
       `The ${noun} ${id} ${did(target, options)}`,
       sayIf(forMs, ` for ${sayTime(forMs)}`),
@@ -72,16 +73,17 @@ function sayStart({ noun, did }: FaultWords): Sentence {
       sayIf(replaced, `; it replaced ${sayNames(replaced)}`),
     ].join('');
   };
+  return { sentence, label: ({ text }) => text, ...(noun === 'trap' && { title: 'trap armed' }) };
 }
 
-function sayEnd(verb: string): Sentence {
+function sayEnd(verb: string): EventWords<EventFields['healed']>['sentence'] {
   return (_, { ids, heldFrames, unhit }, log) => {
-    const start = log.find(({ name, fields }) => fields['id'] === ids && Object.hasOwn(faultWords, name));
-    const kind = faultWords[start?.name ?? '']?.noun ?? 'fault';
-    const [noun, it] = String(ids).includes(' ') ? ['faults', 'they'] : [kind, 'it'];
+    const start = log.filter(isFaultStart).find(({ fields }) => fields.id === ids);
+    const kind = start === undefined ? 'fault' : faultWords[start.name].noun;
+    const [noun, it] = ids.includes(' ') ? ['faults', 'they'] : [kind, 'it'];
     if (noun === 'trap') return `The trap ${ids} ${verb}${sayIf(unhit, '; it had not fired')}`;
     // The field also counts messages that a fault delayed or dropped.
-    const holds = kind !== 'fault' && !String(start?.fields['text']).includes('--reset');
+    const holds = kind !== 'fault' && start?.fields.text.includes('--reset') === false;
     return [
       `The ${noun} ${sayNames(ids)} ${verb}`,
       sayIf(
@@ -93,17 +95,22 @@ function sayEnd(verb: string): Sentence {
   };
 }
 
-const trapDeeds: Readonly<Record<TrapEffect, (node: string) => string>> = {
-  'lose-request': (node) => `kept ${node} from committing`,
-  'lose-reply': (node) => `dropped ${node}'s reply to`,
-  hang: (node) => `withheld ${node}'s reply to`,
+const trapWords: Readonly<Record<TrapEffect, { readonly loss: string; did(node: string): string }>> = {
+  'lose-request': { loss: 'request lost', did: (node) => `kept ${node} from committing` },
+  'lose-reply': { loss: 'reply lost', did: (node) => `dropped ${node}'s reply to` },
+  hang: { loss: 'no reply', did: (node) => `withheld ${node}'s reply to` },
 };
 
-export const faultSentences: EventSentences = {
-  ...Object.fromEntries(Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)])),
-  'trap-fired': (who, { id, effect, statement }) =>
-    `The trap ${id} ${trapDeeds[effect as TrapEffect]?.(who) ?? 'hit'} ${shortenStatement(String(statement))}`,
+export const faultSentences: EventSentences<keyof typeof faultFields> = {
+  ...(Object.fromEntries(
+    Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)]),
+  ) as Record<FaultStartName, EventWords<EventFields[FaultStartName]>>),
+  'trap-fired': {
+    sentence: (who, { id, effect, statement }) =>
+      `The trap ${id} ${trapWords[effect].did(who)} ${shortenStatement(statement)}`,
+    loss: ({ effect, statement }) => `${trapWords[effect].loss}: ${shortenStatement(statement)}`,
+  },
   'unread-traffic': (_, { reason }) => `Commits may pass unseen, because ${reason}`,
-  healed: sayEnd('ended'),
-  expired: sayEnd('expired'),
+  healed: { sentence: sayEnd('ended'), label: () => 'heal' },
+  expired: { sentence: sayEnd('expired'), label: () => 'a fault ends', title: 'fault ended' },
 };

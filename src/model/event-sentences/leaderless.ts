@@ -1,13 +1,14 @@
+import type { leaderlessFields } from '../../replication/events/event-fields.ts';
 import { sayCount, sayIf, sayNames, type EventSentences } from './sentence.ts';
 
-const layoutPhases: Readonly<Record<string, string>> = {
+const layoutPhases = {
   copying: 'The cluster began to copy keys to their new homes on',
   reading: 'Reads moved to the new homes on',
   leaving: 'Writes began to go only to the new homes on',
   done: 'The keys settled on',
 };
 
-export const leaderlessSentences: EventSentences = {
+export const leaderlessSentences: EventSentences<keyof typeof leaderlessFields> = {
   'hints-delivered': (who, { home, count }) => `${who} delivered ${sayCount(count, 'hint')} to ${home}`,
   'hints-expired': (who, { count }) => `${who} dropped ${sayCount(count, 'expired hint')}`,
   repair: (_, { nodes }) => `replab ran anti-entropy on ${nodes === 'all' ? 'all nodes' : sayNames(nodes)}`,
@@ -16,5 +17,8 @@ export const leaderlessSentences: EventSentences = {
     `${who} removed ${sayCount(count, 'tombstone')}${sayIf(!checked, ' without asking the other replicas')}`,
   'partitions-dropped': (who, { count }) =>
     `${who} dropped ${sayCount(count, 'partition')} of keys that had moved to other homes`,
-  layout: (_, { phase, members }) => `${layoutPhases[String(phase)]} ${sayNames(members)}`,
+  layout: {
+    sentence: (_, { phase, members }) => `${layoutPhases[phase]} ${sayNames(members)}`,
+    title: 'keys move',
+  },
 };

@@ -6,8 +6,8 @@ import type {
   OperatorCommand,
   ReplicaStatus,
   ShutDownOrder,
-  TraceEvent,
 } from '../../replication/protocol.ts';
+import type { TraceEvent } from '../../replication/events/event.ts';
 import type { Outcome } from '../../replication/request.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { StoreErrorCode } from '../store/store-error.ts';

@@ -4,7 +4,7 @@
  */
 import { unreachable } from '../../lib/assert.ts';
 import { readLogFormat } from '../../replication/log-kinds.ts';
-import type { TraceEvent } from '../../replication/protocol.ts';
+import type { TraceEvent } from '../../replication/events/event.ts';
 import { readSqlTimeLimit } from '../../replication/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';

@@ -1,7 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { createRng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
-import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
+import type { OperatorCommand, ShutDownOrder } from '../../replication/protocol.ts';
+import type { TraceEvent } from '../../replication/events/event.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { ClientPort } from './client-port.ts';
@@ -210,5 +211,5 @@ export class RunningNode {
 }
 
 function addShard(shard: number, events: readonly TraceEvent[]): readonly TraceEvent[] {
-  return events.map(({ name, fields }) => ({ name, fields: { ...fields, shard } }));
+  return events.map(({ name, fields }) => ({ name, fields: { ...fields, shard } }) as TraceEvent);
 }

@@ -2,13 +2,8 @@ import { formatHash, hash48 } from '../../lib/hash.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
-import type {
-  Effect,
-  OperatorCommand,
-  ReplicaStatus,
-  ShutDownOrder,
-  TraceEvent,
-} from '../../replication/protocol.ts';
+import type { Effect, OperatorCommand, ReplicaStatus, ShutDownOrder } from '../../replication/protocol.ts';
+import type { TraceEvent } from '../../replication/events/event.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { type Clock, TurnHost } from '../../replication/turn.ts';

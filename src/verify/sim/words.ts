@@ -1,4 +1,5 @@
-import type { Effect, Input, Message, OperatorCommand, TraceEvent } from '../../replication/protocol.ts';
+import type { Effect, Input, Message, OperatorCommand } from '../../replication/protocol.ts';
+import type { TraceEvent } from '../../replication/events/event.ts';
 import type { Op, Outcome } from '../../replication/request.ts';
 
 /**

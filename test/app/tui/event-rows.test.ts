@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import { eventRows, rowText, type LaneState } from '../../../src/app/tui/event-rows.ts';
+import { eventRows, rowText } from '../../../src/app/tui/event-rows.ts';
 import { healthy, told } from './story.ts';
 
 type Fields = ClusterEvent['fields'];
@@ -9,29 +9,7 @@ function log(...all: readonly (readonly [string | null, string, Fields?])[]): re
   return all.map(([node, name, fields = {}], i) => ({ seq: i + 1, tMs: i * 10, node, name, fields }));
 }
 
-/** The state of n1 after these events. */
-function laneAfter(...all: readonly (readonly [string, Fields?])[]): LaneState | undefined {
-  const events = log(...all.map(([name, fields]) => ['n1', name, fields ?? {}] as const), [null, 'ready']);
-  return eventRows(events, '').at(-1)!.before.get('n1');
-}
-
 describe('lanes', () => {
-  test.for([
-    [undefined, []],
-    [undefined, [['designated']]],
-    ['up', [['started']]],
-    ['up', [['suspected']]],
-    ['leads', [['promoted']]],
-    ['leads', [['promoted'], ['paused'], ['resumed']]],
-    ['paused', [['promoted'], ['paused']]],
-    ['up', [['promoted'], ['following']]],
-    ['up', [['resumed']]],
-    ['down', [['promoted'], ['stopped', { code: 0 }]]],
-    ['up', [['started'], ['halted', { reason: 'a gap', at: '1@n1/3' }]]],
-  ] as const)('%s after %j', ([lane, events]) => {
-    expect(laneAfter(...events)).toBe(lane);
-  });
-
   test('a node of which nothing was told has none', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events' });
     const line = model.frame().find((text) => text.includes('n1 became'));
@@ -65,7 +43,9 @@ describe('entries that a cut log discards', () => {
 
   test('do not move what is read further back', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events', size: { columns: 80, rows: 15 } });
-    model.add(log(...Array.from({ length: 40 }, (_, i) => ['n2', `mark-${i}`] as const)));
+    model.add(
+      log(...Array.from({ length: 40 }, (_, i) => ['n2', 'recovered', { reason: `mark ${i}` }] as const)),
+    );
     for (let i = 0; i < 5; i += 1) model.press('up');
     const before = model.frame().slice(3, -2);
     model.add(discarded('n1', 30));

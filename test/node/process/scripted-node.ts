@@ -8,11 +8,12 @@ import { zeroEpoch, zeroPosition, type Position } from '../../../src/replication
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import type { Accepted } from '../../../src/replication/accepted.ts';
 import type { RunnableMode } from '../../../src/replication/mode.ts';
-import type { Effect, Input, TraceEvent } from '../../../src/replication/protocol.ts';
+import type { Effect, Input } from '../../../src/replication/protocol.ts';
 import type { Outcome, Request, RequestId, Result } from '../../../src/replication/request.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';
+import type { TraceEvent } from '../../../src/replication/events/event.ts';
 
 const firstEpoch = { number: 1, disk: diskOf('n1') };
 

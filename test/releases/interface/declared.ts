@@ -17,24 +17,13 @@ import { SymbolFlags, type Type } from 'typescript/unstable/sync';
 import { InterfaceRecord } from './record.ts';
 import { TypeWalker, withProject } from './types.ts';
 
-/** One call that emits an event, with the fields that it always has; null if its type does not name them. */
-export type EventShape = readonly [name: string, fields: readonly string[] | null];
-
-export function readDeclaredJson(checkout: string, onEvent?: (shape: EventShape) => void): InterfaceRecord {
+export function readDeclaredJson(checkout: string): InterfaceRecord {
   return withProject(join(checkout, 'tsconfig.json'), ({ program, checker }) => {
     const record = new InterfaceRecord();
     const findSchema = (type: Type): string | undefined =>
       walker.listWords(walker.findField(type, 'schema'))[0];
     const walker: TypeWalker = new TypeWalker(checker, record, findSchema);
     const typeOf = (node: Node): Type => checker.getTypeAtLocation(node)!;
-
-    const listSureFields = (fields: Node | undefined): EventShape[1] => {
-      if (fields === undefined) return [];
-      if (checker.getIndexInfosOfType(typeOf(fields)).length > 0) return null;
-      return checker
-        .getPropertiesOfType(typeOf(fields))
-        .flatMap(({ name, flags }) => (flags & SymbolFlags.Optional ? [] : name));
-    };
 
     /** The arguments of the call are a name and, after it, the fields. */
     const addNamed = (kind: string, args: readonly Node[]): void => {
@@ -44,7 +33,6 @@ export function readDeclaredJson(checkout: string, onEvent?: (shape: EventShape)
       // A call that passes on any error says nothing about the facts of a certain one.
       if (names.includes('internal') && names.length > 1) return;
       for (const name of names) {
-        if (kind === 'event') onEvent?.([name, listSureFields(args[at + 1])]);
         record.add(`${kind} ${name}`, '.', 'object');
         if (at + 1 < args.length) walker.add(`${kind} ${name}`, typeOf(args[at + 1]!));
       }
@@ -65,12 +53,19 @@ export function readDeclaredJson(checkout: string, onEvent?: (shape: EventShape)
         addNamed('error', node.arguments ?? []);
       } else if (isCallExpression(node) && emitsEvent.test(node.getText())) {
         addNamed('event', node.arguments);
+      } else if (isObjectLiteralExpression(node) && isEventLiteral.test(node.getText())) {
+        addNamed(
+          'event',
+          node.properties.filter(isPropertyAssignment).map(({ initializer }) => initializer),
+        );
       }
       node.forEachChild(visit);
     };
     for (const path of globSync(join(checkout, 'src/**/*.ts'))) {
       if (
-        /schema:|new ReplabError|(trace|emit|note|#event|events\.append)\(/.test(readFileSync(path, 'utf8'))
+        /schema:|', fields: |new ReplabError|(trace|emit|note|#event|events\.append)\(/.test(
+          readFileSync(path, 'utf8'),
+        )
       )
         program.getSourceFile(path)?.forEachChild(visit);
     }
@@ -81,6 +76,7 @@ export function readDeclaredJson(checkout: string, onEvent?: (shape: EventShape)
 }
 
 const emitsEvent = /^(note\('|[\w.#?!]*(\btrace|\bemit|#event|\bevents\.append|\bnode\.note)(\?\.)?\()/;
+const isEventLiteral = /^\{ name: '[\w-]+', fields: /;
 
 /** Only replab reads the record of a cluster, and migrations may change it. */
 const isPrinted = /^replab\.(?!cluster\/)/;

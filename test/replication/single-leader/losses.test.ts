@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
-import type { SeenEvent } from '../../../src/replication/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import {
   judgeAcknowledged,
@@ -13,6 +12,7 @@ import {
   enterStatus,
   type EntryLedger,
 } from '../../../src/replication/single-leader/observer/entry-ledger.ts';
+import type { SeenEvent } from '../../../src/replication/events/event.ts';
 import { epochOf, statusOf, type LogShape } from './statuses.ts';
 
 const [one, two] = [epochOf(1, 'n1'), epochOf(2, 'n3')];

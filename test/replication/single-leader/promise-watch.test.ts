@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import type { SeenEvent } from '../../../src/replication/observer.ts';
 import type { ModeOptions } from '../../../src/replication/protocol.ts';
 import { SingleLeaderObserver } from '../../../src/replication/single-leader/observer/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
+import type { SeenEvent } from '../../../src/replication/events/event.ts';
 import { epochOf, statusOf } from './statuses.ts';
 
 type Happened = Pick<SeenEvent, 'name' | 'fields'>;

@@ -1,5 +1,5 @@
 import { ReplabError, errorFromWire } from '../../../cluster/control/errors/errors.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
+import { readEvent, type ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type CommandResult, type StreamItem } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { eventItem } from '../shared/event-text.ts';
@@ -133,7 +133,7 @@ async function* foreground(context: Context, launched: StartedCluster): AsyncGen
         {
           signal: context.signal,
           onItem(event) {
-            failures.push(...failuresIn(event, spec.name));
+            failures.push(...failuresIn(readEvent(event), spec.name));
             push(eventItem(event));
           },
         },
@@ -157,6 +157,6 @@ async function* foreground(context: Context, launched: StartedCluster): AsyncGen
 function failuresIn({ name, fields }: ClusterEvent, cluster: string): readonly ReplabError[] {
   if (name === 'state-lost') return [errorFromWire(name, fields)];
   return name === 'proxy-ended'
-    ? [new ReplabError('internal', { message: `the proxy of ${cluster} ended: ${fields['reason']}` })]
+    ? [new ReplabError('internal', { message: `the proxy of ${cluster} ended: ${fields.reason}` })]
     : [];
 }

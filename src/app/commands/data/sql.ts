@@ -40,7 +40,7 @@ import { decodeFile } from '../../../lib/decode-file.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
+import { readEvent, type ClusterEvent } from '../../../model/event.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
@@ -313,10 +313,12 @@ async function leaveOpen(
   const opened = Promise.withResolvers<OpenTransaction>();
   const sql = abridgeSql(op.sql);
   const onItem = ({ name, node, seq, fields }: ClusterEvent): void => {
-    if (name === 'transaction-open' && fields['sql'] === sql && fields['forMs'] === op.holdMs)
+    if (name === 'transaction-open' && fields.sql === sql && fields.forMs === op.holdMs)
       opened.resolve({ node: node!, event: seq });
   };
-  cluster.request('events', { after, follow: true }, { onItem }).catch(opened.reject);
+  cluster
+    .request('events', { after, follow: true }, { onItem: (event) => onItem(readEvent(event)) })
+    .catch(opened.reject);
   const written = session.write(op, how);
   try {
     return await Promise.race([opened.promise, written]);

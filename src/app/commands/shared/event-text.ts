@@ -1,13 +1,13 @@
-import type { ClusterEvent } from '../../../model/event.ts';
+import { readEvent, type StoredEvent } from '../../../model/event.ts';
 import { foldWords } from '../../../lib/fold.ts';
-import { eventInWords } from '../../../model/event-words.ts';
+import { describeEventDetails } from '../../../model/event-sentences/describe-event.ts';
 import type { Style } from '../../../lib/style.ts';
 import { countCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { StreamItem } from '../command.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
-export function eventLine(event: ClusterEvent, style: Style, columns = Infinity): string {
+export function eventLine(event: StoredEvent, style: Style, columns = Infinity): string {
   return eventsLine([event], style, columns);
 }
 
@@ -15,12 +15,12 @@ export function eventLine(event: ClusterEvent, style: Style, columns = Infinity)
  * Consecutive events with the same name and node: `#12-14  +5.4s  n1  suspected  node=n2,n3  3 times`. Fields that do
  * not fit into `columns` continue on the next lines.
  */
-export function eventsLine(events: readonly ClusterEvent[], style: Style, columns = Infinity): string {
+export function eventsLine(events: readonly StoredEvent[], style: Style, columns = Infinity): string {
   const [first, last] = [events[0]!, events.at(-1)!];
   const names = [
     ...new Set(events.flatMap(({ fields }) => Object.keys(fields).filter((name) => fields[name] !== null))),
   ];
-  const words = first === last ? eventInWords(first) : null;
+  const words = first === last ? describeEventDetails(readEvent(first)) : null;
   const fields = (words?.split(' ') ?? names.map((name) => `${name}=${valuesText(events, name)}`)).map(
     escapeControls,
   );
@@ -39,13 +39,17 @@ export function eventsLine(events: readonly ClusterEvent[], style: Style, column
 }
 
 /** True if both events can share a line: they have the same node and name. Their fields may differ. */
-export function repeats(event: ClusterEvent, before: ClusterEvent): boolean {
-  return event.name === before.name && event.node === before.node && eventInWords(event) === null;
+export function repeats(event: StoredEvent, before: StoredEvent): boolean {
+  return (
+    event.name === before.name &&
+    event.node === before.node &&
+    describeEventDetails(readEvent(event)) === null
+  );
 }
 
 const mostValues = 4;
 
-function valuesText(events: readonly ClusterEvent[], name: string): string {
+function valuesText(events: readonly StoredEvent[], name: string): string {
   const values = new Set(events.flatMap(({ fields }) => (name in fields ? [fieldText(fields[name]!)] : [])));
   const shown = [...values].slice(0, mostValues).join(',');
   return values.size <= mostValues ? shown : `${shown},… (${values.size} values)`;
@@ -55,7 +59,7 @@ function fieldText(value: string | number | boolean | null): string {
   return typeof value === 'string' && /[\s="]/.test(value) ? JSON.stringify(value) : String(value);
 }
 
-export function eventItem(event: ClusterEvent): StreamItem {
+export function eventItem(event: StoredEvent): StreamItem {
   return {
     json: { schema: 'replab.event/1', ...event },
     text: (style, columns) => eventLine(event, style, columns),

@@ -1,6 +1,7 @@
 import { type ControlClient, requestEvents } from '../../../cluster/control/client.ts';
 import { count } from '../../../lib/text.ts';
 import type { Style } from '../../../lib/style.ts';
+import { isNamed } from '../../../replication/events/event.ts';
 
 /** The result of the supervisor's check that the servers of a real engine use the links. */
 export interface VerifiedLinks {
@@ -15,14 +16,10 @@ export async function readVerifiedLinks(
   client: Pick<ControlClient, 'request'>,
   after: number,
 ): Promise<VerifiedLinks | null> {
-  const found = (await requestEvents(client, after)).find(({ name }) => name === 'links-verified');
+  const found = (await requestEvents(client, after)).find(isNamed('links-verified'));
   if (found === undefined) return null;
   const { links, connections, direct } = found.fields;
-  return {
-    links: Number(links),
-    connections: Number(connections),
-    direct: direct === null ? null : Number(direct),
-  };
+  return { links, connections, direct };
 }
 
 export function describeVerifiedLinks(verified: VerifiedLinks | null, style: Style): readonly string[] {

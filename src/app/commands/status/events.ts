@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
+import type { StoredEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
 import { eventsLine, repeats, eventItem } from '../shared/event-text.ts';
 import { flag, integerOr, text, nodeOption } from '../params.ts';
@@ -31,7 +31,7 @@ export const eventsCommand = defineCommand({
     const { after, follow } = options;
     const cluster = await openClusterOf(context);
     const wanted = await filterOf(context, cluster, options);
-    const all = pushed<ClusterEvent>((push) =>
+    const all = pushed<StoredEvent>((push) =>
       cluster.request('events', { after, follow }, { onItem: push }).finally(() => cluster.close()),
     );
     return {
@@ -52,7 +52,7 @@ async function filterOf(
   { chance }: Context,
   cluster: ClusterConnection,
   { node, name }: Filters,
-): Promise<(event: ClusterEvent) => boolean> {
+): Promise<(event: StoredEvent) => boolean> {
   const nodes = node === null ? null : selectNodes([node], await cluster.freshSnapshot(), { chance });
   const names = name?.split(',') ?? null;
   return (event) =>
@@ -66,19 +66,19 @@ function emptyText({ after, node, name }: Filters): string {
 }
 
 async function* lines(
-  all: AsyncIterable<ClusterEvent>,
-  wanted: (event: ClusterEvent) => boolean,
+  all: AsyncIterable<StoredEvent>,
+  wanted: (event: StoredEvent) => boolean,
 ): AsyncGenerator<StreamItem> {
   for await (const event of all) if (wanted(event)) yield eventItem(event);
 }
 
 /** In JSON, each event is an item. The text has one line per group, which comes with the last event of the group. */
 async function* groups(
-  all: AsyncIterable<ClusterEvent>,
-  wanted: (event: ClusterEvent) => boolean,
+  all: AsyncIterable<StoredEvent>,
+  wanted: (event: StoredEvent) => boolean,
 ): AsyncGenerator<StreamItem> {
-  let group: ClusterEvent[] = [];
-  const lastOf = (same: readonly ClusterEvent[], isEnd: boolean): StreamItem => ({
+  let group: StoredEvent[] = [];
+  const lastOf = (same: readonly StoredEvent[], isEnd: boolean): StreamItem => ({
     json: { schema: 'replab.event/1', ...same.at(-1)! },
     text: (style, columns) => (isEnd ? eventsLine(same, style, columns) : null),
   });

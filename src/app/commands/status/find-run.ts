@@ -16,6 +16,7 @@ import { labPageFile } from '../../report/lab-page.ts';
 import { findLabFile, isLab, labNames, ownLabs } from '../shared/lab-names.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { isNamed } from '../../../replication/events/event.ts';
 
 export const runSummary =
   'the folder that a lab has kept, the name of a cluster, or the id of a load such as l1';
@@ -86,8 +87,8 @@ export interface OpenRun extends FoundRun {
 export function openRun({ dir, load }: FoundRun): OpenRun {
   const recording = readRecording(dir);
   const { events, endMs } = recording;
-  const findTime = (name: string): number | undefined =>
-    load === null ? undefined : events.find((one) => one.name === name && one.fields['id'] === load)?.tMs;
+  const findTime = (name: 'load-started' | 'load-stopped'): number | undefined =>
+    events.filter(isNamed(name)).find(({ fields }) => fields.id === load)?.tMs;
   return {
     dir,
     load,

@@ -1,11 +1,11 @@
-import type { ClusterEvent } from '../../../model/event.ts';
+import type { StoredEvent } from '../../../model/event.ts';
 import { eachShard } from '../../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { StreamItem } from '../command.ts';
 import { eventLine } from '../shared/event-text.ts';
 import type { Style } from '../../../lib/style.ts';
 
-export type Watched = { readonly event: ClusterEvent } | { readonly snapshot: Snapshot };
+export type Watched = { readonly event: StoredEvent } | { readonly snapshot: Snapshot };
 
 /** JSON output has only snapshots. Text has the events, and the state of the cluster when it changes. */
 export async function* watchLines(

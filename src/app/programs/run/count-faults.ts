@@ -1,6 +1,6 @@
-import { faultKinds } from '../../../faults/faults.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
-import { isRestartingReset } from './replayed-cluster.ts';
+import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
+import { isRestartingReset } from '../../../model/node-states.ts';
+import type { EventName } from '../../../replication/events/event.ts';
 
 export interface FaultCount {
   /** As a user types it, such as `kill n1`. */
@@ -8,7 +8,7 @@ export interface FaultCount {
   readonly times: number;
 }
 
-const verbs: Readonly<Record<string, string>> = {
+const verbs: Readonly<Partial<Record<EventName, string>>> = {
   killed: 'kill',
   stopped: 'stop',
   paused: 'pause',
@@ -28,8 +28,8 @@ export function countFaults(
   /** Null unless a reset has ended all nodes. */
   let started: Set<string | null> | null = null;
   /** The shards that have got a leader since then. Only built-in nodes have an event for the first one, with `at`. */
-  let led: Set<unknown> | null = null;
-  let order: ClusterEvent | null = null;
+  let led: Set<number | undefined> | null = null;
+  let order: ClusterEvent<'promote'> | null = null;
   let justStopped: string | null = null;
   let isAfterReset = false;
   let hasNewLeader = false;
@@ -42,15 +42,16 @@ export function countFaults(
       texts.splice(-1, 1, `stop and start ${node}`);
     if (name === 'stopped' || name === 'reset') justStopped = started?.has(node) === false ? null : node;
     // A reset puts `--lag` into force again.
-    if (isAfterReset && inForce.some(({ text }) => text === fields['text'])) continue;
+    const fault = isFaultStart(event) ? event.fields.text : null;
+    if (isAfterReset && inForce.some(({ text }) => text === fault)) continue;
     isAfterReset ||= name === 'reset';
-    if (Object.hasOwn(faultKinds, name)) texts.push(String(fields['text']));
-    else if (Object.hasOwn(verbs, name) && started?.has(node) !== false && fields['rejoins'] !== true)
+    const rejoins = name === 'stopped' && fields.rejoins === true;
+    if (fault !== null) texts.push(fault);
+    else if (Object.hasOwn(verbs, name) && started?.has(node) !== false && !rejoins)
       texts.push(`${verbs[name]} ${node}`);
-    else if (name === 'promoted' && 'at' in fields && led?.has(fields['shard']) === false)
-      led.add(fields['shard']);
+    else if (name === 'promoted' && 'at' in fields && led?.has(fields.shard) === false) led.add(fields.shard);
     else if (name === 'promoted') {
-      const isHandover = fields['handover'] ?? (order !== null && order.fields['handover'] !== false);
+      const isHandover = fields.handover ?? (order !== null && order.fields.handover !== false);
       texts.push(`${isHandover ? 'switchover' : 'failover'} to ${node}`);
       hasNewLeader = true;
     }

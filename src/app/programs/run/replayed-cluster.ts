@@ -1,7 +1,14 @@
 import { connectivityUnder, type Connectivity } from '../../../faults/connectivity.ts';
 import type { ActiveFault } from '../../../faults/fault.ts';
-import { decodeFault, faultKinds, judgeFlow } from '../../../faults/faults.ts';
-import { processEndings, type ClusterEvent } from '../../../model/event.ts';
+import { decodeFault, judgeFlow } from '../../../faults/faults.ts';
+import { isFaultStart, listEndedFaults, type ClusterEvent } from '../../../model/event.ts';
+import {
+  endsProcess,
+  isDown,
+  isRestartingReset,
+  replayEvent,
+  type NodeStates,
+} from '../../../model/node-states.ts';
 import { clientPlace } from '../../../model/place.ts';
 import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -16,7 +23,9 @@ import { findLag } from '../../../faults/lag.ts';
 
 /** The state of one shard at a moment of the past. Events give the exact times, and snapshots the roles that have no event. */
 export class ReplayedCluster {
-  readonly states = new Map<NodeId, NodeState>();
+  /** The processes of the members. */
+  states: ReadonlyMap<NodeId, NodeState> = new Map();
+  #nodes: NodeStates = new Map();
   readonly #spec: ClusterSpec;
   readonly #face: ModeFace;
   readonly #shard: number;
@@ -54,47 +63,40 @@ export class ReplayedCluster {
   }
 
   takeEvent(event: ClusterEvent): void {
-    const { name, node, fields } = event;
+    const { name, fields } = event;
+    const before = this.#nodes;
     this.#takeFault(event);
+    this.#nodes = replayEvent(before, event);
+    if (this.#nodes !== before) this.states = listProcesses(this.#nodes);
     if (name === 'set') this.#options = { ...this.#options, ...(fields as ModeOptions) };
     if (name === 'reset') this.#options = this.#spec.options;
-    if (isRestartingReset(event)) {
-      for (const id of this.states.keys()) this.states.set(id, 'starting');
+    if (isRestartingReset(event))
       [this.#leader, this.#leads, this.#replica, this.#isRenewed] = [null, true, {}, true];
-    }
     if (!this.isStarting && isDisturbance(event)) [this.#isRenewed, this.#changedMs] = [false, event.tMs];
+    if ((fields.shard ?? this.#shard) === this.#shard) this.#followLeader(event, before);
+  }
+
+  #followLeader({ name, node, fields, tMs }: ClusterEvent, before: NodeStates): void {
     if (node === null) return;
-    if (name === 'started' || name === 'resumed') this.states.set(node, 'running');
-    else if (name === 'paused') this.states.set(node, 'paused');
-    else if (name === 'node-removed') this.states.delete(node);
-    else if (
-      Object.hasOwn(processEndings, name) &&
-      this.states.has(node) &&
-      this.states.get(node) !== 'starting'
-    )
-      this.states.set(node, 'killed');
-    if ((fields['shard'] ?? this.#shard) === this.#shard) this.#takeRole(event);
-  }
-
-  #takeRole({ name, node, fields, tMs }: ClusterEvent): void {
     if (name.startsWith('promote'))
-      this.#isHandingOver =
-        name === 'promote' && fields['handover'] !== false && this.listLeaders().length > 0;
-    if (name === 'promoted') this.#leader = node;
-    if (node !== this.#leaderId || !['promoted', 'stepped-down', 'started'].includes(name)) return;
-    [this.#changedMs, this.#replica, this.#isJustPromoted] = [tMs, {}, name === 'promoted'];
-    if (name !== 'started') this.#leads = name === 'promoted';
+      this.#isHandingOver = name === 'promote' && fields.handover !== false && this.listLeaders().length > 0;
+    const role = this.#nodes.get(node)?.roles.get(this.#shard);
+    const isNewRole = role !== undefined && role !== before.get(node)?.roles.get(this.#shard);
+    if (isNewRole && role.leads) this.#leader = node;
+    if (node !== this.#leaderId || !(isNewRole || name === 'started')) return;
+    [this.#changedMs, this.#replica, this.#isJustPromoted] = [tMs, {}, role?.leads === true];
+    // After a restart, the old role counts until a snapshot shows another.
+    this.#leads = role?.leads ?? this.#leads;
   }
 
-  #takeFault({ name, fields }: ClusterEvent): void {
-    const ended = String(fields['ids'] ?? fields['replaced'] ?? '').split(' ');
-    this.#faults = this.#faults.filter(({ id }) => name !== 'up' && !ended.includes(id));
+  #takeFault(event: ClusterEvent): void {
+    const ended = listEndedFaults(event);
+    this.#faults = this.#faults.filter(({ id }) => event.name !== 'up' && !ended.includes(id));
     this.#links = null;
-    if (!Object.hasOwn(faultKinds, name)) return;
-    const regions = regionNames(this.#spec.regions);
-    const params = decodeFault(String(fields['text']), this.#members, regions);
+    if (!isFaultStart(event)) return;
+    const params = decodeFault(event.fields.text, this.#members, regionNames(this.#spec.regions));
     if (typeof params !== 'string')
-      this.#faults = [...this.#faults, { id: String(fields['id']), since: 0, params }];
+      this.#faults = [...this.#faults, { id: event.fields.id, since: 0, params }];
   }
 
   takeSnapshot({ nodes, tMs }: Snapshot): void {
@@ -168,11 +170,16 @@ export class ReplayedCluster {
   }
 }
 
-function isDisturbance({ name }: ClusterEvent): boolean {
-  return name === 'paused' || Object.hasOwn(processEndings, name) || Object.hasOwn(faultKinds, name);
+function listProcesses(nodes: NodeStates): ReadonlyMap<NodeId, NodeState> {
+  const members = [...nodes].filter(([, { start, process }]) => start !== null && process !== 'removed');
+  return new Map(
+    members.map(([id, one]): [NodeId, NodeState] => {
+      if (one.isResetting) return [id, 'starting'];
+      return [id, isDown(one) ? 'killed' : one.process === 'paused' ? 'paused' : 'running'];
+    }),
+  );
 }
 
-/** Such a `reset` ends and starts the nodes, and these events are no faults. */
-export function isRestartingReset({ name, fields }: ClusterEvent): boolean {
-  return name === 'reset' && fields['inPlace'] !== true;
+function isDisturbance(event: ClusterEvent): boolean {
+  return event.name === 'paused' || endsProcess(event) || isFaultStart(event);
 }

@@ -69,9 +69,7 @@ export async function summarizeRun(
     faults,
     traps: listTrapOutcomes(before.faults, own),
     unreadTraffic: [
-      ...new Set(
-        own.flatMap(({ name, fields }) => (name === 'unread-traffic' ? String(fields['reason']) : [])),
-      ),
+      ...new Set(own.flatMap(({ name, fields }) => (name === 'unread-traffic' ? fields.reason : []))),
     ],
     resets: own.filter(({ name }) => name === 'reset').length,
     noWrites: sumStops(stops),

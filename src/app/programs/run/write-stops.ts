@@ -6,6 +6,7 @@ import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { WriteObstacle } from '../../../replication/mode-page.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { TimeRange } from '../../page/page-data.ts';
+import { isNamed } from '../../../replication/events/event.ts';
 import { ReplayedCluster } from './replayed-cluster.ts';
 
 export type WriteStop = TimeRange & { readonly why: string };
@@ -72,7 +73,7 @@ function replayShard(
       cluster.takeEvent(moment);
       isResetting ||= moment.name === 'reset';
       if (moment.name === 'address-set' && fromMs > range.fromMs)
-        [address, routes.movesAtMs] = [String(moment.fields['behaviour']), null];
+        [address, routes.movesAtMs] = [moment.fields.behaviour, null];
     }
     const facts = { writers: cluster.listLeaders(), states: cluster.states, roles: {}, replicas: {} };
     routes.routeToLeader(
@@ -104,10 +105,11 @@ function replayShard(
 /** The supervisor measures its own switchovers. One that the servers carry out lasts from the order to its result. */
 function listHolds(events: readonly ClusterEvent[]): readonly WriteStop[] {
   return events
-    .filter(({ name }) => name.startsWith('promote'))
-    .flatMap(({ name, tMs, fields: { heldMs } }, i, { [i - 1]: order }) => {
-      if (typeof heldMs === 'number') return [{ why: 'switchover', fromMs: tMs - heldMs, toMs: tMs }];
-      const isOrdered = name === 'promoted' && order?.name === 'promote' && order.fields['handover'] === true;
+    .filter(isNamed('promote', 'promoted', 'promote-failed'))
+    .flatMap(({ name, tMs, fields }, i, { [i - 1]: order }) => {
+      const heldMs = name === 'promote' ? undefined : fields.heldMs;
+      if (heldMs !== undefined) return [{ why: 'switchover', fromMs: tMs - heldMs, toMs: tMs }];
+      const isOrdered = name === 'promoted' && order?.name === 'promote' && order.fields.handover === true;
       return isOrdered ? [{ why: 'switchover', fromMs: order.tMs, toMs: tMs }] : [];
     });
 }

@@ -1,6 +1,5 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
-import { faultKinds } from '../../../faults/faults.ts';
-import { processEndings, type ClusterEvent } from '../../../model/event.ts';
+import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
@@ -8,6 +7,7 @@ import { findLastCommand } from '../../observe/observation.ts';
 import { RecordedObserver } from '../../observe/recorded-observer.ts';
 import { advance, mostEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
+import { endsProcess } from '../../../model/node-states.ts';
 
 export interface Moment {
   readonly tMs: number;
@@ -82,12 +82,9 @@ export class ReplayTimeline {
   }
 }
 
-function findMark({ name, tMs }: ClusterEvent): readonly TimelineMark[] {
-  if (
-    Object.hasOwn(faultKinds, name) ||
-    Object.hasOwn(processEndings, name) ||
-    ['paused', 'trap-fired'].includes(name)
-  )
+function findMark(event: ClusterEvent): readonly TimelineMark[] {
+  const { name, tMs } = event;
+  if (isFaultStart(event) || endsProcess(event) || name === 'paused' || name === 'trap-fired')
     return [{ tMs, kind: 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
   return ['healed', 'expired', 'resumed'].includes(name) ? [{ tMs, kind: 'repair' }] : [];

@@ -1,10 +1,11 @@
-import type { ClusterEvent } from '../../../model/event.ts';
+import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import { faultKinds, outlineFault } from '../../../faults/faults.ts';
 import { eventRows, rowText } from '../event-rows.ts';
 import type { Line, Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type ViewBody, type View } from '../view.ts';
+import { endsProcess } from '../../../model/node-states.ts';
 
 /**
  * The events, newest last, with a column for the state of each node. The column is blank until an event shows the
@@ -42,10 +43,11 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
     const [paint, sign] = signOf(event, scene);
     const mine = ids.map((id): Span => {
       if (event.node === id || touches(event, id)) return [paint, `${sign}  `];
-      const lane = before.get(id);
-      if (lane === undefined) return '   ';
-      if (lane === 'leads') return ['good', `${glyphs.laneWrites}  `];
-      return ['dim', `${lane === 'up' ? glyphs.lane : glyphs.laneDown}  `];
+      const node = before.get(id);
+      if (node === undefined) return '   ';
+      if (node.process !== 'running') return ['dim', `${glyphs.laneDown}  `];
+      const leads = [...node.roles.values()].some((role) => role.leads);
+      return leads ? ['good', `${glyphs.laneWrites}  `] : ['dim', `${glyphs.lane}  `];
     });
     const text = rowText(row, scene.ascii, scene.events);
     return [
@@ -60,9 +62,8 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
 /**
  * True if the event is a fault on this node. Such an event belongs to the whole cluster, so only its text names nodes.
  */
-function touches({ node, fields }: ClusterEvent, id: string): boolean {
-  const { text } = fields;
-  return node === null && typeof text === 'string' && outlineFault(text).groups[0]!.includes(id);
+function touches(event: ClusterEvent, id: string): boolean {
+  return isFaultStart(event) && outlineFault(event.fields.text).groups[0]!.includes(id);
 }
 
 /** True if the text of a fault, such as `link n1:n2 --delay 5ms`, names the node. */
@@ -72,7 +73,7 @@ export function isNamedIn(faultText: string, id: string): boolean {
 
 function signOf({ name }: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
   if (name === 'promoted' || name === 'ready') return ['good', glyphs.leader];
-  if (name === 'killed' || name === 'stopped' || name === 'exited') return ['bad', glyphs.down];
+  if (endsProcess({ name })) return ['bad', glyphs.down];
   if ([...Object.keys(faultKinds), 'trap-fired', 'discarded', 'stepped-down'].includes(name))
     return ['bad', glyphs.cut];
   if (name === 'suspected' || name === 'unread-traffic') return ['caution', glyphs.unknown];

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../../model/event.ts';
+import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { Glyphs } from '../glyphs.ts';
@@ -20,8 +20,8 @@ export const nodeView: View = (scene, { columns, rows }) => {
   if (node === null) return body([[['bad', `there is no ${scene.state.selected}`]]]);
   const { history, glyphs, events, snapshot } = scene;
   const lags = (history.lag.get(node.id) ?? []).slice(-Math.max(10, columns - 10));
-  const isOwn = ({ node: of, fields: { text } }: ClusterEvent): boolean =>
-    of === node.id || (of === null && typeof text === 'string' && isNamedIn(text, node.id));
+  const isOwn = (event: ClusterEvent): boolean =>
+    event.node === node.id || (isFaultStart(event) && isNamedIn(event.fields.text, node.id));
   const own = { ...scene, events: events.filter(isOwn) };
   const faults = snapshot.faults.filter(
     ({ id, text, trap }) =>

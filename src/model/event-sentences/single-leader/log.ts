@@ -1,28 +1,42 @@
+import type { logFields } from '../../../replication/events/event-fields.ts';
 import { describeBytes } from '../../../lib/size.ts';
-import { listNotableSettings } from '../../../replication/single-leader/observer/wording.ts';
+import { describeConfig, listNotableSettings } from '../../../replication/single-leader/observer/wording.ts';
 import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from '../sentence.ts';
 
-/** The log of a leader on its way to the followers. */
-export const logSentences: EventSentences = {
-  config: (who, fields) => {
-    const settings = listNotableSettings({ ...fields, at: null }).map((name) => `${name} ${fields[name]}`);
-    return `${who} logged the settings: ${settings.join(', ')}`;
+export const logSentences: EventSentences<keyof typeof logFields> = {
+  config: {
+    sentence: (who, fields) => {
+      const settings = listNotableSettings({ ...fields, at: null }).map((name) => `${name} ${fields[name]}`);
+      return `${who} logged the settings: ${settings.join(', ')}`;
+    },
+    details: describeConfig,
+    title: 'new settings',
   },
   // A built-in leader reports its follower, and a Redis replica reports its leader.
-  subscribed: (who, { follower, from, resync }) =>
-    resync
-      ? `${who} began to stream from ${from ?? 'its leader'} after a ${resync} resync`
-      : `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
+  subscribed: {
+    sentence: (who, { follower, from, resync }) =>
+      resync
+        ? `${who} began to stream from ${from ?? 'its leader'} after a ${resync} resync`
+        : `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
+    title: 'follower connected',
+  },
   'entries-refused': (who, { from, why }) => `${who} refused entries from ${from ?? 'the leader'}: ${why}`,
-  halted: (who, { at, reason }) => `${who} halted at ${sayEntry(at)}: ${reason}`,
+  halted: {
+    sentence: (who, { at, reason }) => `${who} halted at ${sayEntry(at)}: ${reason}`,
+    details: ({ at, reason }) => `at ${at}: ${reason}`,
+  },
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from}`}${sayIf(reason, `: ${reason}`)}`,
   rewound: (who, { entries, from, by }) =>
     `${who} rewound its log ${entries === undefined ? `to match ${from}` : `by ${sayCount(entries, 'entry')}`}${sayIf(by, `, with ${by}`)}`,
-  discarded: (who, { at, key, acknowledged }) => {
-    const write = acknowledged ? 'an acknowledged write' : 'a write';
-    if (typeof key === 'string') return `${who} discarded ${write} of ${key || '""'} (${sayEntry(at)})`;
-    return `${who} discarded ${sayEntry(at)}${sayIf(acknowledged, `, ${write}`)}`;
+  discarded: {
+    sentence: (who, { at, key, acknowledged }) => {
+      const write = acknowledged ? 'an acknowledged write' : 'a write';
+      if (typeof key === 'string') return `${who} discarded ${write} of ${key || '""'} (${sayEntry(at)})`;
+      return `${who} discarded ${sayEntry(at)}${sayIf(acknowledged, `, ${write}`)}`;
+    },
+    label: ({ key, at }) => `discards ${key ?? at}`,
+    loss: ({ key, at }) => `discards ${key ?? at}`,
   },
   'kept-out': (who, { entries }) =>
     `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
@@ -34,9 +48,9 @@ export const logSentences: EventSentences = {
   'snapshot-taken': (who, { for: follower, keys, why, locking }) =>
     `${who} took a ${sayIf(locking, 'locking ')}snapshot of ${sayCount(keys, 'key')} for ${follower}: ${why}`,
   'snapshot-progress': (who, { from, bytes, totalBytes }) =>
-    `${who} had copied ${describeBytes(Number(bytes))} of ${describeBytes(Number(totalBytes))} from ${from}`,
+    `${who} had copied ${describeBytes(bytes)} of ${describeBytes(totalBytes)} from ${from}`,
   'snapshot-installed': (who, { from, keys, bytes, ms }) =>
-    `${who} installed a snapshot${keys === undefined ? sayIf(bytes, ` of ${describeBytes(Number(bytes))}`) : ` of ${sayCount(keys, 'key')}`} from ${from ?? 'its leader'} in ${sayTime(ms)}`,
+    `${who} installed a snapshot${keys === undefined ? sayIf(bytes, ` of ${describeBytes(bytes ?? 0)}`) : ` of ${sayCount(keys, 'key')}`} from ${from ?? 'its leader'} in ${sayTime(ms)}`,
   'snapshot-sent': (who, { for: follower }) => `${who} finished sending its snapshot to ${follower}`,
   'snapshot-abandoned': (who, { for: follower, why }) =>
     `${who} gave up the snapshot for ${follower}: ${why}`,

@@ -10,6 +10,7 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { leaderConditions } from './conditions.ts';
 import { withLeaders } from './view.ts';
 import { requestEvents } from '../../../cluster/control/client.ts';
+import { isNamed } from '../../../replication/events/event.ts';
 
 /** The snapshot that a new node got for one shard. */
 export interface CopyReport {
@@ -85,23 +86,24 @@ export async function readCopies(
   after: number,
 ): Promise<readonly CopyReport[]> {
   const events = await requestEvents(cluster, after);
-  const own = events.filter((event) => (event.fields['for'] ?? event.node) === node);
+  const own = events.filter((event) => ('for' in event.fields ? event.fields.for : event.node) === node);
   return shardsOf(cluster.spec.shards).flatMap((shard) => {
-    const findLast = (name: string) =>
-      own.findLast((event) => event.name === name && (event.fields['shard'] ?? 0) === shard)?.fields;
-    const [installed, sent, caughtUp] = ['snapshot-installed', 'snapshot-sent', 'caught-up'].map(findLast);
+    const ofShard = own.filter(({ fields }) => (fields.shard ?? 0) === shard);
+    const installed = ofShard.findLast(isNamed('snapshot-installed'))?.fields;
+    const sent = ofShard.findLast(isNamed('snapshot-sent'))?.fields;
+    const caughtUp = ofShard.findLast(isNamed('caught-up'))?.fields;
     if (installed === undefined) return [];
-    const { from, at, keys, bytes, ms } = installed;
+    const { from, at = null, keys = null, bytes, ms } = installed;
     return {
       shard,
       from: String(from),
-      at: at === undefined ? null : String(at),
-      keys: keys === undefined ? null : Number(keys),
-      bytes: Number(bytes),
-      copyMs: ms === undefined ? null : Number(ms),
-      meanwhile: sent !== undefined && sent['at'] === at ? Number(sent['meanwhile']) : null,
-      backlog: caughtUp === undefined ? null : Number(caughtUp['entries']),
-      catchUpMs: caughtUp === undefined ? null : Number(caughtUp['ms']),
+      at,
+      keys,
+      bytes: bytes ?? 0,
+      copyMs: ms,
+      meanwhile: sent?.at === at ? sent.meanwhile : null,
+      backlog: caughtUp?.entries ?? null,
+      catchUpMs: caughtUp?.ms ?? null,
     };
   });
 }

@@ -183,11 +183,11 @@ function listSkippedByLeaders(events: readonly ClusterEvent[]): readonly string[
     if (name !== 'skipped') return [];
     const next = events
       .slice(i)
-      .filter((later) => later.node === node && later.fields['shard'] === fields['shard'])
+      .filter((later) => later.node === node && later.fields.shard === fields.shard)
       .find((later) => later.name === 'promoted' || later.name === 'snapshot-installed');
     return next?.name === 'promoted'
       ? [
-          `${node} skipped the entry ${fields['at']} and then became the leader, without the changes of that entry`,
+          `${node} skipped the entry ${fields.at} and then became the leader, without the changes of that entry`,
         ]
       : [];
   });

@@ -14,6 +14,7 @@ import {
 } from '../../../replication/position.ts';
 import { readKeyWrites } from '../client/key-writes.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
+import { isNamed } from '../../../replication/events/event.ts';
 import type { RecordedWrite } from './recorded-writes.ts';
 
 /** `lost --restore` writes as this user, so that the log shows which writes were restored. */
@@ -142,11 +143,9 @@ export function listDeletions(
   recorded: readonly RecordedWrite[],
 ): readonly Deletion[] {
   const reported = events
-    .filter(({ name, fields }) => name === 'deleted-absent' && (fields['shard'] ?? 0) === shard)
-    .map(({ fields }) => ({
-      hash: fields['hash'] as number | null,
-      at: parsePosition(String(fields['after']))!,
-    }));
+    .filter(isNamed('deleted-absent'))
+    .filter(({ fields }) => (fields.shard ?? 0) === shard)
+    .map(({ fields: { hash, after } }) => ({ hash, at: parsePosition(after)! }));
   const own = recorded
     .filter((write) => write.shard === shard)
     .flatMap((write) => listDeletedKeys(write).map((key) => ({ hash: hash48(key), at: write.at })));

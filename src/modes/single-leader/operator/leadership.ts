@@ -71,7 +71,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
 /** The next promotion, also that of a `reset`, must be above the epochs that the nodes have chosen themselves. */
 function recordElectedEpochs({ events, record }: OperatorDependencies): void {
   events.subscribe(({ name, fields }) => {
-    const number = name === 'failover-chosen' ? parseEpoch(String(fields['epoch']))!.number : 0;
+    const number = name === 'failover-chosen' ? parseEpoch(fields.epoch)!.number : 0;
     if (number > record.now.highestEpoch) record.tryChange({ highestEpoch: number });
   });
 }

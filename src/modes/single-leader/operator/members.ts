@@ -23,6 +23,8 @@ import type {
 } from '../../../cluster/supervisor/operator.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
+import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { readEvent } from '../../../model/event.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';
 
@@ -77,9 +79,9 @@ export function createMemberOperator(
 /** For each shard, the highest epoch that a node has led. The nodes that answer may not have heard of it. */
 function readNewestEpochs({ events }: OperatorDependencies): ReadonlyMap<number, Epoch> {
   const newest = new Map<number, Epoch>();
-  for (const { name, fields } of events.after(0)) {
+  for (const { name, fields } of events.after(0).map(readEvent)) {
     if (name !== 'promoted') continue;
-    const [shard, epoch] = [Number(fields['shard'] ?? 0), parseEpoch(String(fields['epoch']))!];
+    const [shard, epoch] = [fields.shard ?? 0, parseEpoch(fields.epoch)!];
     if (compareEpochs(epoch, newest.get(shard) ?? zeroEpoch) > 0) newest.set(shard, epoch);
   }
   return newest;

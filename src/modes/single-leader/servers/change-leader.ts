@@ -200,7 +200,7 @@ async function promoteServer(
   world: ChangeWorld,
   before: ServersLook,
   heir: LiveServer,
-  fields: Readonly<Record<string, boolean>>,
+  fields: { readonly force?: boolean; readonly handover: boolean },
   heldAtMs?: number,
 ): Promise<ChangedLeader> {
   const { id, control, status } = heir;
@@ -226,7 +226,7 @@ async function promoteServer(
   const changed = describeChange(world, look, look.leader);
   world.events.append(id, 'promoted', {
     epoch: changed.epoch,
-    handover: fields['handover']!,
+    handover: fields.handover,
     ...(heldAtMs !== undefined && { heldMs: Math.round(performance.now() - heldAtMs) }),
   });
   return { ...changed, event };

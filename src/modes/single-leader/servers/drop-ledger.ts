@@ -44,7 +44,7 @@ export class DropLedger {
   constructor(world: OperatorDependencies) {
     this.#world = world;
     world.events.subscribe(({ name, node, fields }) => {
-      if (name === 'promote') this.#heir = fields['handover'] === true ? node : null;
+      if (name === 'promote') this.#heir = fields.handover === true ? node : null;
       if (name === 'started')
         for (const fork of this.#forks) if (fork.old.id === node) fork.isCurrent = false;
       if (name === 'down') this.#close();

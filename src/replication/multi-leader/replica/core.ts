@@ -2,7 +2,8 @@ import type { ActorId } from '../../actor.ts';
 import { firstLayout, type Configuration } from '../../layout.ts';
 import type { NodeId } from '../../node-id.ts';
 import { Outbox } from '../../outbox.ts';
-import type { Boot, TraceEvent, TraceName } from '../../protocol.ts';
+import type { Boot } from '../../protocol.ts';
+import type { EventFields, EventName } from '../../events/event.ts';
 import { SingleLeaderReplica } from '../../single-leader/replica/replica.ts';
 import type { Store } from '../../store.ts';
 import type { Change } from '../data/change.ts';
@@ -30,7 +31,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   wall = 0;
   #edges = new Set<string>();
   #ids = 0;
-  readonly #reported = new Map<TraceName, { readonly sinceMs: number; count: number }>();
+  readonly #reported = new Map<EventName, { readonly sinceMs: number; count: number }>();
 
   constructor(boot: Boot) {
     super();
@@ -101,7 +102,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   }
 
   /** For events that a load can cause thousands of times. */
-  traceSome(name: TraceName, fields: TraceEvent['fields']): void {
+  traceSome<Name extends EventName>(name: Name, fields: EventFields[Name]): void {
     const last = this.#reported.get(name);
     const second =
       last !== undefined && this.now - last.sinceMs < 1000 ? last : { sinceMs: this.now, count: 0 };

@@ -1,4 +1,4 @@
-import { cutEventKey } from '../../conflict-event.ts';
+import { cutEventKey } from '../../events/conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
 import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../actor.ts';
 import type { IdentifiedWrite } from '../../entry.ts';

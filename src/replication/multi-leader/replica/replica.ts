@@ -1,7 +1,8 @@
 import type { Configuration } from '../../layout.ts';
 import { compareNodes } from '../../node-id.ts';
 import { zeroPosition } from '../../position.ts';
-import type { Boot, Effect, Input, MessageInput, Replica, TraceName } from '../../protocol.ts';
+import type { Boot, Effect, Input, MessageInput, Replica } from '../../protocol.ts';
+import type { EventName } from '../../events/event.ts';
 import type { RequestId } from '../../request.ts';
 import type { VersionVector } from '../../version-vector.ts';
 import { haveAtIndex, readTotals } from '../data/rows.ts';
@@ -134,6 +135,6 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   }
 }
 
-function isTrace(effect: Effect, name: TraceName): boolean {
+function isTrace(effect: Effect, name: EventName): boolean {
   return effect.type === 'trace' && effect.event.name === name;
 }

@@ -1,4 +1,4 @@
-import type { SeenEvent } from '../../observer.ts';
+import type { SeenEvent } from '../../events/event.ts';
 import { epochAt, formatEpoch, parsePosition, type Epoch, type Position } from '../../position.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 
@@ -33,12 +33,12 @@ export function enterStatus(ledger: EntryLedger, status: SingleLeaderStatus): vo
 
 /** Events show the entries that come and go between two probes. */
 export function recordEvent(ledger: EntryLedger, { name, fields }: SeenEvent): void {
-  const at = typeof fields['at'] === 'string' ? parsePosition(fields['at']) : null;
+  const at = 'at' in fields && typeof fields.at === 'string' ? parsePosition(fields.at) : null;
   if (at === null) return;
   if (name === 'promoted') openEpoch(ledger, at.epoch).first ??= at.index;
-  else if (name === 'config' || name === 'members' || (name === 'discarded' && fields['entry'] === 'config'))
+  else if (name === 'config' || name === 'members' || (name === 'discarded' && fields.entry === 'config'))
     enterConfig(ledger, at);
-  else if (name === 'write-unknown' && fields['code'] === 'not-replicated') {
+  else if (name === 'write-unknown' && fields.code === 'not-replicated') {
     const { timedOut } = openEpoch(ledger, at.epoch);
     const run = timedOut.findLast(({ from, to }) => from <= at.index && at.index <= to + 1);
     if (run === undefined) timedOut.push({ from: at.index, to: at.index });

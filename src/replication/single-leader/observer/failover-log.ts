@@ -1,5 +1,5 @@
 import { diskName, nodeOfDisk, type NodeId } from '../../node-id.ts';
-import type { SeenEvent } from '../../observer.ts';
+import type { SeenEvent } from '../../events/event.ts';
 import { parseEpoch } from '../../position.ts';
 import type { FailoversView, FailoverView } from './view.ts';
 
@@ -20,16 +20,16 @@ export class FailoverLog {
   note(event: SeenEvent): void {
     const { node, name, fields, tMs } = event;
     if (node === null) return;
-    const [shard, ms] = [Number(fields['shard'] ?? 0), Number(fields['ms'])];
-    if (name === 'started') this.#processes.set(node, { disk: String(fields['disk']), sinceMs: tMs });
-    else if (endsProcess(event)) this.#processes.delete(node);
+    const { shard = 0 } = fields;
+    if (name === 'started') this.#processes.set(node, { disk: fields.disk ?? '', sinceMs: tMs });
+    else if (name === 'killed' || name === 'exited' || name === 'stopped') this.#processes.delete(node);
     else if (name === 'stepped-down') this.#steppedDownMs.set(`${node} ${shard}`, tMs);
     else if (name === 'promoted') this.#steppedDownMs.delete(`${node} ${shard}`);
-    else if (name === 'failover-detected') this.#detectionMs.set(`${node} ${shard}`, ms);
+    else if (name === 'failover-detected') this.#detectionMs.set(`${node} ${shard}`, fields.ms);
     else if (name === 'failover-chosen') this.#add(node, shard, event);
     else if (name === 'failover-reconfigured') {
       const list = this.view.list.map((one) =>
-        one.shard === shard && one.epoch === fields['epoch'] ? { ...one, reconfigurationMs: ms } : one,
+        one.shard === shard && one.epoch === fields.epoch ? { ...one, reconfigurationMs: fields.ms } : one,
       );
       this.view = { ...this.view, list };
     }
@@ -39,13 +39,13 @@ export class FailoverLog {
     this.view = noFailovers;
   }
 
-  #add(to: NodeId, shard: number, { fields, tMs }: SeenEvent): void {
-    const { disk } = parseEpoch(String(fields['from']))!;
+  #add(to: NodeId, shard: number, { fields, tMs }: SeenEvent<'failover-chosen'>): void {
+    const { disk } = parseEpoch(fields.from)!;
     const from = nodeOfDisk(disk);
     // A leader that is elected again has not been replaced.
     if (from === to) return;
     const detectionMs = this.#detectionMs.get(`${to} ${shard}`) ?? null;
-    const choiceMs = Number(fields['ms']);
+    const choiceMs = fields.ms;
     const old = this.#processes.get(from);
     // A process that started during the silence has replaced one that really died.
     const wasAlive = old?.disk === diskName(disk) && old.sinceMs <= tMs - choiceMs - (detectionMs ?? 0);
@@ -57,8 +57,8 @@ export class FailoverLog {
       shard,
       from,
       to,
-      epoch: String(fields['epoch']),
-      by: String(fields['by']),
+      epoch: fields.epoch,
+      by: fields.by,
       detectionMs,
       choiceMs,
       reconfigurationMs: null,
@@ -71,8 +71,4 @@ export class FailoverLog {
       list: [...list, failover].slice(-mostListed),
     };
   }
-}
-
-function endsProcess({ name }: SeenEvent): boolean {
-  return name === 'killed' || name === 'exited' || name === 'stopped';
 }

@@ -6,7 +6,7 @@ import { failoverKinds, isAutomatic } from '../failover-options.ts';
 import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { LagView } from './view.ts';
-import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
+import { briefSettings, recountFailovers } from './wording.ts';
 import { createLeaderPage } from './page.ts';
 import { createLeaderPicture } from './picture.ts';
 
@@ -19,7 +19,6 @@ const receivedMeans = 'the last entry in the log of the node; in brackets if the
 /** The fields of snapshots for a cluster with one leader, and their form in tables. */
 export const singleLeaderFields: ModeFields = {
   briefOptions: briefSettings,
-  describeEvent: describeLeaderEvent,
   recount: recountFailovers,
   page: createLeaderPage('entries'),
   picture: createLeaderPicture('entry'),

@@ -3,10 +3,10 @@ import type {
   ClusterReport,
   ObservedCluster,
   Observer,
-  SeenEvent,
   SeenNode,
   ShardReport,
 } from '../../observer.ts';
+import type { SeenEvent } from '../../events/event.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { containsAt, formatEpoch, type Position } from '../../position.ts';
 import { shardsOf } from '../../shard.ts';
@@ -107,8 +107,8 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
     for (const [shard, watch] of this.#promises.entries())
-      if (shard === (event.fields['shard'] ?? shard)) watch.noteEvent(event);
-    const ledger = this.#ledgers[Number(event.fields['shard'] ?? 0)];
+      if (shard === (event.fields.shard ?? shard)) watch.noteEvent(event);
+    const ledger = this.#ledgers[event.fields.shard ?? 0];
     if (ledger !== undefined) recordEvent(ledger, event);
   }
 

@@ -1,5 +1,5 @@
 import { createGauge, type LossFinder, type ModePage, type RecordedLife } from '../../mode-page.ts';
-import type { SeenEvent } from '../../observer.ts';
+import { isNamed, type SeenEvent } from '../../events/event.ts';
 import {
   compareEpochs,
   containsAt,
@@ -31,7 +31,7 @@ export function createLeaderPage(unit: string): ModePage {
 
 /** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
 function createLossFinder({ events }: RecordedLife): LossFinder {
-  const byShard = Map.groupBy(events, ({ fields }) => String(fields['shard'] ?? 0));
+  const byShard = Map.groupBy(events, ({ fields }) => String(fields.shard ?? 0));
   const finders = new Map([...byShard].map(([shard, own]) => [shard, createShardFinder(own)]));
   return ({ at }) => {
     const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
@@ -42,10 +42,7 @@ function createLossFinder({ events }: RecordedLife): LossFinder {
 
 function createShardFinder(events: readonly SeenEvent[]): (position: Position) => string | null {
   const newest = traceNewestLog(events);
-  const discards = Map.groupBy(
-    events.filter(({ name }) => name === 'discarded'),
-    ({ fields }) => fields['at'],
-  );
+  const discards = Map.groupBy(events.filter(isNamed('discarded')), ({ fields }) => fields.at);
   return (position) => {
     if (newest === null || containsAt(newest.epochs, newest.first, position) !== 'forked') return null;
     const nodes = new Set(discards.get(formatPosition(position))?.map(({ node }) => node));
@@ -60,8 +57,9 @@ function traceNewestLog(
   events: readonly SeenEvent[],
 ): { readonly epochs: readonly EpochStart[]; readonly first: Position } | null {
   const promotions = events
-    .flatMap(({ name, fields: { at, after } }) => {
-      const [first, before] = name === 'promoted' ? [at, after].map((one) => parsePosition(String(one))) : [];
+    .filter(isNamed('promoted'))
+    .flatMap(({ fields: { at = '', after = '' } }) => {
+      const [first, before] = [parsePosition(at), parsePosition(after)];
       return first && before ? [{ first, before }] : [];
     })
     .toSorted((a, b) => compareEpochs(b.first.epoch, a.first.epoch));

@@ -1,5 +1,5 @@
-import { diskLossBy } from '../../disk-loss.ts';
-import type { SeenEvent } from '../../observer.ts';
+import { diskLossBy } from '../../events/disk-loss.ts';
+import type { SeenEvent } from '../../events/event.ts';
 import {
   compareEpochs,
   comparePositions,
@@ -37,11 +37,11 @@ export class PromiseWatch {
   noteEvent(event: SeenEvent): void {
     const { name, fields } = event;
     const loss = diskLossBy(event);
-    const at = parsePosition(String(fields['at'])) ?? zeroPosition;
-    if (name === 'promote' && fields['force'] === true)
-      this.#end({ epoch: parseEpoch(String(fields['epoch']))!, index: 0 });
+    const at = (name === 'config' || name === 'members' ? parsePosition(fields.at) : null) ?? zeroPosition;
+    if (name === 'promote' && fields.force === true)
+      this.#end({ epoch: parseEpoch(fields.epoch!)!, index: 0 });
     else if (name === 'config' && !this.#allows(fields as ModeOptions)) this.#end(at);
-    else if (name === 'members' && ['added', 'removed'].includes(String(fields['change']))) this.#end(at);
+    else if (name === 'members' && ['added', 'removed'].includes(fields.change)) this.#end(at);
     // Under quorum failover, an empty disk does not vote.
     else if (loss !== null && (loss !== 'empty' || this.#promised?.failover !== 'quorum')) {
       this.#end(zeroPosition);

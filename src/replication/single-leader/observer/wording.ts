@@ -1,13 +1,12 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
-import type { ClusterReport, SeenEvent } from '../../observer.ts';
+import type { ClusterReport } from '../../observer.ts';
+import type { AnyFields } from '../../events/event.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';
 import type { FailoversView } from './view.ts';
-
-type Texts = SeenEvent['fields'];
 
 /** `sync`, and the settings of the log and of failover that differ from their defaults. */
 export function briefSettings(options: ClusterReport['options']): readonly string[] {
@@ -18,46 +17,23 @@ export function briefSettings(options: ClusterReport['options']): readonly strin
 }
 
 /** A config entry or its event, without the settings that have their defaults: `sync=1 failover=quorum`. */
-export function describeConfig(texts: Texts): string {
+export function describeConfig(texts: AnyFields): string {
   return listNotableSettings(texts)
     .map((name) => `${name}=${texts[name]}`)
     .join(' ');
 }
 
-export function listNotableSettings(texts: Texts): readonly string[] {
+export function listNotableSettings(texts: AnyFields): readonly string[] {
   const names = new Set(['sync', ...findChanged(singleLeaderOptions, texts), 'members', 'joining', 'at']);
   if (texts['failover'] === 'quorum' && texts['voters'] !== texts['members']) names.add('voters');
   return [...names].filter((name) => texts[name]);
 }
 
-function findChanged(options: readonly OptionSpec[], texts: Texts): readonly string[] {
+function findChanged(options: readonly OptionSpec[], texts: AnyFields): readonly string[] {
   return options.flatMap(({ name, fallback }) => {
     const text = String(texts[name] ?? fallback);
     return (parseDuration(text) ?? text) === (parseDuration(fallback) ?? fallback) ? [] : [name];
   });
-}
-
-const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
-  config: describeConfig,
-  halted: ({ at, reason }) => `at ${at}: ${reason}`,
-  'failover-detected': ({ leader, ms }) => `in ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
-  'failover-chosen': ({ epoch, votes, by, ms }) =>
-    `in ${tookText(ms)}: it leads ${epoch} ${describeVotes(votes, by)}`,
-  'failover-reconfigured': ({ followers, ms }) =>
-    `in ${tookText(ms)}: ${followers || 'no node'} ${String(followers).includes(',') ? 'follow' : 'follows'} it`,
-};
-
-/** Servers that elect their leader do not say how many votes it got. */
-export function describeVotes(votes: Texts[string] | undefined, by: Texts[string] | undefined): string {
-  if (typeof votes === 'number') return `with ${count(votes, 'vote')}`;
-  if (by === 'naive') return 'without a vote';
-  if (by === 'sentinel') return 'by the choice of the Sentinels';
-  return by === 'quorum' ? 'with the votes of a majority' : 'by a choice outside replab';
-}
-
-export function describeLeaderEvent({ name, fields }: SeenEvent): string | null {
-  const text = eventTexts[name]?.(fields) ?? null;
-  return text === null || fields['shard'] === undefined ? text : `${text} shard=${fields['shard']}`;
 }
 
 /** The failovers so far, and the reason if a missing leader causes none. */
@@ -88,6 +64,6 @@ function describeFailovers({ count: all, unnecessary, list }: FailoversView): re
   ];
 }
 
-function tookText(ms: Texts[string] | undefined): string {
+function tookText(ms: number | null): string {
   return typeof ms === 'number' ? formatDuration(ms) : '?';
 }

@@ -1,12 +1,6 @@
 import { noDisk, type DiskId, type NodeId } from '../../node-id.ts';
-import type {
-  ClusterReport,
-  ObservedCluster,
-  Observer,
-  ProbeAnswer,
-  SeenEvent,
-  SeenNode,
-} from '../../observer.ts';
+import type { ClusterReport, ObservedCluster, Observer, ProbeAnswer, SeenNode } from '../../observer.ts';
+import type { SeenEvent } from '../../events/event.ts';
 import { epochView } from '../../position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
@@ -92,8 +86,8 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
-    if (event.name === 'promoted' && event.fields['handover'] === true)
-      this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields['epoch']);
+    if (event.name === 'promoted' && event.fields.handover === true)
+      this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
 
   isMoving(): boolean {

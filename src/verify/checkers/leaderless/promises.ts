@@ -1,4 +1,4 @@
-import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import {
   leaderlessSettings,
   quorumsOverlap,
@@ -16,6 +16,7 @@ import {
   type Promised,
   type RecordedLoad,
 } from '../promise.ts';
+import { peekFields } from '../../../replication/events/event.ts';
 
 /** The facts that the promises depend on. A text is a clause that says why there is no promise; null: there is one. */
 interface Facts {
@@ -44,8 +45,7 @@ function courseOf({ setup, happened }: RecordedLoad): Course {
   for (const event of happened) {
     const { name, node } = event;
     if (node === null) continue;
-    if (diskLossBy(event) !== null || (name === 'node-removed' && event.fields['forced'] === true))
-      lostDisks.add(node);
+    if (diskLossBy(event) !== null || peekFields(event, 'node-removed')?.forced === true) lostDisks.add(node);
     const runs = isRunningAfter(name);
     if (runs === false) down.add(node);
     if (runs === true || name === 'node-removed') down.delete(node);

@@ -1,4 +1,4 @@
-import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, findReason, promised, type Promised, type RecordedLoad } from '../promise.ts';
 

@@ -1,4 +1,4 @@
-import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import type { RegionTrouble } from '../../../replication/multi-leader/observer/observer.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';

@@ -1,10 +1,11 @@
 import type { Happening, ClusterSetup } from '../../history/setup.ts';
-import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import { copiesRequired, type Copies } from '../../../replication/single-leader/ack-rule.ts';
 import type { FailoverSettings } from '../../../replication/single-leader/failover-options.ts';
 import { readSettings } from '../../../replication/single-leader/settings.ts';
 import { isRunningAfter } from '../node-events.ts';
 import type { HappenedEvent } from '../promise.ts';
+import { peekFields, type EventName } from '../../../replication/events/event.ts';
 import type { FailoverCourse } from './failover-course.ts';
 
 /** The events that ended promises of a cluster with one leader for each shard, as clauses; null: there was none. */
@@ -23,7 +24,7 @@ export interface EndedPromises {
 
 const none: Copies = { count: 0, node: null };
 
-const otherEvents = [
+const otherEvents: readonly string[] = [
   'promote',
   'failover-chosen',
   'members',
@@ -32,7 +33,7 @@ const otherEvents = [
   'sync-degraded',
   'designated',
   'reset',
-];
+] satisfies EventName[];
 
 export function canEndPromises(event: HappenedEvent): boolean {
   return (
@@ -94,7 +95,8 @@ class Replay {
 
   add(event: Happening): void {
     const { name, node, fields } = event;
-    const { sync, ack, by, force, handover } = fields;
+    const { sync, ack } = fields;
+    const [order, choice] = [peekFields(event, 'promote'), peekFields(event, 'failover-chosen')];
     if (name === 'reset') this.#recordLoss('the cluster began anew');
     if (name === 'sync-degraded') this.#copies = none;
     // Later writes may be on another follower than earlier ones.
@@ -116,13 +118,14 @@ class Replay {
       if (this.#mayHaveNoCopy())
         this.#recordLoss(`${again}, and no other had to hold every acknowledged write`);
     }
-    const shard = typeof fields['shard'] === 'number' ? fields['shard'] : 0;
-    if (name === 'promote') this.#promote(node, shard, force === true, handover !== false);
-    if (name === 'failover-chosen') {
+    const named = (order ?? choice)?.shard;
+    const shard = typeof named === 'number' ? named : 0;
+    if (order !== undefined) this.#promote(node, shard, order.force === true, order.handover !== false);
+    if (choice !== undefined) {
       this.#formerLeaders.add(this.#leaders[shard] ?? null);
       this.#leaders[shard] = node;
       if (this.#copies.node === node) this.#weaken({ count: 1, node: null });
-      this.#takeOver(`${node} took over`, by === 'quorum' ? 'quorum' : 'naive');
+      this.#takeOver(`${node} took over`, choice.by === 'quorum' ? 'quorum' : 'naive');
     }
   }
 

@@ -1,4 +1,4 @@
-import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import { mayLoseWrites } from '../../../replication/single-leader/loss-promise.ts';
 import {
   formatSync,
@@ -6,6 +6,7 @@ import {
   type SingleLeaderSettings,
 } from '../../../replication/single-leader/settings.ts';
 import type { ClusterSetup, Happening } from '../../history/setup.ts';
+import { peekFields } from '../../../replication/events/event.ts';
 
 type Failover = SingleLeaderSettings['failover'];
 
@@ -26,12 +27,13 @@ export class FailoverCourse {
     this.#sizes = new Set([members.size]);
     // A node that is still joining does not count yet.
     if (troubles.includes('joining')) this.#sizes.add(members.size - 1);
-    for (const { name, fields } of happened) {
-      const { change, node } = fields;
+    for (const event of happened) {
+      const { name, fields } = event;
+      const { change, node } = peekFields(event, 'members') ?? {};
       if (name === 'set') {
         Object.assign(texts, textsIn(fields));
         this.#settings.push(readSettings(texts));
-      } else if (name === 'members' && typeof node === 'string') {
+      } else if (typeof node === 'string') {
         if (change === 'added') members.add(node);
         if (change === 'removed') members.delete(node);
         this.#sizes.add(members.size);
@@ -61,9 +63,9 @@ export class FailoverCourse {
         settings.onSyncLost === 'degrade' ? '--on-sync-lost degrade' : `--sync ${formatSync(settings.sync)}`;
       return `${failover} failover may lose writes with ${rule} on ${size} nodes`;
     }
-    const promotions = this.#happened.filter(({ name }) => name === 'promote');
+    const promotions = this.#happened.flatMap((event) => peekFields(event, 'promote') ?? []);
     const diskLosses = this.#happened.flatMap((event) => diskLossBy(event) ?? []);
-    if (promotions.some(({ fields }) => fields['force'] === true)) return 'a promotion was forced';
+    if (promotions.some(({ force }) => force === true)) return 'a promotion was forced';
     if (diskLosses.some((loss) => loss !== 'empty')) return 'a disk went back to an earlier state';
     if (failover === 'quorum' && this.wasAlways('failover', 'quorum')) return null;
     if (diskLosses.length > 0) return 'a node with an empty disk may have taken part';

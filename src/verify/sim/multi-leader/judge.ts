@@ -8,7 +8,7 @@ import { findUnlinked } from '../../../replication/multi-leader/observer/finding
 import { findBacklog } from '../../../replication/multi-leader/observer/regions.ts';
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { TraceEvent } from '../../../replication/protocol.ts';
+import type { TraceEvent } from '../../../replication/events/event.ts';
 import { isWrite, type Op, type Outcome, type RequestId } from '../../../replication/request.ts';
 import {
   countLacking,

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { TraceName } from '../../../replication/protocol.ts';
+import type { EventName } from '../../../replication/events/event.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { must } from '../must.ts';
 import type { Turn } from '../turn.ts';
 
 /** After one of these events, a leader is no longer degraded. */
-const degradedEnds: readonly TraceName[] = [
+const degradedEnds: readonly EventName[] = [
   'sync-restored',
   'config',
   'stepped-down',

@@ -1,6 +1,7 @@
 import type { Entry, Row, RowChange } from '../../../replication/entry.ts';
 import { formatEpoch, formatPosition, zeroPosition, type Position } from '../../../replication/position.ts';
-import type { Message, OperatorCommand, TraceEvent } from '../../../replication/protocol.ts';
+import type { Message, OperatorCommand } from '../../../replication/protocol.ts';
+import type { TraceEvent, AnyFields } from '../../../replication/events/event.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { changesOf, type KeyValue } from '../../../replication/rows.ts';
 import type { Append, Reject, SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
@@ -44,7 +45,7 @@ class SingleLeaderWords extends SimWords {
       key,
       value === nowhere ? theBeginning : value,
     ]);
-    return super.trace({ name, fields: Object.fromEntries(told) as TraceEvent['fields'] });
+    return super.trace({ name, fields: Object.fromEntries(told) as AnyFields } as TraceEvent);
   }
 }
 

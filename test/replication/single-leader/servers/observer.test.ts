@@ -5,7 +5,7 @@ import { judgeContainment, type Lineage } from '../../../../src/replication/sing
 import { ServerObserver } from '../../../../src/replication/single-leader/servers/observer.ts';
 import type { ServerStatus } from '../../../../src/replication/single-leader/servers/status.ts';
 import { fc } from '../../../support/property.ts';
-import { describeLeaderEvent } from '../../../../src/replication/single-leader/observer/wording.ts';
+import { describeEventDetails } from '../../../../src/model/event-sentences/describe-event.ts';
 
 test('a log contains a place exactly if the records before that place are its first records', () => {
   const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
@@ -134,8 +134,10 @@ test.for([
   ['sentinel', 'by the choice of the Sentinels'],
   ['outside', 'by a choice outside replab'],
 ] as const)('after a %s failover with uncounted votes, a node leads %s', ([by, words]) => {
-  const fields = { epoch: '2@n2', votes: null, by, ms: 5 };
-  expect(describeLeaderEvent({ tMs: 0, node: 'n2', name: 'failover-chosen', fields })).toContain(words);
+  const fields = { epoch: '2@n2', from: '1@n1', votes: null, by, ms: 5 };
+  expect(describeEventDetails({ seq: 1, tMs: 0, node: 'n2', name: 'failover-chosen', fields })).toContain(
+    words,
+  );
 });
 
 test('a split brain from before the first look may lose writes', () => {

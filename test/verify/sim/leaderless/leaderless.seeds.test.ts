@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
 import { isBundle } from '../../../../src/replication/leaderless/bundles.ts';
 import { LeaderlessReplica } from '../../../../src/replication/leaderless/replica.ts';
-import type { Boot, Input, TraceName } from '../../../../src/replication/protocol.ts';
+import type { Boot, Input } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
 import { runnableModes } from '../../../../src/replication/replicas.ts';
 import { runSeed, runSim } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';
 import { leaderlessActions } from '../../../../src/verify/sim/leaderless/operator.ts';
+import type { EventName } from '../../../../src/replication/events/event.ts';
 import { crowd, straying } from './planted/conditions.ts';
 
-const marks: readonly (TraceName | RefusedCode | 'siblings')[] = [
+const marks: readonly (EventName | RefusedCode | 'siblings')[] = [
   'suspected',
   'unsuspected',
   'write-unknown',
@@ -25,7 +26,7 @@ const marks: readonly (TraceName | RefusedCode | 'siblings')[] = [
 ];
 
 /** Clients ask for nothing that this mode cannot do, and nothing ends a replica. */
-const never: readonly (TraceName | RefusedCode)[] = ['stopped', 'unsupported'];
+const never: readonly (EventName | RefusedCode)[] = ['stopped', 'unsupported'];
 
 testSeeds('leaderless', { marks, never, actions: leaderlessActions, share: 0.5 });
 

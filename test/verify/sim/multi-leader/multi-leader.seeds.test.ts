@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import type { TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
 import { runSim } from '../../../../src/verify/sim/run.ts';
 import { hunt } from '../planted/hunt.ts';
 import { plant } from '../planted/plant.ts';
 import { testSeeds } from '../seeds.ts';
+import type { EventName } from '../../../../src/replication/events/event.ts';
 import { smallWindows } from './planted/bugs.ts';
 
-const marks: readonly (TraceName | `refused ${RefusedCode}`)[] = [
+const marks: readonly (EventName | `refused ${RefusedCode}`)[] = [
   'conflict',
   'handler-failed',
   'rerouted',

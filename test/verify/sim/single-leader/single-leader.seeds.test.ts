@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { runSeed } from '../../../../src/verify/sim/run.ts';
-import type { TraceName } from '../../../../src/replication/protocol.ts';
 import { operatorActions } from '../../../../src/verify/sim/single-leader/operator.ts';
 import { testSeeds } from '../seeds.ts';
+import type { EventName } from '../../../../src/replication/events/event.ts';
 
-const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
+const marks: readonly (EventName | 'behind' | 'write-lost')[] = [
   'promoted',
   'writes-held',
   'stepped-down',
@@ -43,7 +43,7 @@ const logMarks = [
 ];
 
 /** No log diverges. */
-const never: readonly TraceName[] = ['halted'];
+const never: readonly EventName[] = ['halted'];
 
 testSeeds('single-leader', { marks: [...marks, ...logMarks], never, actions: operatorActions });
 

@@ -1,3 +1,5 @@
+import { peekFields } from './event.ts';
+
 /** The state of a node's disk after an event: empty, an older copy, or without commits that were not fsynced. */
 export type DiskLoss = 'empty' | 'older' | 'unsynced';
 
@@ -8,5 +10,5 @@ export function diskLossBy(event: {
 }): DiskLoss | null {
   if (event.name === 'wiped') return 'empty';
   if (event.name === 'disk-restored') return 'older';
-  return Number(event.fields['unsyncedCommits'] ?? 0) > 0 ? 'unsynced' : null;
+  return Number(peekFields(event, 'killed')?.unsyncedCommits ?? 0) > 0 ? 'unsynced' : null;
 }

@@ -1,0 +1,56 @@
+import type { NodeId } from '../node-id.ts';
+import type { eventFields, faultStartFields } from './event-fields.ts';
+import type { FieldsOf, FieldValue } from './field-types.ts';
+
+/** Fields by any name: those of an event that was not checked yet, or settings. */
+export type AnyFields = Readonly<Record<string, FieldValue>>;
+
+type Table = typeof eventFields;
+
+/** These events pass on settings, figures or the facts of an error, beside the fields of their row. */
+type OpenName = 'set' | 'config' | 'load-stopped' | 'state-lost';
+
+/** In a cluster with several shards, an event about one of them has `shard`. */
+export type EventFields = {
+  readonly [Name in keyof Table]: FieldsOf<Table[Name] & { readonly shard: 'number?' }> &
+    (Name extends OpenName ? AnyFields : unknown);
+} & {
+  /** `readEvent` gives this name to an event that is not in the table, or does not fit its row. */
+  readonly unknown: { readonly event: string; readonly text: string; readonly shard?: never };
+};
+
+export type EventName = keyof EventFields;
+
+export type FaultStartName = keyof typeof faultStartFields;
+
+/** The name and the fields of an event. A check of the name tells the compiler which fields there are. */
+export type TraceEvent<Name extends EventName = EventName> = {
+  [One in Name]: { readonly name: One; readonly fields: EventFields[One] };
+}[Name];
+
+/** An event of a replica or of the supervisor. `tMs` is the time since `up`. */
+export type SeenEvent<Name extends EventName = EventName> = TraceEvent<Name> & {
+  readonly tMs: number;
+  readonly node: NodeId | null;
+};
+
+/** Reports an event of one node. */
+export type EmitEvent = <Name extends EventName>(name: Name, fields: EventFields[Name]) => void;
+
+/** A predicate for `filter` and `find` that keeps the types of the fields. */
+export function isNamed<const Name extends EventName>(
+  ...names: readonly Name[]
+): <Event extends TraceEvent>(event: Event) => event is Extract<Event, { readonly name: Name }> {
+  return (event): event is never => (names as readonly EventName[]).includes(event.name);
+}
+
+/**
+ * The fields of an event in a history, if it has this name. Users write histories too, and an event with missing fields
+ * must still end a promise there, so the values are not checked.
+ */
+export function peekFields<Name extends EventName>(
+  event: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> },
+  name: Name,
+): { readonly [Field in keyof EventFields[Name]]?: unknown } | undefined {
+  return event.name === name ? (event.fields as EventFields[Name]) : undefined;
+}
