@@ -1,7 +1,12 @@
 import { assert } from '../lib/assert.ts';
 import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { replicationModes } from '../replication/modes.ts';
-import type { HealthFinding, ModeFields } from '../replication/observer.ts';
+import {
+  healthTopics,
+  type HealthFinding,
+  type ModeFields,
+  type HealthNote,
+} from '../replication/observer.ts';
 import type {
   AddressView,
   FaultView,
@@ -92,6 +97,12 @@ const fault: Fields<FaultView> = {
   },
 };
 
+const note: Fields<HealthNote> = {
+  text,
+  topic: { kind: 'scalar', type: 'string', values: healthTopics, isOptional: true },
+  brief: optionalText,
+};
+
 const shard: Fields<ShardHealth> = {
   shard: number,
   level,
@@ -99,7 +110,7 @@ const shard: Fields<ShardHealth> = {
   findings: objectShape({
     level,
     node: text,
-    text,
+    ...note,
     next: text,
     kind: text,
     reason: optionalText,
@@ -121,6 +132,7 @@ const health: Fields<HealthView> = {
   summary: text,
   facts: { kind: 'record', of: text },
   notes: text,
+  remarks: objectShape(note),
   shards: objectShape(shard),
 };
 

@@ -1,6 +1,12 @@
 import type { TrapView } from './commit.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { Agreement, HealthFinding, NodeState, ShardReport } from '../replication/observer.ts';
+import type {
+  Agreement,
+  HealthFinding,
+  NodeState,
+  ShardReport,
+  HealthNote,
+} from '../replication/observer.ts';
 import type { Place } from './place.ts';
 import type { AddressConnections } from './address.ts';
 
@@ -57,6 +63,8 @@ export interface HealthView {
   readonly facts: Readonly<Record<string, string>>;
   /** Further remarks, such as one about lost writes. Each is a sentence. */
   readonly notes: readonly string[];
+  /** The same notes, with their topics. The supervisors of earlier releases lack this field. */
+  readonly remarks?: readonly HealthNote[];
   readonly shards: readonly ShardHealth[];
 }
 

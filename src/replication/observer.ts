@@ -70,7 +70,7 @@ export interface ClusterReport {
   /** Facts by name, such as `epoch`. Reports print a line when one of them changes. */
   readonly facts: Readonly<Record<string, string>>;
   /** More facts about the cluster, each in a sentence. */
-  readonly notes: readonly string[];
+  readonly notes: readonly HealthNote[];
   readonly shards: readonly ShardReport[];
 }
 
@@ -119,11 +119,32 @@ export function differAt(node: NodeId, clause: string): NodeDifference {
 /** Whether the contents of replicas are equal. `behind`: not yet. Waiting does not end `forked` and `diverged`. */
 export type Agreement = 'equal' | 'behind' | 'forked' | 'diverged' | 'unknown';
 
-export interface HealthFinding {
+/** The subjects of findings and notes that screens treat specially. `writes-at-risk`: they may be lost, now or later. */
+export const healthTopics = [
+  'lost-writes',
+  'several-leaders',
+  'no-node',
+  'no-leader',
+  'diverged',
+  'writes-at-risk',
+  'refusal',
+  'cut',
+  'behind',
+] as const;
+
+export type HealthTopic = (typeof healthTopics)[number];
+
+export interface HealthNote {
+  readonly text: string;
+  readonly topic?: HealthTopic;
+  /** The news for a narrow screen, if the first clause of `text` is too long or says something else. */
+  readonly brief?: string;
+}
+
+export interface HealthFinding extends HealthNote {
   readonly level: 'good' | 'caution' | 'bad';
   /** The node that the finding is about; null: it is about the shard. */
   readonly node: NodeId | null;
-  readonly text: string;
   /** The command that solves the problem, without `replab`: `promote n2`. */
   readonly next: string | null;
   /** For findings that the mode's clients act on, so that they need not read the text. */

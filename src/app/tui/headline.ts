@@ -3,9 +3,9 @@ import { fewFindings } from '../../model/findings.ts';
 import type { NodeView } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
-import type { HealthFinding } from '../../replication/observer.ts';
+import type { HealthFinding, HealthNote } from '../../replication/observer.ts';
 import { isSlow } from './node-words.ts';
-import { fitFindings, sortByHarm, type News } from './worst-news.ts';
+import { abridge, fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
 
@@ -32,19 +32,27 @@ export function findingsOf(scene: Scene): readonly News[] {
     return [{ level: 'bad', text: `NO ANSWER from the supervisor for ${silentS}s: this screen is old` }];
   }
   if (snapshot.phase !== 'ready') return [{ level: 'caution', text: health.summary }];
-  const more = [describeLosses(scene), slowText(scene), waitingText(scene), ...health.notes].flatMap(
-    (text): readonly News[] => (text === null ? [] : [{ level: 'caution', text }]),
-  );
+  const notes = [
+    ...describeLosses(scene),
+    ...[slowText(scene), waitingText(scene)].flatMap((text) => (text === null ? [] : { text })),
+    ...(health.remarks ?? health.notes.map((text) => ({ text }))),
+  ];
+  const more = notes.map((note): News => ({ ...note, level: 'caution' }));
   const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
   if (all.every(({ level }) => level === 'good')) return [{ level: 'good', text: health.summary }];
   return sortByHarm(all);
 }
 
 /** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
-function describeLosses({ observed, health }: Scene): string | null {
+function describeLosses({ observed, health }: Scene): readonly HealthNote[] {
   const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
-  if (lost === 0 || 'lost' in health.facts) return null;
-  return `at least ${count(lost, 'acknowledged write')} ${lost === 1 ? 'is' : 'are'} lost`;
+  if (lost === 0 || 'lost' in health.facts) return [];
+  return [
+    {
+      text: `at least ${count(lost, 'acknowledged write')} ${lost === 1 ? 'is' : 'are'} lost`,
+      topic: 'lost-writes',
+    },
+  ];
 }
 
 function isOut({ state }: NodeView): boolean {
@@ -53,7 +61,7 @@ function isOut({ state }: NodeView): boolean {
 
 /** A mode learns of refusals from its nodes, so it may report none when no node is left. */
 function findOutage({ snapshot: { nodes } }: Scene): readonly News[] {
-  return nodes.every(isOut) ? [{ level: 'bad', text: 'no node is running' }] : [];
+  return nodes.every(isOut) ? [{ level: 'bad', text: 'no node is running', topic: 'no-node' }] : [];
 }
 
 /** If many nodes are down, their number says more than the names of the first two. */
@@ -74,11 +82,13 @@ function listShardFindings(scene: Scene): readonly News[] {
   const { shards } = scene.health;
   const all = shards.map(({ findings }) => fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2));
   return all.flatMap((findings, shard) =>
-    findings.flatMap(({ level, text }) => {
+    findings.flatMap((finding) => {
+      const { text, topic } = finding;
       const isCommon = all.every((others) => others.some((one) => one.text === text));
       if (isCommon && shard > 0) return [];
-      const told = (text === 'diverged' && shard === 0 ? divergedText(scene) : null) ?? safe(text, false);
-      return { level, text: isCommon ? told : `shard ${shard}: ${told}` };
+      const told = (topic === 'diverged' && shard === 0 ? divergedText(scene) : null) ?? safe(text, false);
+      const prefix = isCommon ? '' : `shard ${shard}: `;
+      return { ...finding, text: prefix + told, brief: prefix + safe(abridge(finding), false) };
     }),
   );
 }

@@ -4,6 +4,7 @@ import type { SnapshotLine } from '../control/recording-facts.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
 import { formatAxisTime, parseOrNull, readWholeLines } from './files.ts';
+import { addTopics } from './old-findings.ts';
 
 /** Reads the snapshots, and adds to `gaps`. Snapshots share their unchanged parts. */
 export function readRecordedSnapshots(files: readonly JournalFile[], gaps: string[]): readonly Snapshot[] {
@@ -35,7 +36,9 @@ export function readRecordedSnapshots(files: readonly JournalFile[], gaps: strin
     gaps.push(
       `Snapshots begin at ${formatAxisTime(first.tMs)}, because older ones were deleted to save space.`,
     );
-  return snapshots;
+  return snapshots.map((one) =>
+    one.health.remarks === undefined ? { ...one, health: addTopics(one.health) } : one,
+  );
 }
 
 const list = v.array(v.unknown());
@@ -45,7 +48,10 @@ const snapshotOutline = v.object({
   nodes: list,
   links: list,
   faults: list,
-  health: v.object({}),
+  health: v.object({
+    notes: v.array(v.string()),
+    shards: v.array(v.object({ findings: v.array(v.object({ text: v.string() })) })),
+  }),
 });
 
 function isSnapshot(value: unknown): value is Snapshot {

@@ -16,6 +16,7 @@ import type {
   ClusterReport,
   ShardReport,
   ReportedFinding,
+  HealthNote,
 } from '../../replication/observer.ts';
 import { formatFault } from '../../faults/faults.ts';
 import { encodeAdvice } from '../../lib/advice.ts';
@@ -36,15 +37,23 @@ const levels = ['bad', 'caution', 'good'] as const;
  * process is down or does not answer, that is the only finding about its node.
  */
 export function judgeHealth(report: ClusterReport, around: Surroundings): HealthView {
-  const { facts, notes } = report;
-  const text = cutText(around, report);
-  const cut: ReportedFinding | null =
-    text === null ? null : { kind: null, level: 'caution', node: null, text, next: encodeAdvice('heal') };
+  const { facts, notes: remarks } = report;
+  const notes = remarks.map((one) => one.text);
+  const told = describeCut(around, report);
+  const cut: ReportedFinding | null = told && {
+    kind: null,
+    level: 'caution',
+    node: null,
+    ...told,
+    topic: 'cut',
+    next: encodeAdvice('heal'),
+  };
   const shards = report.shards.map((shard, i) => judgeShard(shard, i, around, cut));
   const [only] = shards;
-  if (around.phase !== 'ready') return { level: 'caution', summary: around.phase, facts, notes, shards };
+  if (around.phase !== 'ready')
+    return { level: 'caution', summary: around.phase, facts, notes, remarks, shards };
   const { level, summary } = shards.length === 1 ? only! : judgeTogether(report.summary, shards, cut);
-  return { level, summary, facts, notes, shards };
+  return { level, summary, facts, notes, remarks, shards };
 }
 
 /**
@@ -119,7 +128,7 @@ function judgeShard(
 /** A backlog that the user has asked for must not read like a stall. */
 function markIntended(finding: ReportedFinding, faults: readonly FaultView[]): ReportedFinding {
   const fault = faults.find(({ lag }) => lag?.nodes.includes(finding.node!));
-  return fault !== undefined && finding.text.endsWith(' behind')
+  return fault !== undefined && finding.topic === 'behind'
     ? { ...finding, text: `${finding.text} (${labelLag(fault.text)})` }
     : finding;
 }
@@ -165,18 +174,22 @@ function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): rea
 }
 
 /** Says which nodes cannot reach each other because of the faults in force; null if there are none. */
-function cutText(surroundings: Surroundings, { shards }: ClusterReport): string | null {
+function describeCut(surroundings: Surroundings, { shards }: ClusterReport): HealthNote | null {
   const { groups, oneWay, apart } = connectivityOf(surroundings);
-  if (groups.length > 1) return `cut into ${groups.map((ids) => `{${someOf(ids)}}`).join(', ')}`;
+  if (groups.length > 1)
+    return {
+      text: `cut into ${groups.map((ids) => `{${someOf(ids)}}`).join(', ')}`,
+      brief: 'the network is cut',
+    };
   const writers = new Set(shards.flatMap((shard) => shard.writers));
-  if (apart.length > 0) return apartText(apart, writers.size === 1 ? [...writers][0]! : null);
+  if (apart.length > 0) return { text: apartText(apart, writers.size === 1 ? [...writers][0]! : null) };
   const [first, ...more] = oneWay;
   if (first === undefined) return null;
   const others =
     more.length === 0
       ? ''
       : `, and ${count(more.length, 'more link')} ${more.length === 1 ? 'is' : 'are'} cut in one direction`;
-  return `${first[1]} hears nothing from ${first[0]}${others}`;
+  return { text: `${first[1]} hears nothing from ${first[0]}${others}` };
 }
 
 /** If a single node takes all writes, the text names the nodes that it cannot reach, and no other pairs. */

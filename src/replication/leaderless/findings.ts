@@ -87,7 +87,15 @@ function findRefusals(
   const verb = refusing.length > 1 && refusing.length < all ? 'refuse' : 'refuses';
   const reach = `${most === refusing[0]!.fewest ? '' : 'at most '}${most} of ${n} replicas can be reached`;
   const text = `${names} ${verb} ${operations.what}${n === all ? '' : ' of some keys'}: ${reach}, and ${operations.why}`;
-  return [{ level: refusing.length === answered.length ? 'bad' : 'caution', node: null, text, next: null }];
+  return [
+    {
+      level: refusing.length === answered.length ? 'bad' : 'caution',
+      node: null,
+      text,
+      topic: 'refusal',
+      next: null,
+    },
+  ];
 }
 
 /** The fewest unsuspected homes of a key that this node refuses; Infinity if it refuses none. */

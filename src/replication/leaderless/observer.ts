@@ -85,7 +85,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
         settings,
         hints,
         nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0),
-      ),
+      ).map((text) => ({ text })),
       shards: [shard],
     };
   }

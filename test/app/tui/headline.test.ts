@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { findingsOf } from '../../../src/app/tui/headline.ts';
 import { buildSnapshot } from '../../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { lossLines, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
+import { listLossNotes, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import { lagging, sharded } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
 import { halved, noLeader, told, twoLeaders } from './story.ts';
 
 function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot {
   const facts = snapshot as unknown as LossFacts;
-  const notes = lossLines({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
-  return { ...snapshot, health: { ...snapshot.health, notes } };
+  const remarks = listLossNotes({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
+  return { ...snapshot, health: { ...snapshot.health, notes: remarks.map(({ text }) => text), remarks } };
 }
 
 test.for([

@@ -1,25 +1,31 @@
-// The headline knows findings by their words. So each one here comes from the code that words it.
 import { expect, test } from 'vitest';
 import { fitFindings, sortByHarm, type News } from '../../../src/app/tui/worst-news.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { listRegionFindings } from '../../../src/replication/multi-leader/observer/findings.ts';
 import type { RegionRound } from '../../../src/replication/multi-leader/observer/regions.ts';
-import { lossLines } from '../../../src/replication/single-leader/observer/loss-lines.ts';
+import { listLossNotes } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import { ServerObserver } from '../../../src/replication/single-leader/servers/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { at, node, ofSecond, sample, silent } from '../../cluster/client/sample.ts';
+import type { HealthNote } from '../../../src/replication/observer.ts';
+import { addTopics } from '../../../src/cluster/recording/old-findings.ts';
 import { halved, noLeader, twoLeaders } from './story.ts';
 
-const asNote = (text: string): News => ({ level: 'caution', text });
+const asNote = (note: HealthNote): News => ({ level: 'caution', ...note });
 const listFindings = ({ health }: Snapshot): readonly News[] => health.shards[0]!.findings;
 const leading = (over: Partial<SingleLeaderStatus>) =>
   node('n1', { replicas: [at(10, { role: 'leader', ...over })] });
 const judgeFollower = (status: SingleLeaderStatus): News =>
   listFindings(sample({ nodes: [node('n1'), node('n2', { replicas: [status] })] }))[0]!;
 
+/** A recording of an earlier release has only the text. */
+function readOld({ level, text }: News): News {
+  return { level, ...addTopics({ ...sample().health, notes: [text] }).remarks![0]! };
+}
+
 function noteLoss(lost: object): News {
   const facts = sample();
-  return asNote(lossLines({ ...facts, lost: { ...facts.lost, ...lost } })[0]!);
+  return asNote(listLossNotes({ ...facts, lost: { ...facts.lost, ...lost } })[0]!);
 }
 
 function noteFailoverOfServers(): News {
@@ -52,7 +58,7 @@ const [noRegion, unledRegion, stranded] = listRegionFindings({
   leaders: [],
   settings: { homes: [] },
 } as unknown as RegionRound);
-const strandedAtNode = asNote(`n2 ${stranded!.text}`);
+const strandedAtNode = { ...stranded!, text: `n2 ${stranded!.text}` };
 const cut = listFindings(halved(5, 900, 0)).find(({ text }) => text.includes('{'))!;
 const [vacancy, deadAhead] = listFindings(noLeader(3, 37, 0));
 
@@ -67,6 +73,7 @@ test.for([
   ['n2 stays out', judgeFollower(at(10, { keptOut: true }))],
 ] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
   expect(fitFindings([finding], 0, ' ')).toBe(brief);
+  expect(fitFindings([readOld(finding)], 0, ' ')).toBe(brief);
 });
 
 test('lost writes come first, then a split brain, no leader, and different data', () => {
@@ -79,7 +86,7 @@ test('lost writes come first, then a split brain, no leader, and different data'
       diverged,
       { level: 'bad', text: 'other' },
     ];
-    expect(sortByHarm(order.toReversed())).toEqual(order);
+    for (const all of [order, order.map(readOld)]) expect(sortByHarm(all.toReversed())).toEqual(all);
   }
 });
 
@@ -87,5 +94,6 @@ test.for([deadAhead!, unledRegion!, strandedAtNode, noteFailoverOfServers(), not
   'a warning comes before a cut: $text',
   (warning) => {
     expect(sortByHarm([cut, warning])).toEqual([warning, cut]);
+    expect(sortByHarm([cut, warning].map(readOld))[0]!.text).toBe(warning.text);
   },
 );

@@ -131,8 +131,16 @@ describe('findings', () => {
         text: 'writes are refused: f2 (disk n1 full) is in force',
         next: 'heal f2',
       },
-      { level: 'caution', kind: null, node: null, text: 'cut into {n1 n2}, {n3}', next: 'heal' },
-      { level: 'caution', kind: null, node: 'n3', text: 'n3 is 1 entry behind', next: null },
+      {
+        level: 'caution',
+        kind: null,
+        node: null,
+        text: 'cut into {n1 n2}, {n3}',
+        topic: 'cut',
+        brief: 'the network is cut',
+        next: 'heal',
+      },
+      { level: 'caution', kind: null, node: 'n3', text: 'n3 is 1 entry behind', topic: 'behind', next: null },
       { level: 'good', kind: null, node: null, text: 'n1 leads epoch 1@n1', next: null },
     ]);
   });

@@ -187,7 +187,13 @@ test.for<readonly [missing: string | null, replicas: readonly Replica[]]>([
 describe('without a leader', () => {
   test('the node that has most is to be promoted', () => {
     const findings = [
-      { level: 'bad', node: null, text: 'no leader: writes are refused', next: 'promote n2' },
+      {
+        level: 'bad',
+        node: null,
+        text: 'no leader: writes are refused',
+        topic: 'no-leader',
+        next: 'promote n2',
+      },
     ];
     expect(shardOf(statusOf([[e1, 8]]), follower, null).findings).toEqual(findings);
     expect(shardOf(null, null).findings).toEqual([{ ...findings[0], next: null }]);
@@ -246,7 +252,7 @@ describe('what earlier rounds showed', () => {
     const { cluster, facts, notes } = observer.report(after, 1000);
     expect(cluster['lost']).toMatchObject({ acknowledged: 4, upTo: ['1@n1/9'] });
     expect(facts).toMatchObject({ epoch: '2@n2', lost: '4' });
-    expect(notes).toEqual(['4 acknowledged writes are lost']);
+    expect(notes).toEqual([{ text: '4 acknowledged writes are lost', topic: 'lost-writes' }]);
     observer.forget();
     note(observer, after);
     expect(observer.report(after, 1000)).toMatchObject({

@@ -17,7 +17,7 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     sentence: (who, { follower, from, resync }) =>
       resync
         ? `${who} began to stream from ${from ?? 'its leader'} after a ${resync} resync`
-        : `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
+        : `${who} began to send ${follower ?? 'a follower'} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
     title: 'follower connected',
   },
   'entries-refused': (who, { from, why }) => `${who} refused entries from ${from ?? 'the leader'}: ${why}`,
@@ -26,9 +26,9 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     details: ({ at, reason }) => `at ${at}: ${reason}`,
   },
   skipped: (who, { at, from, reason }) =>
-    `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from}`}${sayIf(reason, `: ${reason}`)}`,
+    `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from ?? 'another node'}`}${sayIf(reason, `: ${reason}`)}`,
   rewound: (who, { entries, from, by }) =>
-    `${who} rewound its log ${entries === undefined ? `to match ${from}` : `by ${sayCount(entries, 'entry')}`}${sayIf(by, `, with ${by}`)}`,
+    `${who} rewound its log ${entries === undefined ? `to match ${from ?? 'the leader'}` : `by ${sayCount(entries, 'entry')}`}${sayIf(by, `, with ${by}`)}`,
   discarded: {
     sentence: (who, { at, key, acknowledged }) => {
       const write = acknowledged ? 'an acknowledged write' : 'a write';

@@ -24,18 +24,22 @@ export function listRegionFindings(round: RegionRound): readonly ReportedFinding
   const found: ReportedFinding[] = [];
   const diverged = findDivergence(answered);
   if (leaders.length === 0)
-    found.push({ level: 'bad', node: null, text: 'no region has a leader', next: null });
+    found.push({ level: 'bad', node: null, text: 'no region has a leader', topic: 'no-leader', next: null });
   if (diverged !== null)
     found.push({
       level: 'bad',
       node: null,
       text: `diverged: ${diverged.difference}`,
+      topic: 'diverged',
       next: encodeAdvice('diff'),
     });
   for (const { name, nodes, leader, offline } of regions) {
     const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
     if (leader === null && successor !== null && nodes.length > 1)
-      found.push(caution(null, `the region ${name} has no leader`, encodeAdvice('promote', [successor.id])));
+      found.push({
+        ...caution(null, `the region ${name} has no leader`, encodeAdvice('promote', [successor.id])),
+        topic: 'refusal',
+      });
     if (offline)
       found.push({ ...caution(null, `${name} is offline`, encodeAdvice('online', [name])), kind: 'no-path' });
   }
@@ -78,13 +82,18 @@ function listNodeFindings(node: RegionNode, round: RegionRound): readonly Report
   const beyond = findBeyondLog(node, round);
   const atRisk = countLacking(status.totals.have, status.cut) - status.salvaging;
   const unheard = status.suspects.filter((other) => round.answered.some((one) => one.id === other));
-  return [
-    beyond.length > 0 && `has exceeded its log: ${someOf(beyond)} must merge its whole state`,
-    status.role === 'leader' && !round.leaders.includes(node) && 'still leads an old epoch',
-    status.stranded > 0 &&
-      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks: unless another node has these, at least ${count(atRisk, 'change')} ${atRisk === 1 ? 'is' : 'are'} lost`,
-    unheard.length > 0 && `does not hear ${someOf(unheard)}`,
-  ].flatMap((text) => (text === false ? [] : [caution(id, text)]));
+  const stranded = `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks: unless another node has these, at least ${count(atRisk, 'change')} ${atRisk === 1 ? 'is' : 'are'} lost`;
+  const found: readonly (ReportedFinding | false)[] = [
+    beyond.length > 0 && caution(id, `has exceeded its log: ${someOf(beyond)} must merge its whole state`),
+    status.role === 'leader' && !round.leaders.includes(node) && caution(id, 'still leads an old epoch'),
+    status.stranded > 0 && {
+      ...caution(id, stranded),
+      topic: 'writes-at-risk',
+      brief: `changes of ${id} may be lost`,
+    },
+    unheard.length > 0 && caution(id, `does not hear ${someOf(unheard)}`),
+  ];
+  return found.filter((one) => one !== false);
 }
 
 /** Why the nodes that answer do not all work together yet; null if they do. */

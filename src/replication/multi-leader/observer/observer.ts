@@ -124,10 +124,15 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       notes: [
         ...(lost === null || lost === 0
           ? []
-          : [`at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`]),
+          : [
+              {
+                text: `at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`,
+                topic: 'lost-writes',
+              } as const,
+            ]),
         ...(open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true
           ? []
-          : [`${count(open, 'key')} with several values: \`replab conflicts\` lists them`]),
+          : [{ text: `${count(open, 'key')} with several values: \`replab conflicts\` lists them` }]),
       ],
       shards: [shard],
     };

@@ -10,7 +10,8 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
   const { answered } = round;
   const { contents, difference } = compareMesh(round);
   const found: ReportedFinding[] = [];
-  if (answered.length === 0) found.push({ level: 'bad', node: null, text: 'no node answers', next: null });
+  if (answered.length === 0)
+    found.push({ level: 'bad', node: null, text: 'no node answers', topic: 'no-node', next: null });
   for (const { id, status } of answered) {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;
@@ -20,7 +21,13 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
     found.push({ level: 'bad', node: id, text, next, manualFix: halted.manualFix });
   }
   if (contents === 'diverged')
-    found.push({ level: 'bad', node: null, text: `diverged: ${difference}`, next: encodeAdvice('diff') });
+    found.push({
+      level: 'bad',
+      node: null,
+      text: `diverged: ${difference}`,
+      topic: 'diverged',
+      next: encodeAdvice('diff'),
+    });
   found.push(...findBrokenPaths(round));
   for (const node of answered) {
     const unheard = listUnheard(node, round);

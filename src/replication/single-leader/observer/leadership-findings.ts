@@ -22,13 +22,19 @@ export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[
   const { leader, answered, silent } = seen;
   if (leader !== null) {
     const why = whyNotServing(leader.status);
+    const brief = leader.status.established === false && { brief: `${leader.id} waits for a majority` };
     const idle =
-      why === null ? [] : [badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null)];
+      why === null
+        ? []
+        : [{ ...badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null), ...brief }];
     return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
   }
   const heir = successorOf(answered.filter(({ status }) => !status.hasSubset && status.halt === null));
   const text = heir === null ? null : aheadText(heir, silent);
-  const ahead = text === null ? [] : [{ level: 'caution', node: null, text, next: null } as const];
+  const ahead =
+    text === null
+      ? []
+      : [{ level: 'caution', node: null, text, topic: 'writes-at-risk', next: null } as const];
   return [findLostMajority(seen) ?? describeVacancy(seen, heir), ...ahead];
 }
 
@@ -62,7 +68,8 @@ function warnOfCatch(seen: SeenLeadership, leader: AnsweredNode): readonly Repor
   const shooters = findShooters(seen);
   if (shooters.length === 0 || leader.status.settings['fencing'] !== 'off') return [];
   const text = `without fencing, the safety catch shuts ${leader.id} down when you start ${joinNames(shooters)}`;
-  return [{ level: 'caution', node: null, text, next: fencingLine(leader), kind: 'needs-fencing' }];
+  const brief = `the safety catch may shut ${leader.id} down`;
+  return [{ level: 'caution', node: null, text, brief, next: fencingLine(leader), kind: 'needs-fencing' }];
 }
 
 function fencingLine({ status }: AnsweredNode): EncodedAdvice {
@@ -82,7 +89,7 @@ function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): Repor
   if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
     return (
       findShootout(seen) ??
-      badFinding('no leader: writes are refused', heir === null ? null : promoteLine(seen, heir))
+      noLeaderFinding('writes are refused', heir === null ? null : promoteLine(seen, heir))
     );
   const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
@@ -142,9 +149,14 @@ function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): re
     nameLeader(leader),
   ];
   if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off'))
-    return [badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null)];
+    return [
+      {
+        ...badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null),
+        topic: 'several-leaders',
+      },
+    ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
-  return [{ ...badFinding(text, fencingLine(leader)), kind: 'needs-fencing' }];
+  return [{ ...badFinding(text, fencingLine(leader)), topic: 'several-leaders', kind: 'needs-fencing' }];
 }
 
 /**
@@ -170,6 +182,10 @@ function badFinding(text: string, next: EncodedAdvice | null): ReportedFinding {
   return { level: 'bad', node: null, text, next };
 }
 
+export function noLeaderFinding(reason: string, next: EncodedAdvice | null): ReportedFinding {
+  return { ...badFinding(`no leader: ${reason}`, next), topic: 'no-leader' };
+}
+
 const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;
 
 type ElectionFinding = HealthFinding & { readonly kind: (typeof electionKinds)[number] };
@@ -179,7 +195,7 @@ export function electionFinding(
   reason: string,
   next: EncodedAdvice | null,
 ): ReportedFinding {
-  return { ...badFinding(`no leader: ${reason}`, next), kind, reason };
+  return { ...noLeaderFinding(reason, next), kind, reason };
 }
 
 /** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */

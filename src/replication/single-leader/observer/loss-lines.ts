@@ -1,6 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import { diskName, type DiskId, type NodeId } from '../../node-id.ts';
-import type { NodeState } from '../../observer.ts';
+import type { NodeState, HealthNote } from '../../observer.ts';
 import type { LeaderView, LostView } from './view.ts';
 
 /** The facts about a cluster that the texts about lost writes need. */
@@ -33,15 +33,20 @@ function lostPerhaps(known: number, maybe: number): string {
 
 const moreSources = '`replab lost` may know more: it also reads all disks and the histories of clients';
 
-/** Describes the writes that are lost, or will be, with a line for each fact. */
-export function lossLines(facts: LossFacts): readonly string[] {
+/** Describes the writes that are lost, or will be, with a note for each fact. */
+export function listLossNotes(facts: LossFacts): readonly HealthNote[] {
   const told = lossText(facts.lost);
-  return [
-    ...(told === null
-      ? goneText(facts)
-      : [told, ...heldText(facts), ...(facts.lost.complete ? [] : [moreSources])]),
-    ...atRiskText(facts),
-  ];
+  const brief = 'acknowledged writes may be gone with a disk';
+  const news: readonly HealthNote[] =
+    told === null
+      ? goneText(facts).map((text) => ({ text, topic: 'writes-at-risk', brief }))
+      : [{ text: told, topic: 'lost-writes' }];
+  const details = told === null ? [] : [...heldText(facts), ...(facts.lost.complete ? [] : [moreSources])];
+  return [...news, ...[...details, ...atRiskText(facts)].map((text) => ({ text }))];
+}
+
+export function lossLines(facts: LossFacts): readonly string[] {
+  return listLossNotes(facts).map(({ text }) => text);
 }
 
 /** Lost writes on disks of nodes that are down or paused: a line for each of these nodes. */

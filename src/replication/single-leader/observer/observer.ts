@@ -14,7 +14,7 @@ import { findElectorate } from '../operator/electorate.ts';
 import { recordEvent, enterStatus, type EntryLedger } from './entry-ledger.ts';
 import { FailoverLog } from './failover-log.ts';
 import { addSample, isCaughtUp, type LeaderHistory } from './lag.ts';
-import { lossLines } from './loss-lines.ts';
+import { listLossNotes } from './loss-lines.ts';
 import { lostOf, type DiskReport } from './losses.ts';
 import { newestLeader, type AnsweredNode } from '../operator/promotion.ts';
 import { singleLeaderOptions } from '../settings.ts';
@@ -156,7 +156,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     return {
       cluster: { leaders, lost, failovers, votesNeeded },
       facts: { ...factsOf(shards, lost), ...(failovers.count > 0 && { failovers: String(failovers.count) }) },
-      notes: lossLines({ nodes, leaders, lost, options }),
+      notes: listLossNotes({ nodes, leaders, lost, options }),
       options,
       summary: summaryOf(shards, reports),
       shards: reports,

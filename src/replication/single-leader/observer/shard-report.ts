@@ -1,13 +1,14 @@
 import { count } from '../../../lib/text.ts';
 import {
+  differAt,
+  noDifference,
   type Agreement,
   type ReportedFinding,
   type ReplicaReport,
   type SeenNode,
   type ShardReport,
   type NodeDifference,
-  differAt,
-  noDifference,
+  type HealthNote,
 } from '../../observer.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { epochView } from '../../position-view.ts';
@@ -28,6 +29,7 @@ import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 import { findOutdatedLog } from './outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
+import { degradedSync, describeKeptOut, divergence, forkedLog } from './wording.ts';
 
 /** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
 export interface SeenShard {
@@ -154,16 +156,16 @@ function findingsOf(
   const add = (
     level: ReportedFinding['level'],
     node: NodeId | null,
-    text: string,
+    note: HealthNote,
     next: EncodedAdvice | null = null,
-  ) => void found.push({ level, node, text, next });
+  ) => void found.push({ level, node, ...note, next });
   const { answered, leader } = seen;
   // An old leader catches up only when the split brain ends.
   const fence = found.find(({ kind, level }) => kind === 'needs-fencing' && level === 'bad')?.next ?? null;
-  if (contents === 'diverged') add('bad', null, 'diverged');
+  if (contents === 'diverged') add('bad', null, divergence);
   for (const { id, status } of answered) {
-    const trouble =
-      describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
+    const join = describeJoin(joinOf(status, seen), lags.get(id)!.entries);
+    const trouble = join === null ? troubleOf(status, lags.get(id)!, leader) : { text: join };
     if (status.halt !== null)
       found.push({
         level: 'caution',
@@ -176,19 +178,13 @@ function findingsOf(
       add(
         'caution',
         id,
-        `has ${count(status.openTransactions, 'open transaction')}`,
+        { text: `has ${count(status.openTransactions, 'open transaction')}` },
         encodeAdvice('sql', ['COMMIT']),
       );
-    else if (status.keptOut)
-      add(
-        'caution',
-        id,
-        'stays out with writes that the leader lacks (rejoin is refuse)',
-        encodeAdvice('set', ['rejoin=keep']),
-      );
+    else if (status.keptOut) add('caution', id, describeKeptOut(id), encodeAdvice('set', ['rejoin=keep']));
     else if (trouble !== null) add('caution', id, trouble, fence);
   }
-  if (leader !== null && outdated.length === 0) add('good', null, leadsText(leader));
+  if (leader !== null && outdated.length === 0) add('good', null, { text: leadsText(leader) });
   return found;
 }
 
@@ -204,12 +200,12 @@ function troubleOf(
   { rewinding, degraded }: SingleLeaderStatus,
   { forked, entries }: LagView,
   leader: AnsweredReplica | null,
-): string | null {
-  if (rewinding) return 'waits for the leader, to compare logs';
-  if (forked === true) return 'has entries that the leader lacks';
-  if (degraded) return 'acknowledges without its followers';
+): HealthNote | null {
+  if (rewinding) return { text: 'waits for the leader, to compare logs' };
+  if (forked === true) return forkedLog;
+  if (degraded) return degradedSync;
   if (leader === null || entries === null || entries === 0) return null;
-  return `is ${count(entries, 'entry')} behind`;
+  return { text: `is ${count(entries, 'entry')} behind`, topic: 'behind' };
 }
 
 /** Null if every follower has caught up, or has stopped and reports the reason. */

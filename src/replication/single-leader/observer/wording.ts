@@ -1,12 +1,24 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
-import type { ClusterReport } from '../../observer.ts';
+import type { ClusterReport, HealthNote } from '../../observer.ts';
 import type { AnyFields } from '../../events/event.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';
 import type { FailoversView } from './view.ts';
+
+// Built-in nodes and database servers share these findings. The supervisor puts the node's name before those of a node.
+export const divergence: HealthNote = { text: 'diverged', topic: 'diverged' };
+export const forkedLog: HealthNote = { text: 'has entries that the leader lacks', topic: 'writes-at-risk' };
+export const degradedSync: HealthNote = { text: 'acknowledges without its followers' };
+
+export function describeKeptOut(node: string): HealthNote {
+  return {
+    text: 'stays out with writes that the leader lacks (rejoin is refuse)',
+    brief: `${node} stays out`,
+  };
+}
 
 /** `sync`, and the settings of the log and of failover that differ from their defaults. */
 export function briefSettings(options: ClusterReport['options']): readonly string[] {

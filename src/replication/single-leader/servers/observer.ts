@@ -129,7 +129,12 @@ export class ServerObserver implements Observer<ServerStatus> {
     const { shard, leaders } = reportServers(seen);
     const failovers = this.#failovers.view;
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
-    const unsure = `epoch ${this.#uncertain.at(-1)} began without a handover and may lack acknowledged writes; \`replab lost\` looks for them`;
+    const epoch = `epoch ${this.#uncertain.at(-1)}`;
+    const unsure = {
+      text: `${epoch} began without a handover and may lack acknowledged writes; \`replab lost\` looks for them`,
+      topic: 'writes-at-risk',
+      brief: `${epoch} may lack acknowledged writes`,
+    } as const;
     return {
       cluster: { leaders, lost: this.#viewLost(leading), failovers, votesNeeded, branches: lineage, unit },
       facts: {

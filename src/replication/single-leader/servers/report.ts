@@ -1,12 +1,13 @@
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import {
+  differAt,
+  noDifference,
   type Agreement,
   type ReportedFinding,
   type SeenNode,
   type ShardReport,
   type NodeDifference,
-  differAt,
-  noDifference,
+  type HealthNote,
 } from '../../observer.ts';
 import { epochView, positionView } from '../../position-view.ts';
 import { zeroPosition } from '../../position.ts';
@@ -29,7 +30,8 @@ import type { LogPoint } from '../../log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
-import { electionFinding } from '../observer/leadership-findings.ts';
+import { electionFinding, noLeaderFinding } from '../observer/leadership-findings.ts';
+import { degradedSync, describeKeptOut, divergence, forkedLog } from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -80,7 +82,7 @@ export function reportServers(seen: SeenServers): {
     findings: [
       ...judgeLeaders(seen, leaders),
       ...outdated,
-      ...(contents === 'diverged' ? [finding('bad', null, 'diverged', encodeAdvice('diff'))] : []),
+      ...(contents === 'diverged' ? [finding('bad', null, divergence, encodeAdvice('diff'))] : []),
       ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
       ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
@@ -211,13 +213,19 @@ function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readon
   const [newest, ...old] = leaders.map(({ id, epoch }) => `${id} (${epoch.text})`);
   if (newest === undefined) return [describeVacancy(seen)];
   if (old.length === 0) return [];
+  const topic = 'several-leaders';
   const names = `${leaders.length} leaders: ${old.join(', ')}`;
   if (seen.options['fencing'] !== 'off')
     return [
-      finding('bad', null, `${names} ${old.length === 1 ? 'has' : 'have'} not stepped down for ${newest}`),
+      finding('bad', null, {
+        text: `${names} ${old.length === 1 ? 'has' : 'have'} not stepped down for ${newest}`,
+        topic,
+      }),
     ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
-  return [{ ...finding('bad', null, text, encodeAdvice('set', ['fencing=on'])), kind: 'needs-fencing' }];
+  return [
+    { ...finding('bad', null, { text, topic }, encodeAdvice('set', ['fencing=on'])), kind: 'needs-fencing' },
+  ];
 }
 
 function findOutdatedServer({
@@ -253,10 +261,9 @@ function describeVacancy({ nodes, answered, lineage, options }: SeenServers): Re
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
   const start = down.length === 0 ? null : encodeAdvice('start', [down]);
   const { failover } = options;
-  if (failover === undefined || heirs.length === 0)
-    return finding('bad', null, 'no leader: writes are refused', start);
+  if (failover === undefined || heirs.length === 0) return noLeaderFinding('writes are refused', start);
   if (failover === 'manual')
-    return finding('bad', null, 'no leader: writes are refused', encodeAdvice('promote', [heirs[0]!.id]));
+    return noLeaderFinding('writes are refused', encodeAdvice('promote', [heirs[0]!.id]));
   const needed = failover === 'naive' ? 1 : majorityOf(nodes.length);
   if (answered.length >= needed)
     return electionFinding(
@@ -273,7 +280,8 @@ function findTrouble(
   view: LogReplicaReport,
   { unit, leading, answered }: SeenServers,
 ): ReportedFinding | null {
-  const caution = (text: string, next: EncodedAdvice | null = null) => finding('caution', id, text, next);
+  const caution = (note: HealthNote | string, next: EncodedAdvice | null = null) =>
+    finding('caution', id, note, next);
   const { stopped, needsSkip, manualFix } = status;
   if (stopped !== null && needsSkip === undefined)
     return { ...caution(stopped, encodeAdvice('kill', [id], { wipe: true })), isHalt: true };
@@ -283,16 +291,13 @@ function findTrouble(
       isHalt: true,
       manualFix,
     };
-  if (view.keptOut)
-    return caution(
-      'stays out with writes that the leader lacks (rejoin is refuse)',
-      encodeAdvice('set', ['rejoin=discard']),
-    );
+  if (view.keptOut) return caution(describeKeptOut(id), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
-  if (view.lag.forked === true) return caution('has entries that the leader lacks');
-  if (status.degraded) return caution('acknowledges without its followers');
+  if (view.lag.forked === true) return caution(forkedLog);
+  if (status.degraded) return caution(degradedSync);
   if (leading.length === 0 || status.leads) return null;
-  if ((view.behind ?? 0) > 0) return caution(`is ${formatDistance(view.behind!, unit)} behind`);
+  if ((view.behind ?? 0) > 0)
+    return caution({ text: `is ${formatDistance(view.behind!, unit)} behind`, topic: 'behind' });
   // An attached server may hide its source, or know the leader by another address.
   if (status.hearsSource && status.source === null)
     return view.behind === null ? caution('follows a server that replab cannot identify') : null;
@@ -333,8 +338,8 @@ function findMissing({ nodes, answered, leading }: SeenServers, views: Views): s
 function finding(
   level: ReportedFinding['level'],
   node: NodeId | null,
-  text: string,
+  note: HealthNote | string,
   next: EncodedAdvice | null = null,
 ): ReportedFinding {
-  return { level, node, text, next };
+  return { level, node, ...(typeof note === 'string' ? { text: note } : note), next };
 }
