@@ -40,6 +40,8 @@ import { splitWords } from '../../lib/shell-words.ts';
 import { lineRefusal } from './check-lines.ts';
 import { respellNames } from '../commands/line-names.ts';
 import { withPasted } from '../../lib/pasted.ts';
+import { readEvent, type StoredEvent } from '../../model/event.ts';
+import { isNamed } from '../../replication/events/event.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
 export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
@@ -343,11 +345,9 @@ export class LabRun {
     const snapshot = await this.#readSnapshot();
     for (const fault of snapshot?.faults ?? []) this.#faults.recordHits(fault);
     const { document } = await this.#invoke(['events', '--name', 'expired']);
-    const { items = [] } = (document ?? {}) as {
-      readonly items?: readonly { readonly fields: { readonly ids?: string; readonly unhit?: string } }[];
-    };
-    for (const { fields } of items) {
-      this.#faults.recordExpired(fields.ids?.split(' ') ?? [], fields.unhit?.split(' ') ?? []);
+    const { items = [] } = (document ?? {}) as { readonly items?: readonly StoredEvent[] };
+    for (const { fields } of items.map(readEvent).filter(isNamed('expired'))) {
+      this.#faults.recordExpired(fields.ids.split(' '), fields.unhit?.split(' ') ?? []);
     }
   }
 

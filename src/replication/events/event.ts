@@ -52,5 +52,5 @@ export function peekFields<Name extends EventName>(
   event: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> },
   name: Name,
 ): { readonly [Field in keyof EventFields[Name]]?: unknown } | undefined {
-  return event.name === name ? (event.fields as EventFields[Name]) : undefined;
+  return event.name === name ? event.fields : undefined;
 }

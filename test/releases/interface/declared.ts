@@ -13,7 +13,7 @@ import {
   type Node,
   type TemplateExpression,
 } from 'typescript/unstable/ast';
-import { SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { type Type } from 'typescript/unstable/sync';
 import { InterfaceRecord } from './record.ts';
 import { TypeWalker, withProject } from './types.ts';
 

@@ -23,7 +23,6 @@ import type {
 } from '../../../cluster/supervisor/operator.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
-import { beginPauses } from '../../../cluster/control/growing-pause.ts';
 import { readEvent } from '../../../model/event.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';

@@ -22,7 +22,7 @@ export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[
   const { leader, answered, silent } = seen;
   if (leader !== null) {
     const why = whyNotServing(leader.status);
-    const brief = leader.status.established === false && { brief: `${leader.id} waits for a majority` };
+    const brief = !leader.status.established && { brief: `${leader.id} waits for a majority` };
     const idle =
       why === null
         ? []
