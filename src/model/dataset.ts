@@ -1,3 +1,4 @@
+import type { Paged } from '../lib/paged.ts';
 import type { ColumnValue } from '../replication/entry.ts';
 import type { TableShape } from '../replication/sql/tables.ts';
 
@@ -12,7 +13,7 @@ export const allDataName = 'the data';
 
 export interface StoredData {
   readonly tables: readonly DataTable[];
-  readonly keys: readonly DataKey[];
+  readonly keys: Paged<DataKey>;
   readonly unread: readonly { readonly name: string; readonly reason: string }[];
 }
 
@@ -23,7 +24,7 @@ export interface StoredData {
 export type DataChoice = (name: string) => boolean;
 
 export interface DataTable extends TableShape {
-  readonly rows: readonly (readonly ColumnValue[])[];
+  readonly rows: Paged<readonly ColumnValue[]>;
   /** The columns that get their values from a sequence. */
   readonly serial: readonly string[];
   readonly references: readonly {

@@ -11,7 +11,9 @@ import { cluster, type Shell } from './replab.ts';
 
 async function read({ env }: Shell): Promise<Dataset> {
   const open = await openCluster({ name: null, root: join(env['XDG_STATE_HOME']!, 'replab') });
-  const data = await readDataset(open, { withinMs: 60_000 }).finally(() => open.close());
+  const paged = await readDataset(open, { withinMs: 60_000 }).finally(() => open.close());
+  const tables = paged.tables.map((table) => ({ ...table, rows: [...table.rows] }));
+  const data = { ...paged, tables, keys: [...paged.keys] };
   expect(data.unread).toEqual([]);
   return data;
 }

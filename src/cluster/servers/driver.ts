@@ -1,3 +1,4 @@
+import type { Paged } from '../../lib/paged.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -23,9 +24,12 @@ export interface Driver {
   run(op: Op, context: DriverContext): Promise<DriverOutcome>;
   /** A read that begins after this call shows the log at least up to `point`. It is null while the server has no data. */
   locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint | null }>;
-  /** All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. */
+  /**
+   * All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. Rows
+   * and keys go into a `PagePacker` as they arrive. A part that breaks off is `unread`, or the call rejects.
+   */
   readContents(isAttached?: boolean): Promise<EngineContents>;
-  /** The data in the form in which `sweep` compares runs. Only an engine with traps needs it. */
+  /** The same walk, in the form in which `sweep` compares runs. Only an engine with traps needs it. */
   readStoredData?(only?: DataChoice): Promise<StoredData>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
   readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
@@ -64,9 +68,9 @@ export type DriverOutcome =
 export interface EngineContents {
   readonly point: LogPoint | null;
   /** Values that are not text, such as a list of Redis, come in a form that is equal for equal values. */
-  readonly pairs: readonly (readonly [key: string, value: string])[];
+  readonly pairs: Paged<readonly [key: string, value: string]>;
   /** The tables besides replab's own. */
-  readonly tables: readonly (TableShape & { readonly rows: readonly (readonly ColumnValue[])[] })[];
+  readonly tables: readonly (TableShape & { readonly rows: Paged<readonly ColumnValue[]> })[];
   /** Other things that all nodes must have, such as `database app`, or an index with a hash of its definition. */
   readonly objects?: readonly string[];
   readonly definitions?: readonly TableDefinition[];

@@ -9,6 +9,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
+import { PagePacker } from '../../cluster/servers/page-packer.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import {
@@ -19,14 +20,7 @@ import {
   readEtcdPoint,
   type EtcdStatus,
 } from './gateway.ts';
-import {
-  decodeEtcdText,
-  encodeEtcdText,
-  ownEtcdRange,
-  readEtcdPages,
-  watchEtcdChanges,
-  type EtcdRange,
-} from './keys.ts';
+import { decodeEtcdText, encodeEtcdText, ownEtcdRange, readEtcdPages, watchEtcdChanges } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
@@ -99,12 +93,13 @@ class EtcdDriver implements Driver {
   }
 
   async #readRange(range?: typeof ownEtcdRange): Promise<EngineContents> {
-    const pages: EtcdRange[] = [];
-    for await (const page of readEtcdPages(this.#gateway, range)) pages.push(page);
-    const pairs = pages
-      .flatMap(({ kvs = [] }) => kvs)
-      .map(({ key, value }) => [showDistinctly(key), showDistinctly(value)] as const);
-    return { point: readEtcdPoint(pages[0]!), pairs, tables: [] };
+    const pairs = new PagePacker<readonly [string, string]>();
+    let point: EngineContents['point'] = null;
+    for await (const page of readEtcdPages(this.#gateway, range)) {
+      point ??= readEtcdPoint(page);
+      for (const { key, value } of page.kvs ?? []) pairs.add([showDistinctly(key), showDistinctly(value)]);
+    }
+    return { point, pairs: pairs.finish(), tables: [] };
   }
 
   async readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string> {

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
+import mysql, { type Connection, type FieldPacket, type QueryError, type ResultSetHeader } from 'mysql2';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
@@ -73,16 +73,37 @@ export class MariaConnection {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
       this.#client.query(sql, (error, results: unknown, fields: unknown) => {
-        if (
-          error !== null &&
-          (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
-        )
-          return this.close(error);
+        if (error !== null) return this.#fail(error, reject);
         this.#waiting.delete(reject);
-        if (error === null) resolve(listAnswers(results, fields));
-        else reject(new MariaError(error.errno ?? 0, error.message));
+        resolve(listAnswers(results, fields));
       });
     });
+  }
+
+  /** Runs one query, gives each row to `take`, and keeps none. It resolves only after the last row. */
+  stream(sql: string, take: (row: readonly unknown[], fields: MariaAnswer['fields']) => void): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#ending !== null) return reject(this.#ending);
+      this.#waiting.add(reject);
+      let fields: MariaAnswer['fields'] = [];
+      this.#client
+        .query(sql)
+        .on('fields', (all: unknown) => (fields = all as MariaAnswer['fields']))
+        .on('result', (row: unknown) => take(row as readonly unknown[], fields))
+        .on('error', (error) => this.#fail(error, reject))
+        .on('end', () => {
+          // The event also follows an error, which has then rejected the promise.
+          this.#waiting.delete(reject);
+          resolve();
+        });
+    });
+  }
+
+  #fail(error: QueryError, reject: (error: Error) => void): void {
+    if (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
+      return this.close(error);
+    this.#waiting.delete(reject);
+    reject(new MariaError(error.errno ?? 0, error.message));
   }
 
   /** The rows of the last statement. */

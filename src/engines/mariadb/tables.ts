@@ -1,8 +1,10 @@
+import type { Paged } from '../../lib/paged.ts';
 import { compareText } from '../../lib/text.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';
+import { PagePacker } from '../../cluster/servers/page-packer.ts';
 import type { MariaAnswer, MariaConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
 import { quoteMariaName, quoteMariaText } from './sql-text.ts';
@@ -31,7 +33,11 @@ function toColumnValue(value: unknown, type: number): ColumnValue {
 }
 
 export function convertMariaRows({ fields, rows }: MariaAnswer): readonly (readonly ColumnValue[])[] {
-  return rows.map((row) => row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1)));
+  return rows.map((row) => convertRow(row, fields));
+}
+
+function convertRow(row: readonly unknown[], fields: MariaAnswer['fields']): readonly ColumnValue[] {
+  return row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1));
 }
 
 const shapeQueries = (database: string): string => `
@@ -194,13 +200,17 @@ export function readMariaData(connection: MariaConnection): Promise<Omit<EngineC
   return inSnapshot(connection, async () => {
     const schema = await readSchema(connection);
     const tables = [];
-    for (const { path, values, ...shape } of schema.tables) {
-      const [answer] = await connection.ask(`SELECT ${values.join(', ')} FROM ${path}`);
-      tables.push({ ...shape, rows: convertMariaRows(answer!) });
-    }
-    const pairs = await connection.readRows(`SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
-    return { ...schema, pairs: pairs as readonly (readonly [string, string])[], tables };
+    for (const { path, values, ...shape } of schema.tables)
+      tables.push({ ...shape, rows: await walkRows(connection, `SELECT ${values.join(', ')} FROM ${path}`) });
+    const pairs = await walkRows(connection, `SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
+    return { ...schema, pairs: pairs as EngineContents['pairs'], tables };
   });
+}
+
+async function walkRows(connection: MariaConnection, query: string): Promise<Paged<readonly ColumnValue[]>> {
+  const packer = new PagePacker<readonly ColumnValue[]>();
+  await connection.stream(query, (row, fields) => packer.add(convertRow(row, fields)));
+  return packer.finish();
 }
 
 /** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */

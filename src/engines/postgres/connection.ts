@@ -27,6 +27,8 @@ export interface PgAnswer {
 
 type PgNotice = Readonly<Record<'severity' | 'message' | 'routine', string | undefined>>;
 
+type TakeRow = (row: PgResult['rows'][number], fields: PgResult['fields']) => void;
+
 export type PgRow = Readonly<Record<string, string | null>>;
 
 export const quotePgText: (text: string) => string = pg.escapeLiteral;
@@ -82,6 +84,11 @@ export class PgConnection {
   /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
   send(sql: string, isLimited = false): Promise<PgAnswer> {
     return this.#submit(new TextRequest(sql, isLimited));
+  }
+
+  /** Like `send`, but it gives each row to `take` and keeps none. */
+  stream(sql: string, take: TakeRow): Promise<PgAnswer> {
+    return this.#submit(new TextRequest(sql, false, take));
   }
 
   /** Like `send`, for texts with one character for each byte. `rows` is the input of `COPY … FROM stdin`. */
@@ -247,12 +254,14 @@ class TextRequest implements pg.Submittable {
   readonly ended = Promise.withResolvers<Error | null>();
   readonly #sql: string;
   readonly #room: { rows: number; chars: number };
+  readonly #take: TakeRow | undefined;
   #fields: PgResult['fields'] = [];
   #rows: (string | null)[][] = [];
   #more = false;
 
-  constructor(sql: string, isLimited: boolean) {
+  constructor(sql: string, isLimited: boolean, take?: TakeRow) {
     this.#sql = sql;
+    this.#take = take;
     this.#room = isLimited ? { ...maxResult } : { rows: Infinity, chars: Infinity };
   }
 
@@ -265,6 +274,7 @@ class TextRequest implements pg.Submittable {
   }
 
   handleDataRow({ fields }: { readonly fields: (string | null)[] }): void {
+    if (this.#take !== undefined) return this.#take(fields, this.#fields);
     this.#more = this.#rows.length > 0 && (this.#room.rows <= 0 || this.#room.chars <= 0);
     if (this.#more) return;
     this.#rows.push(fields);

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { quoteName } from '../../replication/sql/statements.ts';
 import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
+import { pickColumns } from '../../cluster/servers/page-packer.ts';
 import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
-import { readPgValues } from './values.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-point.ts';
+import { beginPgWalk, walkPgTable } from './walk.ts';
 
 const firstUserOid = 16_384;
 
@@ -72,17 +73,11 @@ type PgData = Required<Pick<EngineContents, 'tables' | 'definitions' | 'objects'
 async function readDatabase(connection: PgConnection): Promise<PgData> {
   const tables: PgData['tables'][number][] = [];
   const unread: UnreadPart[] = [];
-  // A table that the server refuses must not end the transaction for the others.
-  await connection.query('savepoint reading');
+  await connection.query(beginPgWalk);
   for (const { path, ...shape } of await listPgTables(connection)) {
-    const { results, error } = await connection.send(
-      `select ${shape.columns.map(quoteName).join(', ')} from only ${path}`,
-    );
-    tables.push({ ...shape, rows: error === null ? readPgValues(results[0]!) : [] });
-    if (error === null) continue;
-    if (isRecoveryConflict(error)) throw error;
-    unread.push({ name: shape.name, table: shape.name, reason: error.message });
-    await connection.query('rollback to reading');
+    const rows = await walkPgTable(connection, `only ${path}`, shape.columns, isRecoveryConflict);
+    tables.push({ ...shape, rows: typeof rows === 'string' ? [] : rows });
+    if (typeof rows === 'string') unread.push({ name: shape.name, table: shape.name, reason: rows });
   }
   return {
     tables,
@@ -94,9 +89,10 @@ async function readDatabase(connection: PgConnection): Promise<PgData> {
 
 function splitOffKeys(data: PgData): PgData & Pick<EngineContents, 'pairs'> {
   const own = data.tables.find(({ name }) => name === pgKeyTableName);
+  const pairs = own?.columns.length === 2 ? own.rows : pickColumns(own?.rows ?? [], [0, 1]);
   return {
     ...data,
-    pairs: own?.rows.map(([key, value]) => [key as string, value as string]) ?? [],
+    pairs: pairs as EngineContents['pairs'],
     tables: data.tables.filter((table) => table !== own),
     unread: data.unread.map((part) => (part.table === pgKeyTableName ? { ...part, keys: () => true } : part)),
   };

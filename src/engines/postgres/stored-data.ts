@@ -4,7 +4,7 @@ import { isOfUsers } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { listOtherDatabases } from './contents.ts';
 import { inPgSnapshot } from './session-settings.ts';
-import { readPgValues } from './values.ts';
+import { beginPgWalk, walkPgTable } from './walk.ts';
 
 /**
  * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
@@ -69,8 +69,7 @@ async function readDatabase(
   if (only !== undefined) await connection.query("set local lock_timeout = '200ms'");
   const byTable = Map.groupBy(await connection.query<ColumnRow>(selectColumns), ({ oid }) => oid);
   if (byTable.size === 0) return { tables, unread };
-  // A table that the server refuses must not end the transaction for the others.
-  const keys = await connection.query<KeyRow>(`savepoint reading; ${selectKeys}`);
+  const keys = await connection.query<KeyRow>(`${beginPgWalk}; ${selectKeys}`);
   const nameTable = ({ nspname, relname }: ColumnRow): string =>
     prefix + (nspname === 'public' ? relname : `${nspname}.${relname}`);
   const findColumn = (oid: string, number: string): ColumnRow | undefined =>
@@ -81,10 +80,9 @@ async function readDatabase(
     if (only?.(name) === false) continue;
     const columns = all.map(({ attname }) => attname);
     const from = `${relkind === 'r' ? 'only' : ''} ${quoteName(nspname)}.${quoteName(relname)}`;
-    const { results, error } = await connection.send(`select ${columns.map(quoteName).join()} from ${from}`);
-    if (error !== null) {
-      unread.push({ name, reason: error.message });
-      await connection.query('rollback to reading');
+    const rows = await walkPgTable(connection, from, columns);
+    if (typeof rows === 'string') {
+      unread.push({ name, reason: rows });
       continue;
     }
     const own = keys.filter(({ conrelid }) => conrelid === oid);
@@ -92,7 +90,7 @@ async function readDatabase(
     tables.push({
       name,
       columns,
-      rows: readPgValues(results[0]!),
+      rows,
       key: own.flatMap((key) => (key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [])),
       serial: all
         .filter(({ serial, whole, attnum }) => serial === 't' || (whole === 't' && attnum === drawn))

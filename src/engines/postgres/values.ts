@@ -23,9 +23,11 @@ const readers: Readonly<Record<number, (text: string) => ColumnValue>> = {
 };
 
 export function readPgValues({ fields, rows }: PgResult): readonly (readonly ColumnValue[])[] {
-  return rows.map((row) =>
-    row.map((text, i) => (text === null ? null : (readers[fields[i]!.dataTypeID]?.(text) ?? text))),
-  );
+  return rows.map((row) => readPgRow(row, fields));
+}
+
+export function readPgRow(row: PgResult['rows'][number], fields: PgResult['fields']): readonly ColumnValue[] {
+  return row.map((text, i) => (text === null ? null : (readers[fields[i]!.dataTypeID]?.(text) ?? text)));
 }
 
 /** A number that a double would round stays text. */

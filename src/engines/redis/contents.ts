@@ -2,67 +2,24 @@ import { createHash, type Hash } from 'node:crypto';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Pair } from '../../replication/read-answer.ts';
 import type { UnreadPart } from '../../cluster/servers/driver.ts';
+import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import type { Paged } from '../../lib/paged.ts';
 import { listItems, readScalar, RedisError, requireReply, type RedisConnection } from './connection.ts';
 import { readHyperLogLog } from './hyperloglog.ts';
-import { countDatabaseKeys, parseRedisInfo } from './info.ts';
-import {
-  findRedisRead,
-  listRedisKeys,
-  redisBatch,
-  showRedisBytes,
-  showRedisReply,
-  showRedisValue,
-} from './values.ts';
+import { findRedisRead, redisBatch, showRedisBytes, showRedisReply, showRedisValue } from './values.ts';
+import { listRedisDatabases, walkRedisKeys } from './walk.ts';
 
 /** A longer value is compared by its hash, and a longer string is read in pieces of this size. */
 const longValue = 1 << 20;
 
-interface RedisContents {
-  readonly pairs: Pair[];
-  readonly unread: UnreadPart[];
-}
-
-/**
- * The keys of all databases, each with a text that depends only on its value. A key outside the connection's own
- * database, `home`, gets a prefix such as `(db 1) `. It sends no MULTI, which a user who only reads may not use.
- */
-export async function readRedisContents(connection: RedisConnection, home: string): Promise<RedisContents> {
-  const contents: RedisContents = { pairs: [], unread: [] };
-  await readDatabase(connection, '', contents);
-  for (const database of await listRedisDatabases(connection)) {
-    if (database === home) continue;
-    const prefix = `(db ${database}) `;
-    const [selected] = await connection.send(['SELECT', database]);
-    if (selected!.kind === 'error') {
-      contents.unread.push({
-        name: `database ${database}`,
-        reason: selected!.text,
-        keys: (key) => key.startsWith(prefix),
-      });
-      continue;
-    }
-    try {
-      await readDatabase(connection, prefix, contents);
-    } finally {
-      await connection.call(['SELECT', home]);
-    }
-  }
-  return contents;
-}
-
-export async function listRedisDatabases(connection: RedisConnection): Promise<readonly string[]> {
-  return [...countDatabaseKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))).keys()];
-}
-
-async function readDatabase(
+/** The keys of all databases, each with a text that depends only on its value. */
+export async function readRedisContents(
   connection: RedisConnection,
-  prefix: string,
-  { pairs, unread }: RedisContents,
-): Promise<void> {
-  const all = await listRedisKeys(connection);
-  for (let from = 0; from < all.length; from += redisBatch) {
-    const keys = all.slice(from, from + redisBatch);
-    const types = await connection.send(...keys.map((key) => ['TYPE', key]));
+  home: string,
+): Promise<{ readonly pairs: Paged<Pair>; readonly unread: readonly UnreadPart[] }> {
+  const pairs = new PagePacker<Pair>();
+  const unread: UnreadPart[] = [];
+  const refused = await walkRedisKeys(connection, home, async ({ prefix, keys, types }) => {
     const reads = keys.map((key, i) => {
       const type = readScalar(types[i]) ?? 'none';
       return type === 'string' ? ['GETRANGE', key, '0', String(longValue - 1)] : findRedisRead(type, key);
@@ -73,7 +30,7 @@ async function readDatabase(
       try {
         const type = readScalar(requireReply(types[i]!))!;
         const value = await showValue(connection, key, type, requireReply(replies[i]!));
-        if (value !== null) pairs.push([name, value]);
+        if (value !== null) pairs.add([name, value]);
         // The pair has the type alone, so a key that is missing or has another type still is a difference.
         if (reads[i] === null) unread.push({ name, reason: `it cannot read the type ${type}` });
       } catch (error) {
@@ -81,7 +38,8 @@ async function readDatabase(
         unread.push({ name, keys: name, reason: error.message });
       }
     }
-  }
+  });
+  return { pairs: pairs.finish(), unread: [...unread, ...refused] };
 }
 
 async function showValue(
@@ -159,5 +117,7 @@ export async function digestRedisContents(connection: RedisConnection): Promise<
   if (!(await hasHyperLogLog(connection))) return readScalar(await connection.call(['DEBUG', 'DIGEST']))!;
   const { pairs, unread } = await readRedisContents(connection, '0');
   if (unread.length > 0) throw new Error(unread[0]!.reason);
-  return pairs.reduce((hash, pair) => hash.update(JSON.stringify(pair)), createHash('sha256')).digest('hex');
+  const hash = createHash('sha256');
+  for (const pair of pairs) hash.update(JSON.stringify(pair));
+  return hash.digest('hex');
 }

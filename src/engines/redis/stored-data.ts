@@ -1,41 +1,33 @@
+import { PagePacker } from '../../cluster/servers/page-packer.ts';
 import type { DataChoice, DataFields, DataKey, StoredData } from '../../model/dataset.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { listItems, readScalar, type RedisCommand, type RedisConnection } from './connection.ts';
-import { listRedisDatabases, showRedisString } from './contents.ts';
-import { findRedisRead, listRedisKeys, redisBatch, showRedisBytes } from './values.ts';
+import { showRedisString } from './contents.ts';
+import { findRedisRead, showRedisBytes } from './values.ts';
+import { walkRedisKeys, type RedisPage } from './walk.ts';
 
 type KeyValue = { readonly fields: DataFields } | { readonly members: readonly DataFields[] };
 
-/** The keys of all databases. One outside the connection's own database, `home`, gets a prefix such as `(db 1) `. */
+/** The keys of all databases, with the fields or members of their values. */
 export async function readRedisData(
   connection: RedisConnection,
   home: string,
   only?: DataChoice,
 ): Promise<StoredData> {
-  const batches: Omit<StoredData, 'tables'>[] = [];
-  for (const database of await listRedisDatabases(connection)) {
-    await connection.call(['SELECT', database]);
-    const all = (await listRedisKeys(connection)).filter((key) => only?.(key) ?? true);
-    const prefix = database === home ? '' : `(db ${database}) `;
-    for (let from = 0; from < all.length; from += redisBatch)
-      batches.push(await readBatch(connection, all.slice(from, from + redisBatch), prefix));
-  }
-  await connection.call(['SELECT', home]);
-  return {
-    tables: [],
-    keys: batches.flatMap(({ keys }) => keys),
-    unread: batches.flatMap(({ unread }) => unread),
+  const keys = new PagePacker<DataKey>();
+  const unread: StoredData['unread'][number][] = [];
+  const visit = async (page: RedisPage): Promise<void> => {
+    const read = await readPage(connection, page);
+    for (const key of read.keys) keys.add(key);
+    unread.push(...read.unread);
   };
+  const refused = await walkRedisKeys(connection, home, visit, only);
+  return { tables: [], keys: keys.finish(), unread: [...unread, ...refused] };
 }
 
-async function readBatch(
-  connection: RedisConnection,
-  batch: readonly string[],
-  prefix: string,
-): Promise<Omit<StoredData, 'tables'>> {
-  const types = (await connection.send(...batch.map((key) => ['TYPE', key]))).map(
-    (one) => readScalar(one) ?? 'none',
-  );
+async function readPage(connection: RedisConnection, page: RedisPage): Promise<Omit<StoredData, 'tables'>> {
+  const { prefix, keys: batch } = page;
+  const types = page.types.map((one) => readScalar(one) ?? 'none');
   const reads = batch.map((key, i) => findRead(types[i]!, key));
   const replies = await connection.send(...batch.flatMap((key, i) => [reads[i] ?? ['PING'], ['PTTL', key]]));
   const nowMs = Date.now();

@@ -60,16 +60,20 @@ export function showRedisValue(type: string, reply: RespValue): string | null {
   return `(${type}) ${(type === 'set' || type === 'hash' ? members.toSorted() : members).join(', ')}`;
 }
 
-/** All keys of the selected database, in the order of their bytes. */
-export async function listRedisKeys(connection: RedisConnection): Promise<readonly string[]> {
-  const keys = new Set<string>();
+/** The keys of the selected database, in the order of their bytes. */
+export async function listRedisKeys(
+  connection: RedisConnection,
+  only: (key: string) => boolean = () => true,
+): Promise<readonly string[]> {
+  const keys: string[] = [];
   let cursor = '0';
   do {
     const [next, found] = listItems(await connection.call(['SCAN', cursor, 'COUNT', String(redisBatch)]));
-    for (const key of listItems(found!)) keys.add(readScalar(key)!);
+    for (const key of listItems(found!).map((item) => readScalar(item)!)) if (only(key)) keys.push(key);
     cursor = readScalar(next)!;
   } while (cursor !== '0');
-  return [...keys].toSorted();
+  // SCAN may give a key twice.
+  return keys.toSorted().filter((key, at, sorted) => key !== sorted[at - 1]);
 }
 
 /** The values of keys of any type, and the state of the replication, from one moment. */

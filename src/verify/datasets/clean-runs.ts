@@ -12,8 +12,8 @@ import {
 import { CleanChanges, locateLack, locateRepeats, weighCommits, type WriteDirection } from './direction.ts';
 import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
-import { cancelEqual, listDataItems, type DataItem } from './items.ts';
-import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason, type ListedData } from './masks.ts';
+import { cancelEqual, DataItems, type DataItem } from './items.ts';
+import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
 import { isRetryCount, mayRetryStamp } from './recovery.ts';
 import { SecondLook } from './second-look.ts';
 import { findNewIds } from './sequences.ts';
@@ -56,7 +56,7 @@ export class CleanRuns {
   readonly isBlind: boolean;
   readonly #start: Dataset;
   readonly #ends: CleanData['ends'];
-  readonly #end: ListedData;
+  readonly #end: DataItems;
   readonly #commits: readonly CommitList[];
   readonly #ignore: IgnoreList;
   readonly #masks: DataMasks;
@@ -78,7 +78,7 @@ export class CleanRuns {
     const listed = [this.#end, this.#list(ends[1])] as const;
     this.#masks = new DataMasks(before, listed, this.#ignore);
     this.#secondLook = new SecondLook(before, listed, this.#masks, this.#ignore);
-    const changes = this.#masks.subtract([before.items, this.#end.items]);
+    const changes = this.#masks.subtract(before.contrast(this.#end));
     this.#changes = new CleanChanges(changes);
     this.doubts = [
       ...this.#describeUnread(unread),
@@ -105,7 +105,7 @@ export class CleanRuns {
 
   /** Whether a run has left the data exactly as they were, apart from the ignored ones. */
   isUntouched(data: Dataset): boolean {
-    const sides = cancelEqual([this.#list(data).items, this.#list(this.#start).items], ({ text }) => text);
+    const sides = cancelEqual(this.#list(data).contrast(this.#list(this.#start)), ({ text }) => text);
     return (
       data.unread.length === 0 &&
       sides.flat().every(({ owner, kind }) => this.#ignore.covers(owner, kind === 'row'))
@@ -116,18 +116,18 @@ export class CleanRuns {
   compare(data: Dataset, effect: TrapEffect, commits?: CommitList, tookMs = 0): Comparison {
     const unknown = this.#reportUnread(data.unread.filter(({ name }) => !this.#unreadNames.has(name)));
     if (unknown !== null) return unknown;
-    const { items } = this.#list(data);
+    const items = this.#list(data);
     const counted = commits && weighCommits(this.#commits, commits);
     const likely = effect === 'lose-request' ? 'less' : 'more';
     const lean = counted === undefined ? likely : counted;
-    const differences = this.#findDifferences({ data, items }, counted === 'less', tookMs).filter(
+    const differences = this.#findDifferences(items, counted === 'less', tookMs).filter(
       (one) => lean === 'less' || !isNewTime(one, this.#secondLook.writtenFields),
     );
     const excess = (lean === 'more' ? listFleetingExcess(this.#ends, data) : []).filter(
       ({ name }) => !this.#ignore.covers(name, false),
     );
     const count = differences.length + excess.length;
-    if (count === 0) return this.#compareHidden({ data, items }, counted);
+    if (count === 0) return this.#compareHidden(items, counted);
     const weighed = this.#changes.weigh(differences, {
       lean,
       isSure: counted !== undefined,
@@ -137,8 +137,8 @@ export class CleanRuns {
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
     const ordered = alternatePlaces([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
-    const countPeers = (item: DataItem) =>
-      [this.#countPeers(item, items), this.#countPeers(item, this.#end.items)] as const;
+    const countPeers = (kind: 'row' | 'member', owner: string) =>
+      [items.countOf(kind, this.#findPeers(owner)), this.#end.countOf(kind, this.#findPeers(owner))] as const;
     return {
       verdict: direction === null ? 'differs' : direction === 'more' ? 'twice' : 'absent',
       differences: [
@@ -153,7 +153,7 @@ export class CleanRuns {
     };
   }
 
-  #compareHidden(run: ListedData, counted: WriteDirection | undefined): Comparison {
+  #compareHidden(run: DataItems, counted: WriteDirection | undefined): Comparison {
     const changes = counted === null ? [] : this.#secondLook.list(run, counted === 'less');
     if (changes.length === 0)
       return this.#reportUnread(this.#unread) ?? { verdict: 'equal', differences: [], count: 0 };
@@ -167,16 +167,13 @@ export class CleanRuns {
     };
   }
 
-  #list(data: Dataset): ListedData {
+  #list(data: Dataset): DataItems {
     this.#ignore.noteNames(data);
-    return { data, items: listDataItems(data).filter(({ owner }) => !this.#unreadNames.has(owner)) };
+    return new DataItems(data, this.#unreadNames);
   }
 
-  #findDifferences(
-    { data, items }: ListedData,
-    lacksCommit: boolean,
-    tookMs: number,
-  ): readonly DataDifference[] {
+  #findDifferences(items: DataItems, lacksCommit: boolean, tookMs: number): readonly DataDifference[] {
+    const { data } = items;
     const { all, shifted, counters } = findNewIds(this.#start, this.#end.data, data);
     // A lost update from `step 1` to `step 2` must not pass for two swapped ids.
     const ids = lacksCommit ? shifted : all;
@@ -186,11 +183,8 @@ export class CleanRuns {
     for (const [name, reason] of skipped) this.#masks.leftOut.set(name, reason);
     const keep = (side: readonly DataItem[]) =>
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
-    const sides = this.#masks.subtract(
-      [keep(items), keep(this.#end.items)],
-      ids,
-      this.#secondLook.spanUntil(data),
-    );
+    const [found, clean] = items.contrast(this.#end);
+    const sides = this.#masks.subtract([keep(found), keep(clean)], ids, this.#secondLook.spanUntil(data));
     return listDifferences(sides).filter((difference) => {
       // The commit that lacks may be the one that sets the count back to 0.
       if (!lacksCommit && isRetryCount(difference)) {
@@ -207,11 +201,10 @@ export class CleanRuns {
     });
   }
 
-  #countPeers({ kind, owner }: DataItem, items: readonly DataItem[]): number {
+  /** Returns a test for the tables or keys whose names differ from `owner` only in random parts. */
+  #findPeers(owner: string): (other: string) => boolean {
     const masked = this.#masks.maskOwner(owner);
-    const isPeer = (other: string): boolean =>
-      (masked === owner ? other : this.#masks.maskOwner(other)) === masked;
-    return items.filter((item) => item.kind === kind && isPeer(item.owner)).length;
+    return (other) => (masked === owner ? other : this.#masks.maskOwner(other)) === masked;
   }
 
   #reportUnread(unread: Dataset['unread']): Comparison | null {

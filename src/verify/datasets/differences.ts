@@ -82,7 +82,7 @@ export function alternatePlaces(differences: readonly DataDifference[]): readonl
 /** `countPeers` gives the size of an item's table or list, in this run and in the clean run. */
 export function describeDifference(
   difference: DataDifference,
-  countPeers: (item: DataItem) => readonly [number, number],
+  countPeers: (kind: 'row' | 'member', owner: string) => readonly [number, number],
 ): string {
   const { one, kind } = difference;
   const owner = showName(one.item.owner);
@@ -91,8 +91,8 @@ export function describeDifference(
   if (kind === 'changed')
     return isTtl(difference) ? describeTtl(difference.found.length > 0) : describeChange(difference);
   const content = showItem(one);
-  const [here, there] = countPeers(one.item);
   if (one.item.kind !== 'key') {
+    const [here, there] = countPeers(one.item.kind, one.item.owner);
     const sizes =
       here === there
         ? `${owner}:`

@@ -1,4 +1,5 @@
 import { escapeControls } from '../../lib/controls.ts';
+import { pickEach } from '../../lib/paged.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { expiresSoon } from './masks.ts';
 import { readCounters } from './sequences.ts';
@@ -12,10 +13,7 @@ export function listFleetingExcess(
   data: Dataset,
 ): readonly { readonly name: string; readonly sentence: string }[] {
   const [first, second, found] = [...ends, data].map((one) =>
-    readCounters({
-      ...one,
-      keys: one.keys.filter((key) => expiresSoon(key, one)),
-    }),
+    readCounters(pickEach(one.keys, (key) => (expiresSoon(key, one) ? key : undefined))),
   );
   return [...found!].flatMap(([name, now]) => {
     const then = first!.get(name);

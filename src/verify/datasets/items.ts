@@ -1,6 +1,7 @@
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
+import { dropCommon, pickEach } from '../../lib/paged.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import type { DataFields, DataTable, Dataset } from '../../model/dataset.ts';
+import type { DataFields, DataKey, DataTable, Dataset } from '../../model/dataset.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 
 /** The unit of a comparison: a row of a table, a string or a hash, or a member of a list, a set or a stream. */
@@ -27,18 +28,101 @@ export const ttlField = '(TTL)';
 
 const deepestJson = 32;
 
-export function listDataItems({ tables, keys }: Dataset): readonly DataItem[] {
-  const ofKeys = keys.flatMap(({ name, expiresAtMs, ...value }) => {
-    const expiry: DataFields = expiresAtMs === undefined ? [] : [[ttlField, 'set']];
-    const own = 'fields' in value ? value.fields : [];
-    const fields = [...own.filter((field) => !isNumberedRecord(field)), ...expiry];
-    const members = 'members' in value ? value.members : own.filter(isNumberedRecord).map((field) => [field]);
+/** The items of a dataset. A baseline may have millions, so an item exists only while a loop or a comparison needs it. */
+export class DataItems implements Iterable<DataItem> {
+  readonly data: Dataset;
+  readonly #hidden: ReadonlySet<string>;
+  #sizes: readonly OwnerSize[] | undefined;
+
+  /** `hidden`: the tables and keys that have no items. */
+  constructor(data: Dataset, hidden: ReadonlySet<string> = new Set()) {
+    this.data = data;
+    this.#hidden = hidden;
+  }
+
+  *[Symbol.iterator](): Generator<DataItem> {
+    for (const table of this.data.tables)
+      if (!this.#hidden.has(table.name)) for (const row of table.rows) yield makeRow(table, row);
+    for (const key of this.data.keys) yield* this.listOfKey(key);
+  }
+
+  /** The items of both datasets, without most of those that both have. `cancelEqual` leaves the same of them as of all. */
+  contrast(other: DataItems): TwoSides<DataItem> {
+    const twins = Map.groupBy(other.data.tables, identifyTable);
+    const rows = this.data.tables.map((table) => table.rows);
+    const otherRows = new Map<DataTable, DataTable['rows']>();
+    for (const [at, table] of this.data.tables.entries()) {
+      const twin = twins.get(identifyTable(table))?.shift();
+      if (twin === undefined) continue;
+      const [own, others] = dropCommonRows(table, twin);
+      rows[at] = own;
+      otherRows.set(twin, others);
+    }
+    const keys = dropCommon(this.data.keys, other.data.keys, { areUnique: true });
+    return [
+      this.#listPart(rows, keys[0]),
+      other.#listPart(
+        other.data.tables.map((table) => otherRows.get(table) ?? table.rows),
+        keys[1],
+      ),
+    ];
+  }
+
+  /** The number of rows or members in the tables or keys that `isWanted` accepts. */
+  countOf(kind: 'row' | 'member', isWanted: (owner: string) => boolean): number {
+    const sizes =
+      kind === 'row'
+        ? this.data.tables.map(({ name, rows }): OwnerSize => [name, rows.length])
+        : (this.#sizes ??= [...pickEach(this.data.keys, countMembers)]);
+    return sizes.reduce(
+      (sum, [name, size]) => (!this.#hidden.has(name) && isWanted(name) ? sum + size : sum),
+      0,
+    );
+  }
+
+  listOfKey(key: DataKey): readonly DataItem[] {
+    const { name, expiresAtMs } = key;
+    if (this.#hidden.has(name)) return [];
+    const { fields, members } = splitKey(key);
     return [
       ...(fields.length === 0 ? [] : [makeItem('key', name, fields, [], expiresAtMs)]),
       ...members.map((member) => makeItem('member', name, member, [''], expiresAtMs)),
     ];
-  });
-  return [...tables.flatMap(listRows), ...ofKeys];
+  }
+
+  #listPart(rows: readonly DataTable['rows'][], keys: readonly DataKey[]): readonly DataItem[] {
+    const tables = this.data.tables.map((table, at) => ({ ...table, rows: rows[at]! }));
+    return [...new DataItems({ ...this.data, tables, keys }, this.#hidden)];
+  }
+}
+
+type OwnerSize = readonly [owner: string, size: number];
+
+function countMembers(key: DataKey): OwnerSize | undefined {
+  const { length } = splitKey(key).members;
+  return length === 0 ? undefined : [key.name, length];
+}
+
+function identifyTable({ name, columns }: DataTable): string {
+  return JSON.stringify([name, columns]);
+}
+
+/** Rows with other columns have nothing in common. */
+export function dropCommonRows(
+  one: DataTable,
+  other: DataTable,
+): readonly [DataTable['rows'], DataTable['rows']] {
+  if (identifyTable(one) !== identifyTable(other)) return [one.rows, other.rows];
+  return dropCommon(one.rows, other.rows, { areUnique: one.key.length > 0 && other.key.length > 0 });
+}
+
+function splitKey(key: DataKey): { readonly fields: DataFields; readonly members: readonly DataFields[] } {
+  const expiry: DataFields = key.expiresAtMs === undefined ? [] : [[ttlField, 'set']];
+  const own = 'fields' in key ? key.fields : [];
+  return {
+    fields: [...own.filter((field) => !isNumberedRecord(field)), ...expiry],
+    members: 'members' in key ? key.members : own.filter(isNumberedRecord).map((field) => [field]),
+  };
 }
 
 /** A hash of JSON objects by their ids serves as a table, so each object is an item. */
@@ -46,15 +130,9 @@ function isNumberedRecord([name, value]: DataFields[number]): boolean {
   return /^(?:\d+|[\da-f-]{36})$/.test(name) && value?.startsWith('{') === true;
 }
 
-function listRows({ name, columns, key, rows }: DataTable): readonly DataItem[] {
-  return rows.map((row) =>
-    makeItem(
-      'row',
-      name,
-      columns.map((column, i) => [column, cellToText(row[i]!)]),
-      key,
-    ),
-  );
+function makeRow({ name, columns, key }: DataTable, row: readonly ColumnValue[]): DataItem {
+  const fields: DataFields = columns.map((column, i) => [column, cellToText(row[i]!)]);
+  return makeItem('row', name, fields, key);
 }
 
 function makeItem(

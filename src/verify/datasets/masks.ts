@@ -1,7 +1,8 @@
+import { dropCommon, pickEach } from '../../lib/paged.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { clockLikeTexts, findClockReadings, type ClockSpan } from './clock.ts';
 import type { IgnoreList } from './ignore-list.ts';
-import { cancelEqual, listLeaves, type DataItem, type TwoSides } from './items.ts';
+import { cancelEqual, listLeaves, type DataItem, type DataItems, type TwoSides } from './items.ts';
 import { RandomNames } from './random-names.ts';
 import { findNewIds, findSequenceColumns, mayHoldIds, type SequenceColumn } from './sequences.ts';
 import { createTextMask, timeMark, tokenMark, uuidMark } from './text-mask.ts';
@@ -23,12 +24,6 @@ export interface MaskedLeaf {
   readonly field: string;
   readonly value: string;
   readonly original: string;
-}
-
-/** A dataset with its items, which take time to list. */
-export interface ListedData {
-  readonly data: Dataset;
-  readonly items: readonly DataItem[];
 }
 
 export const leftOutReasons = {
@@ -71,12 +66,19 @@ export class DataMasks {
   readonly #varying = new Map<string, 'value' | 'presence'>();
   readonly #renumbered = new Set<string>();
 
-  constructor(start: ListedData, [first, second]: readonly [ListedData, ListedData], ignore: IgnoreList) {
+  constructor(start: DataItems, [first, second]: readonly [DataItems, DataItems], ignore: IgnoreList) {
     this.#ignore = ignore;
-    this.#maskText = createTextMask(start.data.readAtMs, [start.items, first.items, second.items]);
-    const listOwners = ({ data }: ListedData) =>
-      [...data.tables, ...data.keys].map(({ name }) => this.#splitOwner(name));
-    this.#owners = new RandomNames(listOwners(start), listOwners(first), listOwners(second));
+    this.#maskText = createTextMask(start.data.readAtMs, [start, first, second]);
+    const split = (name: string): readonly string[] => this.#splitOwner(name);
+    const listNew = ({ data }: DataItems) => {
+      const [keys] = dropCommon(data.keys, start.data.keys, { areUnique: true });
+      return Array.from(listOwners({ ...data, keys }), split);
+    };
+    this.#owners = new RandomNames(
+      () => pickEach(listOwners(start.data), split),
+      listNew(first),
+      listNew(second),
+    );
     const rename = (data: Dataset): Dataset => ({
       ...data,
       tables: data.tables.map((table) => ({
@@ -87,9 +89,11 @@ export class DataMasks {
     });
     for (const [name, column] of findSequenceColumns(start.data, rename(first.data)))
       this.#sequences.set(name, column);
-    for (const { data, items } of [first, second])
-      for (const item of items) if (expiresSoon(item, data)) this.#expiring.add(this.#findFamily(item));
-    const sides = cancelEqual([first.items, second.items], ({ text }) => text);
+    for (const end of [first, second])
+      for (const key of end.data.keys)
+        if (expiresSoon(key, end.data))
+          for (const item of end.listOfKey(key)) this.#expiring.add(this.#findFamily(item));
+    const sides = cancelEqual(first.contrast(second), ({ text }) => text);
     const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
     const ids = findNewIds(start.data, first.data, second.data).all;
     for (const family of new Set([...here!.keys(), ...there!.keys()]))
@@ -199,7 +203,7 @@ export class DataMasks {
     const columns = items
       .flat()
       .flatMap(({ kind, fields }) => (kind === 'row' ? fields.map(([name]) => [name]) : []));
-    this.#paths.set(family, new RandomNames(columns, here!, there!));
+    this.#paths.set(family, new RandomNames(() => columns, here!, there!));
     const sides = this.subtract(items, ids);
     const all = sides.flat();
     let seen = new Map(all.map((one) => [one, '']));
@@ -227,6 +231,10 @@ export class DataMasks {
     this.#renumbered.add(family);
     this.leftOut.set(`the numbers in ${family}`, 'varies');
   }
+}
+
+function* listOwners({ tables, keys }: Dataset): Generator<string> {
+  for (const owners of [tables, keys]) for (const { name } of owners) yield name;
 }
 
 /** Equal for two states of one row or key, if no sequence has shifted. */

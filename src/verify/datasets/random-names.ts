@@ -1,13 +1,18 @@
+import { pickEach } from '../../lib/paged.ts';
+import { createHashedSet, type TextSet } from './hashed-set.ts';
+
 /** Learns which parts of names a program draws at random, such as the token in `session:V1StGXR8`. */
 export class RandomNames {
-  readonly #fixed: ReadonlySet<string>;
+  readonly #fixed: TextSet;
   /** Null stands for any part. The most exact template comes first. */
   readonly #templates: readonly (readonly (string | null)[])[];
 
-  /** Takes the names from before the runs and those of two clean runs, each as the list of its parts. */
-  constructor(old: readonly Name[], first: readonly Name[], second: readonly Name[]) {
+  /** Takes the names from before the runs and at least the new ones of two clean runs, each as the list of its parts. */
+  constructor(listOld: () => Iterable<Name>, first: readonly Name[], second: readonly Name[]) {
     const inSecond = new Set(second.map(join));
-    this.#fixed = new Set([...old.map(join), ...first.map(join).filter((name) => inSecond.has(name))]);
+    const inBoth = new Set(first.map(join).filter((name) => inSecond.has(name)));
+    const old = createHashedSet(() => pickEach(listOld(), join));
+    this.#fixed = { has: (name) => inBoth.has(name) || old.has(name) };
     const [here, there] = [first, second].map((names) =>
       names.filter((name) => !this.#fixed.has(join(name))),
     );

@@ -1,10 +1,11 @@
 /** A run that repeats or lacks a commit may differ only in what the masks hide. These checks look behind them. */
+import { pickEach } from '../../lib/paged.ts';
 import type { DataKey, Dataset } from '../../model/dataset.ts';
 import { isStampedBetween, minuteMs, outrunsClock, type ClockSpan } from './clock.ts';
 import { showName } from './differences.ts';
 import type { IgnoreList } from './ignore-list.ts';
-import { cancelEqual, type TwoSides } from './items.ts';
-import { expiresSoon, type DataMasks, type ListedData, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { cancelEqual, type DataItems, type TwoSides } from './items.ts';
+import { expiresSoon, type DataMasks, type MaskedItem, type MaskedLeaf } from './masks.ts';
 import { mayRetryStamp } from './recovery.ts';
 import { findNewIds } from './sequences.ts';
 import { readTimeMs, timeMark } from './text-mask.ts';
@@ -20,38 +21,31 @@ export interface HiddenChange {
 export class SecondLook {
   /** The fields to which the clean run gives new values, hidden or not. */
   readonly writtenFields: ReadonlySet<string>;
-  readonly #start: ListedData;
-  readonly #ends: readonly [ListedData, ListedData];
+  readonly #start: DataItems;
+  readonly #ends: readonly [DataItems, DataItems];
   readonly #masks: DataMasks;
   readonly #ignore: IgnoreList;
   /** The items of the start that the clean run has changed. */
   readonly #replaced: ReadonlyMap<string, readonly MaskedLeaf[]>;
-  readonly #oldKeys: ReadonlyMap<string, DataKey>;
   readonly #unsteady: ReadonlySet<string>;
 
-  constructor(
-    start: ListedData,
-    ends: readonly [ListedData, ListedData],
-    masks: DataMasks,
-    ignore: IgnoreList,
-  ) {
+  constructor(start: DataItems, ends: readonly [DataItems, DataItems], masks: DataMasks, ignore: IgnoreList) {
     this.#start = start;
     this.#ends = ends;
     this.#masks = masks;
     this.#ignore = ignore;
-    const [before, after] = masks.maskUnequal([start.items, ends[0].items]);
+    const [before, after] = masks.maskUnequal(start.contrast(ends[0]));
     this.#replaced = groupLeaves(before);
     const [, written] = cancelEqual(
       [before.flatMap(({ leaves }) => leaves), after.flatMap(({ leaves }) => leaves)],
       ({ name, original }) => `${name}\n${original}`,
     );
     this.writtenFields = new Set(written.map(({ name }) => name));
-    this.#oldKeys = new Map(start.data.keys.map((key) => [key.name, key]));
     this.#unsteady = new Set(this.#compare(ends[1], ends[0], true).map(({ place }) => place));
   }
 
   /** Takes a run that is equal under the masks. A change counts only where the clean runs agree. */
-  list(run: ListedData, lacksCommit: boolean): readonly HiddenChange[] {
+  list(run: DataItems, lacksCommit: boolean): readonly HiddenChange[] {
     const changes = this.#compare(run, this.#ends[0], lacksCommit).filter(
       ({ place }) => !this.#unsteady.has(place),
     );
@@ -64,16 +58,16 @@ export class SecondLook {
     return { startMs: this.#start.data.readAtMs, cleanMs: this.#ends[1].data.readAtMs, endMs: readAtMs };
   }
 
-  #compare(run: ListedData, clean: ListedData, lacksCommit: boolean): readonly HiddenChange[] {
+  #compare(run: DataItems, clean: DataItems, lacksCommit: boolean): readonly HiddenChange[] {
     return [
       ...this.#compareFields(run, clean, lacksCommit),
       ...this.#compareKeys(run.data, clean.data, lacksCommit),
     ];
   }
 
-  *#compareFields(run: ListedData, clean: ListedData, lacksCommit: boolean): Iterable<HiddenChange> {
+  *#compareFields(run: DataItems, clean: DataItems, lacksCommit: boolean): Iterable<HiddenChange> {
     const { shifted } = findNewIds(this.#start.data, clean.data, run.data);
-    const sides = this.#masks.maskUnequal([run.items, clean.items], shifted, this.spanUntil(run.data));
+    const sides = this.#masks.maskUnequal(run.contrast(clean), shifted, this.spanUntil(run.data));
     const [here, there] = sides.map(groupLeaves);
     for (const [name, all] of here!) {
       const both: TwoSides<MaskedLeaf> = [all, there!.get(name) ?? []];
@@ -100,16 +94,21 @@ export class SecondLook {
   *#compareKeys(run: Dataset, clean: Dataset, lacksCommit: boolean): Iterable<HiddenChange> {
     const [here, there] = [run, clean].map(({ keys }) =>
       Map.groupBy(
-        keys.filter(
-          (key) =>
-            ('members' in key || key.expiresAtMs !== undefined) && !this.#ignore.covers(key.name, false),
+        pickEach(keys, (key) =>
+          ('members' in key || key.expiresAtMs !== undefined) && !this.#ignore.covers(key.name, false)
+            ? key
+            : undefined,
         ),
         ({ name }) => this.#masks.maskOwner(name),
       ),
     );
+    const names = new Set(Array.from(there!.values(), ([key]) => key!.name));
+    const oldKeys = new Map<string, DataKey>();
+    if (names.size > 0)
+      for (const key of this.#start.data.keys) if (names.has(key.name)) oldKeys.set(key.name, key);
     for (const [name, keys] of there!) {
       const [expected, found] = [keys[0]!, here!.get(name)?.[0]];
-      const old = this.#oldKeys.get(expected.name);
+      const old = oldKeys.get(expected.name);
       // A retry may overtake other new members, but it does not move those of the start.
       if (
         keys.length === 1 &&

@@ -1,10 +1,12 @@
-import type { DataTable, Dataset } from '../../model/dataset.ts';
-import { cellToText } from './items.ts';
+import { dropCommon, pickEach } from '../../lib/paged.ts';
+import type { DataKey, DataTable, Dataset } from '../../model/dataset.ts';
+import { createHashedSet, type TextSet } from './hashed-set.ts';
+import { cellToText, dropCommonRows } from './items.ts';
 
 export interface SequenceColumn {
   readonly isReference: boolean;
   /** The ids of the rows from before the run. They mean the same in all runs. */
-  readonly oldIds: ReadonlySet<string>;
+  readonly oldIds: TextSet;
 }
 
 /** The columns that hold the numbers of a sequence, as `TABLE.COLUMN`. */
@@ -12,7 +14,7 @@ export function findSequenceColumns(start: Dataset, end: Dataset): ReadonlyMap<s
   const found = new Map<string, SequenceColumn>();
   for (const { name, serial } of end.tables)
     for (const column of serial)
-      found.set(`${name}.${column}`, { isReference: false, oldIds: readColumn(start.tables, name, column) });
+      found.set(`${name}.${column}`, { isReference: false, oldIds: findOldIds(start, name, column) });
   // The loop also visits the entries that it adds, so it follows chains of foreign keys.
   for (const [origin, { oldIds }] of found)
     for (const { name, references } of end.tables)
@@ -22,10 +24,27 @@ export function findSequenceColumns(start: Dataset, end: Dataset): ReadonlyMap<s
   return found;
 }
 
-export function readColumn(tables: readonly DataTable[], table: string, column: string): ReadonlySet<string> {
-  const { rows = [], columns = [] } = tables.find(({ name }) => name === table) ?? {};
+/** Each comparison of a sweep asks for the ids of the same start. */
+const oldIdsOfTables = new WeakMap<DataTable, ReadonlyMap<string, TextSet>>();
+
+/** The values that a column has before the runs. */
+export function findOldIds(start: Dataset, name: string, column: string): TextSet {
+  const table = findTable(start, name);
+  if (table === undefined) return new Set();
+  const columns =
+    oldIdsOfTables.get(table) ??
+    new Map(table.columns.map((one) => [one, createHashedSet(() => readColumn(table, one))]));
+  oldIdsOfTables.set(table, columns);
+  return columns.get(column) ?? new Set();
+}
+
+function findTable({ tables }: Dataset, name: string): DataTable | undefined {
+  return tables.find((table) => table.name === name);
+}
+
+function readColumn({ rows, columns }: DataTable, column: string): Iterable<string> {
   const at = columns.indexOf(column);
-  return new Set(rows.flatMap((row) => cellToText(row[at] ?? null) ?? []));
+  return pickEach(rows, (row) => cellToText(row[at] ?? null) ?? undefined);
 }
 
 /** The numbers that sequences gave out in a run and in the clean run. */
@@ -57,10 +76,15 @@ export function findNewIds(start: Dataset, clean: Dataset, found: Dataset): NewI
 function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
   return clean.tables.flatMap(({ name, serial }) =>
     serial.map((column) => {
-      const read = ({ tables }: Dataset): ReadonlySet<string> => readColumn(tables, name, column);
-      const [old, there, here] = [read(start), read(clean), [...read(found)]];
-      const ids = [...here, ...there].filter((id) => !old.has(id));
-      return { ids, isShifted: here.some((id) => !there.has(id) && !old.has(id)) };
+      const [before, old] = [findTable(start, name), findOldIds(start, name, column)];
+      const readNew = (data: Dataset): ReadonlySet<string> => {
+        const table = findTable(data, name);
+        if (table === undefined) return new Set();
+        const rows = before === undefined ? table.rows : dropCommonRows(table, before)[0];
+        return new Set([...readColumn({ ...table, rows }, column)].filter((id) => !old.has(id)));
+      };
+      const [there, here] = [readNew(clean), [...readNew(found)]];
+      return { ids: [...here, ...there], isShifted: here.some((id) => !there.has(id)) };
     }),
   );
 }
@@ -70,12 +94,18 @@ function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonl
  * `order:2` there.
  */
 function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
-  const [before, expected] = [readCounters(start), readCounters(clean)];
-  const [oldNames, cleanNames] = [start, clean].map(({ keys }) => new Set(keys.map(({ name }) => name)));
-  const numbered = found.keys.flatMap(({ name }) => (oldNames!.has(name) ? [] : [...name.matchAll(/\d+/g)]));
+  // Only a counter that the clean run has changed can be a sequence.
+  const [expected, before] = dropCommon(clean.keys, start.keys, { areUnique: true }).map(readCounters);
+  if (expected!.size === 0) return [];
+  const [oldNames, cleanNames] = [start, clean].map(({ keys }) =>
+    createHashedSet(() => pickEach(keys, ({ name }) => name)),
+  );
+  // A counter that is as at the start is below that of the clean run.
+  const [written] = dropCommon(found.keys, start.keys, { areUnique: true });
+  const numbered = written.flatMap(({ name }) => (oldNames!.has(name) ? [] : [...name.matchAll(/\d+/g)]));
   const byNumber = Map.groupBy(numbered, ([number]) => Number(number));
-  return [...readCounters(found)].flatMap(([counter, now]) => {
-    const [old = 0, then = 0] = [before.get(counter), expected.get(counter)];
+  return [...readCounters(written)].flatMap(([counter, now]) => {
+    const [old = 0, then = 0] = [before!.get(counter), expected!.get(counter)];
     if (then <= old || now < then || now - old > mostIds) return [];
     const isShifted = now > then;
     const namesKey = byNumber.get(now)?.some(({ 0: number, index, input: name }) => {
@@ -91,7 +121,7 @@ const mostIds = 100_000;
 const sequenceNames = /[:.](?:id|seq|sequence)$|(?:^|[:.])next(?:\w*[_-]id|\w*Id|id)$/;
 
 /** The keys that hold a small whole number. */
-export function readCounters({ keys }: Dataset): ReadonlyMap<string, number> {
+export function readCounters(keys: Iterable<DataKey>): ReadonlyMap<string, number> {
   const counters = new Map<string, number>();
   for (const key of keys) {
     const [name, value] = ('fields' in key && key.fields[0]) || [];

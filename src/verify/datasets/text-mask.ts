@@ -1,5 +1,6 @@
 /* oxlint-disable no-restricted-globals -- `Date` only converts given times here, and never reads the clock. */
-import type { DataItem } from './items.ts';
+import { createHashedSet } from './hashed-set.ts';
+import type { DataItem, DataItems } from './items.ts';
 
 export const timeMark = '<time>';
 export const uuidMark = '<uuid>';
@@ -19,12 +20,9 @@ const nearSeconds = 400 * 86_400;
 /** Returns a function that hides times and UUIDs in a text. A UUID stays if it is in the start or in both clean runs. */
 export function createTextMask(
   nowMs: number,
-  [start, first, second]: readonly (readonly DataItem[])[],
+  runs: readonly [start: DataItems, first: DataItems, second: DataItems] | readonly [],
 ): (text: string) => string {
-  const list = (items: readonly DataItem[] = []): readonly string[] =>
-    items.flatMap(({ text }) => text.match(uuids) ?? []);
-  const inSecond = new Set(list(second));
-  const fixed = new Set([...list(start), ...list(first).filter((uuid) => inSecond.has(uuid))]);
+  const fixed = createHashedSet(() => (runs.length === 0 ? [] : listFixedUuids(...runs)));
   const isNear = (seconds: string): boolean => Math.abs(Number(seconds) - nowMs / 1000) < nearSeconds;
   return (text) =>
     text
@@ -32,6 +30,14 @@ export function createTextMask(
       .replaceAll(uuids, (uuid) => (fixed.has(uuid) ? uuid : uuidMark))
       .replaceAll(writtenTimes, timeMark)
       .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));
+}
+
+function* listFixedUuids(start: DataItems, first: DataItems, second: DataItems): Generator<string> {
+  const list = ({ text }: DataItem): readonly string[] => text.match(uuids) ?? [];
+  for (const item of start) yield* list(item);
+  const inSecond = new Set(second.contrast(start)[0].flatMap(list));
+  const inFirst = first.contrast(start)[0].flatMap(list);
+  yield* inFirst.filter((uuid) => inSecond.has(uuid));
 }
 
 /** Reads a text that the mask has replaced with `timeMark`. */

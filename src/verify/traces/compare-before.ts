@@ -1,3 +1,4 @@
+import { appendKept } from '../../lib/paged.ts';
 import type { TrapEffect } from '../../model/commit.ts';
 import { allDataName, type Dataset } from '../../model/dataset.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
@@ -100,6 +101,6 @@ function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | u
   return {
     ...before,
     tables: [...before.tables, ...start.tables.filter(lacks)],
-    keys: [...before.keys, ...start.keys.filter(lacks)],
+    keys: appendKept(before.keys, start.keys, lacks),
   };
 }

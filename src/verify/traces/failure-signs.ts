@@ -1,9 +1,10 @@
 /** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
+import { pickEach } from '../../lib/paged.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
-import { cancelEqual, listDataItems, listLeaves } from '../datasets/items.ts';
+import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';
 import {
@@ -135,7 +136,7 @@ export type LeftTime = 'deadline' | 'stamp' | null;
 
 export function findLeftTime(start: Dataset, clean: Dataset, failed: Dataset): LeftTime {
   const mask = createTextMask(start.readAtMs, []);
-  const [written] = cancelEqual([listDataItems(failed), listDataItems(start)], ({ text }) => text);
+  const [written] = cancelEqual(new DataItems(failed).contrast(new DataItems(start)), ({ text }) => text);
   const isAhead = (value: string): boolean => mask(value) === timeMark && readTimeMs(value) > failed.readAtMs;
   if (
     written.some(
@@ -143,6 +144,12 @@ export function findLeftTime(start: Dataset, clean: Dataset, failed: Dataset): L
     )
   )
     return 'deadline';
-  const [unfinished] = cancelEqual([written, listDataItems(clean)], ({ text }) => mask(text));
-  return unfinished.some(({ text }) => mask(text).includes(timeMark)) ? 'stamp' : null;
+  const stamped = written.map(({ text }) => mask(text)).filter((text) => text.includes(timeMark));
+  if (stamped.length === 0) return null;
+  const wanted = new Set(stamped);
+  const usual = pickEach(new DataItems(clean), ({ text }) =>
+    wanted.has(mask(text)) ? mask(text) : undefined,
+  );
+  const [unfinished] = cancelEqual([stamped, [...usual]], (text) => text);
+  return unfinished.length > 0 ? 'stamp' : null;
 }

@@ -107,12 +107,8 @@ function endangers(statement: TracedStatement, commit: Commit): boolean {
 }
 
 function countValues({ tables, keys }: Dataset, only: DataChoice): number {
-  return [...tables, ...keys]
-    .filter(({ name }) => only(name))
-    .map((one) =>
-      'rows' in one
-        ? one.rows.length * one.columns.length
-        : ('members' in one ? one.members : one.fields).length,
-    )
-    .reduce((sum, values) => sum + values, 0);
+  let values = 0;
+  for (const { name, rows, columns } of tables) if (only(name)) values += rows.length * columns.length;
+  for (const key of keys) if (only(key.name)) values += ('members' in key ? key.members : key.fields).length;
+  return values;
 }

@@ -2,7 +2,7 @@
 import { nameCommitValues, spellCommit } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
-import { findSequenceColumns, isIdName, readColumn } from '../datasets/sequences.ts';
+import { findOldIds, findSequenceColumns, isIdName } from '../datasets/sequences.ts';
 import type { RunFacts } from './compare-before.ts';
 import { maySwapIds } from './concurrency.ts';
 import { isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
@@ -31,7 +31,7 @@ export function prepareSteadyValues(site: TrapSite, { start, end, ignore }: RunF
   const ignored = new IgnoreList(ignore);
   const oldKeys = new Map(
     start?.tables.flatMap(({ name, key }) =>
-      key.map((column) => [`${name}.${column}`, readColumn(start.tables, name, column)] as const),
+      key.map((column) => [`${name}.${column}`, findOldIds(start, name, column)] as const),
     ),
   );
   const grown = new Set(run.commits.filter(mayAddRows).flatMap(({ tables }) => tables));

@@ -60,7 +60,9 @@ async function expectReadSurvivesConflict(replab: Shell): Promise<void> {
   const reading = driver.readContents(false);
   await awaitRow("pg_stat_activity where wait_event = 'relation' and usename = 'postgres'");
   await locker!.query('lock a; commit');
-  expect(await reading).toMatchObject({ unread: [], tables: [{ name: 'a', rows: [[1]] }, { name: 'b' }] });
+  const contents = await reading;
+  expect(contents).toMatchObject({ unread: [], tables: [{ name: 'a' }, { name: 'b' }] });
+  expect([...contents.tables[0]!.rows]).toEqual([[1]]);
   expect(await replab.ok('logs', 'n2')).toContain('conflict with recovery');
 }
 

@@ -4,6 +4,7 @@ import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.
 import { keepAdminConnection, mariaAdmin, MariaConnection } from '../../../src/engines/mariadb/connection.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
+import { connectionEndings } from '../../../src/cluster/servers/unanswered.ts';
 import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
@@ -78,6 +79,18 @@ async function expectOnlyDataToCount(shell: Shell): Promise<void> {
   });
   await admin.ask(
     `alter table kinds modify v int; set ${settings.map(([name]) => `global ${name} = default`).join()}`,
+  );
+  await expectBrokenStreamToReject(admin);
+}
+
+/** Ends the connection. The rows before a break must not pass for the whole table. */
+async function expectBrokenStreamToReject(admin: MariaConnection): Promise<void> {
+  const rows: unknown[] = [];
+  const failing = 'select (select 1 from seq_1_to_2 b where b.seq <= a.seq) from seq_1_to_2 a';
+  await expect(admin.stream(failing, (row) => rows.push(row))).rejects.toThrow('more than 1 row');
+  expect(rows).toHaveLength(1);
+  await expect(admin.stream('select seq from seq_1_to_100000', () => admin.close())).rejects.toThrow(
+    connectionEndings.byClient,
   );
 }
 

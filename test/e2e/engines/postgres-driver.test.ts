@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { openPostgresDriver } from '../../../src/engines/postgres/driver.ts';
+import { beginPgWalk, walkPgTable } from '../../../src/engines/postgres/walk.ts';
 import type { Driver, DriverOutcome } from '../../../src/cluster/servers/driver.ts';
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 import type { KeyWriteOp, Op } from '../../../src/replication/request.ts';
@@ -7,7 +8,7 @@ import { planWrite } from '../../../src/replication/write-plan.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
-import { findPgEndpoint } from './postgres-access.ts';
+import { connectAsApp, findPgEndpoint } from './postgres-access.ts';
 
 const replab = shell();
 let started: Promise<unknown> | null = null;
@@ -104,7 +105,8 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
       expect(await sql("create tablespace s location '/nowhere'")).toBe('sql-not-allowed');
       expect(await ask(leader, { kind: 'query', sql: 'delete from t' })).toBe('sql-error');
       expect(await ask(follower, { kind: 'sql', sql: 'delete from t' })).toBe('not-leader');
-      expect((await follower.readContents()).tables).toEqual([
+      const { tables } = await follower.readContents();
+      expect(tables.map((table) => ({ ...table, rows: [...table.rows] }))).toEqual([
         { name: 't', columns: ['id', 'v', 'r', 'b'], key: ['id'], rows: [row] },
       ]);
       expect(await sql('vacuum t')).toMatchObject({ kind: 'sql' });
@@ -149,6 +151,23 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
         copies: 1,
       });
       await replab.ok('heal');
+    });
+
+    test('a walk that breaks off after some rows gives none of them', async () => {
+      await open('n1');
+      const app = await connectAsApp(replab, 'n1');
+      await app.query(`begin; ${beginPgWalk}`);
+      const walk = (third: string) =>
+        walkPgTable(
+          app,
+          `(select case when n = 3 then ${third} else n end as v from generate_series(1, 4) n) t`,
+          ['v'],
+        );
+      expect(await walk('1 / (n - 3)')).toBe('division by zero');
+      expect([...(await walk('0'))]).toEqual([[1], [2], [0], [4]]);
+      await expect(
+        walk('pg_terminate_backend(pg_backend_pid())::int + length(pg_sleep(60)::text)'),
+      ).rejects.toThrow(/terminating/);
     });
   },
 );

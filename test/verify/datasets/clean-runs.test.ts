@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CommitList } from '../../../src/model/commit.ts';
 import type { DataKey, DataTable, Dataset } from '../../../src/model/dataset.ts';
+import type { ColumnValue } from '../../../src/replication/entry.ts';
 import { CleanRuns, describeLeftOut } from '../../../src/verify/datasets/clean-runs.ts';
 import { fc } from '../../support/property.ts';
 
@@ -8,7 +9,7 @@ const nowMs = 1_800_000_000_000;
 const uuid = (n: number): string => `0000000${n}-aaaa-4aaa-8aaa-aaaaaaaaaaaa`;
 
 /** A column `id` is a serial primary key, and a column `buyer` refers to `users`. */
-function table(name: string, header: string, ...rows: DataTable['rows']): DataTable {
+function table(name: string, header: string, ...rows: ColumnValue[][]): DataTable {
   const columns = header.split(' ');
   const key = columns.filter((column) => column === 'id');
   const references = columns.includes('buyer') ? [{ column: 'buyer', table: 'users', target: 'id' }] : [];
@@ -27,7 +28,12 @@ const list = (name: string, ...members: string[]): DataKey => ({
 
 function data(...parts: (DataTable | DataKey)[]): Dataset {
   const keys = parts.filter((part): part is DataKey => !('rows' in part));
-  return { tables: parts.filter((part) => 'rows' in part), keys, unread: [], readAtMs: nowMs };
+  return {
+    tables: parts.filter((part) => 'rows' in part),
+    keys,
+    unread: [],
+    readAtMs: nowMs,
+  };
 }
 
 function commits(patterns: string): CommitList {

@@ -1,6 +1,9 @@
+import { dropCommon } from '../../../lib/paged.ts';
 import { compareText } from '../../../lib/text.ts';
+import type { Row } from '../../../replication/entry.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import type { EngineContents, UnreadPart } from '../../servers/driver.ts';
+import { pickColumns } from '../../servers/page-packer.ts';
 import type { KeyDiff, TableDiff } from '../diff-cluster.ts';
 import { diffTables, type ComparedTables } from '../diff-tables.ts';
 
@@ -18,14 +21,15 @@ export function compareContents(reference: EngineContents, node: EngineContents)
   const unread = [...(reference.unread ?? []), ...(node.unread ?? []), ...doubtViews(reference, node)];
   const hidden = new Set(unread.map(({ keys }) => keys));
   const tests = [...hidden].filter((one) => typeof one === 'function');
-  const [expected, found] = [new Map(reference.pairs), new Map(node.pairs)];
+  const pairs = dropCommon(reference.pairs, node.pairs, { areUnique: true });
+  const [expected, found] = [new Map(pairs[0]), new Map(pairs[1])];
   const keys = [...new Set([...expected.keys(), ...found.keys()])]
     .filter(
       (key) => expected.get(key) !== found.get(key) && !hidden.has(key) && !tests.some((hides) => hides(key)),
     )
     .toSorted(compareText)
     .map((key) => ({ key, reference: expected.get(key) ?? null, node: found.get(key) ?? null }));
-  const tables = reference === node ? [] : diffTables(nameRows(reference, unread), nameRows(node, unread));
+  const tables = reference === node ? [] : compareTables(reference, node, unread);
   return { keys, tables, doubt: unread.length === 0 ? null : describeUnread(unread) };
 }
 
@@ -42,24 +46,46 @@ function doubtViews({ dialect, objects = [] }: EngineContents, node: EngineConte
   });
 }
 
-function nameRows(
-  { tables, objects = [], definitions = [] }: EngineContents,
+function compareTables(
+  reference: EngineContents,
+  node: EngineContents,
   unread: readonly UnreadPart[],
-): ComparedTables {
+): readonly TableDiff[] {
   const isKnown = (name: string): boolean =>
     unread.every(({ prefix }) => prefix === undefined || !name.startsWith(prefix));
-  return {
+  const rows = new Map<ServerTable, readonly Row[]>();
+  for (const expected of reference.tables) {
+    const found = node.tables.find(({ name }) => name === expected.name);
+    if (found === undefined || !isKnown(found.name) || unread.some(({ table }) => table === found.name))
+      continue;
+    const [here, there] = listUnequalRows(expected, found);
+    rows.set(expected, here!).set(found, there!);
+  }
+  const narrow = ({ tables, objects = [], definitions = [] }: EngineContents): ComparedTables => ({
     objects: objects.filter(isKnown),
     definitions: definitions.filter(({ table }) => isKnown(table)),
-    tables: tables
-      .filter(({ name }) => isKnown(name))
-      .map(({ rows, ...shape }) => ({
-        ...shape,
-        rows: unread.some(({ table }) => table === shape.name)
-          ? []
-          : rows.map((row) => nameValues(shape.columns, row)),
-      })),
-  };
+    tables: tables.filter(({ name }) => isKnown(name)).map((one) => ({ ...one, rows: rows.get(one) ?? [] })),
+  });
+  return diffTables(narrow(reference), narrow(node));
+}
+
+type ServerTable = EngineContents['tables'][number];
+
+/** Only the columns that both tables have count. All other rows stay in their pages. */
+function listUnequalRows(expected: ServerTable, found: ServerTable): readonly (readonly Row[])[] {
+  const shared = expected.columns.filter((column) => found.columns.includes(column));
+  const [here, there] = [expected, found].map(({ columns, rows }) =>
+    columns.every((column, at) => column === shared[at])
+      ? rows
+      : pickColumns(
+          rows,
+          shared.map((column) => columns.indexOf(column)),
+        ),
+  );
+  const areUnique = [expected, found].every(
+    ({ key }) => key.length > 0 && key.every((column) => shared.includes(column)),
+  );
+  return dropCommon(here!, there!, { areUnique }).map((rows) => rows.map((row) => nameValues(shared, row)));
 }
 
 function describeUnread(unread: readonly UnreadPart[]): string {

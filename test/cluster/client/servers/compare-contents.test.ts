@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
 import { compareContents } from '../../../../src/cluster/client/servers/compare-contents.ts';
+import { diffTables } from '../../../../src/cluster/client/diff-tables.ts';
 import type { EngineContents } from '../../../../src/cluster/servers/driver.ts';
+import { nameValues } from '../../../../src/replication/sql/values.ts';
+import { fc } from '../../../support/property.ts';
+import { packSmall } from '../../../support/small-pages.ts';
 
 const empty: EngineContents = { point: null, pairs: [], tables: [] };
 
@@ -36,4 +40,31 @@ test('two texts of a view are a difference only within one version', () => {
     );
   expect(against('15').tables).toHaveLength(2);
   expect(against('18')).toMatchObject({ tables: [], doubt: expect.stringContaining('view v') });
+});
+
+test('a comparison of pages finds the same as one of all rows', () => {
+  const cell = fc.constantFrom(1, 2, '1', null, { real: '1' });
+  const rows = fc.array(fc.record({ id: fc.nat(30), a: cell, b: cell }), { size: 'medium' });
+  const side = fc.record({
+    columns: fc.constantFrom(['id', 'a'], ['id', 'a', 'b'], ['b', 'a', 'id']),
+    key: fc.constantFrom([], ['id']),
+    deleted: fc.array(fc.nat(30)),
+    added: rows.map((all) => all.slice(0, 3)),
+  });
+  fc.assert(
+    fc.property(rows, fc.tuple(side, side), (shared, sides) => {
+      const tables = sides.map(({ columns, key, deleted, added }) => {
+        const all = [...shared.filter((_, at) => !deleted.includes(at)), ...added];
+        const kept = key.length === 0 ? all : [...new Map(all.map((row) => [row.id, row])).values()];
+        return { name: 't', columns, key, rows: kept.map((row) => columns.map((name) => row[name])) };
+      });
+      const paged = tables.map((one) => ({ ...empty, tables: [{ ...one, rows: packSmall(one.rows) }] }));
+      const whole = tables.map((one) => ({
+        objects: [],
+        tables: [{ ...one, rows: one.rows.map((row) => nameValues(one.columns, row)) }],
+      }));
+      expect(compareContents(paged[0]!, paged[1]!).tables).toEqual(diffTables(whole[0]!, whole[1]!));
+    }),
+    { numRuns: 40 },
+  );
 });

@@ -1,0 +1,118 @@
+/**
+ * A million rows take ten times more memory as objects than as text. So a long list stays in pages of JSON lines, and its
+ * values exist only while a loop visits them. Lists with mostly the same values also share most of their pages, and a
+ * comparison does not open those.
+ */
+import { hash48 } from './hash.ts';
+
+export interface Page {
+  /** The JSON of each value. */
+  readLines(): readonly string[];
+}
+
+/** A list of plain JSON values. An array is such a list too, and counts as one page. */
+export interface Paged<T> extends Iterable<T> {
+  readonly length: number;
+  readonly pages?: readonly Page[];
+}
+
+/** `length` is the number of lines in all pages. */
+export function joinPages<T>(pages: readonly Page[], length: number): Paged<T> {
+  return {
+    pages,
+    length,
+    *[Symbol.iterator]() {
+      for (const page of pages) for (const line of page.readLines()) yield JSON.parse(line) as T;
+    },
+  };
+}
+
+/** Maps one value at a time, and leaves out those for which `pick` returns undefined. */
+export function* pickEach<T, U>(values: Iterable<T>, pick: (value: T) => U | undefined): Generator<U> {
+  for (const value of values) {
+    const picked = pick(value);
+    if (picked !== undefined) yield picked;
+  }
+}
+
+function listPages(list: Paged<unknown>): readonly Page[] {
+  return list.pages ?? [{ readLines: () => Array.from(list, (value) => JSON.stringify(value)) }];
+}
+
+/** All values of `first`, and then those of `second` that `keeps` accepts. A page that loses no value stays shared. */
+export function appendKept<T>(first: Paged<T>, second: Paged<T>, keeps: (value: T) => boolean): Paged<T> {
+  let { length } = first;
+  const pages = listPages(second).map((page): Page => {
+    const lines = page.readLines();
+    const lost = new Set(lines.flatMap((line, at) => (keeps(JSON.parse(line) as T) ? [] : at)));
+    length += lines.length - lost.size;
+    return lost.size === 0 ? page : { readLines: () => page.readLines().filter((_, at) => !lost.has(at)) };
+  });
+  return joinPages([...listPages(first), ...pages], length);
+}
+
+type Sides<T> = readonly [T, T];
+
+interface DropOptions {
+  /** No list has a value twice, so the shared pages need no search for further copies. */
+  readonly areUnique?: boolean;
+  /** The number of lines that may wait for their twin at a time. */
+  readonly mostOpen?: number;
+}
+
+/** Leaves out the values that both lists have equally often. Of all others, it keeps each copy, in the order of its list. */
+export function dropCommon<T>(
+  left: Paged<T>,
+  right: Paged<T>,
+  { areUnique = false, mostOpen = 100_000 }: DropOptions = {},
+): Sides<readonly T[]> {
+  if (left === right) return [[], []];
+  const all = [listPages(left), listPages(right)] as const;
+  const own = [subtractPages(all[0], all[1]), subtractPages(all[1], all[0])] as const;
+  // Lists in quite different orders leave too many lines open. They then take several rounds, each for a part of the lines.
+  const rounds = Math.ceil(Math.max(left.length, right.length) / mostOpen);
+  const unequal = new Set(
+    findUnequal(own, () => true, mostOpen) ??
+      Array.from({ length: rounds }, (_, round) =>
+        findUnequal(own, (line) => hash48(line) % rounds === round, Infinity)!,
+      ).flat(),
+  );
+  if (unequal.size === 0) return [[], []];
+  const pick = (pages: readonly Page[]): readonly T[] =>
+    pages.flatMap((page) =>
+      page
+        .readLines()
+        .filter((line) => unequal.has(line))
+        .map((line) => JSON.parse(line) as T),
+    );
+  const searched = areUnique ? own : all;
+  return [pick(searched[0]), pick(searched[1])];
+}
+
+/** A list may have the same page several times. */
+function subtractPages(pages: readonly Page[], others: readonly Page[]): readonly Page[] {
+  const open = Map.groupBy(others, (page) => page);
+  return pages.filter((page) => open.get(page)?.pop() === undefined);
+}
+
+/** Reads both sides in step, so that a line soon meets its twin. Null if more than `mostOpen` lines wait. */
+function findUnequal(
+  sides: Sides<readonly Page[]>,
+  counts: (line: string) => boolean,
+  mostOpen: number,
+): readonly string[] | null {
+  const surplus = new Map<string, number>();
+  let [left, right, lead] = [0, 0, 0];
+  while (left < sides[0].length || right < sides[1].length) {
+    const isLeft = right === sides[1].length || (left < sides[0].length && lead <= 0);
+    const [page, step] = isLeft ? [sides[0][left++]!, 1] : [sides[1][right++]!, -1];
+    for (const line of page.readLines().filter(counts)) {
+      const sum = (surplus.get(line) ?? 0) + step;
+      if (sum === 0) surplus.delete(line);
+      else surplus.set(line, sum);
+      lead += step;
+    }
+    if (surplus.size > mostOpen) return null;
+  }
+  return [...surplus.keys()];
+}
