@@ -11,7 +11,8 @@ export function baselineResets(bench: Bench, runs: number): Promise<readonly Fig
     const psql = (...statements: readonly string[]): Promise<string> =>
       tool('psql', ['-X', '-v', 'ON_ERROR_STOP=1', ...statements.flatMap((sql) => ['-c', sql])]);
     const copy = 'create database shop template seed';
-    await psql('create database seed');
+    // replab's own servers have no fsync either.
+    await psql('alter system set fsync = off', 'select pg_reload_conf()', 'create database seed');
     await tool('psql', ['-X', '-d', 'seed', '-c', shop]);
     await psql(copy);
     const measure = (name: string) =>
