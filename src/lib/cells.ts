@@ -9,7 +9,7 @@ let unicode: ReturnType<typeof loadUnicode> | undefined;
 function loadUnicode() {
   const [visible, emoji] = [
     String.raw`[^\p{DI}\p{Cc}\p{Cf}\p{Mn}\p{Me}]`,
-    String.raw`^\p{Emoji}[\uFE0F\p{EMod}]|^\p{RI}{2}|\u200D\p{ExtPict}`,
+    String.raw`^\p{Emoji}[\uFE0F\u20E3\p{EMod}]|^\p{RI}{2}|\u200D\p{ExtPict}`,
   ].map((source) => new RegExp(source, 'gu'));
   return { segmenter: new Intl.Segmenter(), visible: visible!, emoji: emoji! };
 }

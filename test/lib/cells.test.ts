@@ -16,14 +16,24 @@ test.each([
   '❤️',
   '❤',
   '1️⃣',
+  '1\u20E3',
   'ｶﾞ',
   '한글'.normalize('NFD'),
   'ที่',
   'किताब',
   'a\u200Bb',
   '… → ·',
-])('%s is as wide as on the screens', (text) => {
+])('%s is as wide as Ink counts it', (text) => {
   expect(countCells(text)).toBe(stringWidth(text));
+});
+
+test.each([
+  ['น้ำ', 2],
+  ['नमस्ते', 4],
+  ['\uD800', 1],
+])('%s has a cell for each letter, and Ink, which counts fewer, does not cut it', (text, cells) => {
+  expect(countCells(text)).toBe(cells);
+  expect(stringWidth(text)).toBeLessThanOrEqual(cells);
 });
 
 test('tables, cuts and folds count cells', () => {

@@ -1,4 +1,4 @@
-import stringWidth from 'string-width';
+import { countCells } from '../../lib/cells.ts';
 import { hasControls } from '../../lib/controls.ts';
 import { plain } from '../../lib/style.ts';
 
@@ -15,14 +15,14 @@ export type Painter = Readonly<Record<Paint, (text: string) => string>>;
 /** Only ASCII and the signs of screens, each of which takes one cell. To measure a text costs far more than this test. */
 const narrow = /^[ -~─-▟■□▲►▼◄○●★✕≠…·→›‖]*$/;
 
-/** The width of a text in cells, as Ink counts it. */
+/** `countCells`, made fast for the texts of screens. */
 export function widthOf(text: string): number {
   if (narrow.test(text)) return text.length;
   // Caches the widths of short texts, because a frame of fifty nodes has thousands of them, but few different ones.
-  if (text.length > 12) return stringWidth(text);
+  if (text.length > 12) return countCells(text);
   const known = signWidths.get(text);
   if (known !== undefined) return known;
-  const width = stringWidth(text);
+  const width = countCells(text);
   if (signWidths.size < 4000) signWidths.set(text, width);
   return width;
 }
