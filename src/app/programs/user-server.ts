@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { pollUntil } from '../../cluster/control/poll.ts';
+import { formatEngineFlags } from '../../cluster/servers/engine-lists.ts';
+import { engines } from '../../engines/engines.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
@@ -126,7 +128,7 @@ export class UserServer implements RunServer {
     const engine =
       (this.#options.engine ?? builtInEngine) !== builtInEngine
         ? ''
-        : ' DATABASE_URL needs `--engine postgres` or `--engine mariadb`.';
+        : ` DATABASE_URL needs ${formatEngineFlags(engines.filter(({ variables }) => variables.url === 'DATABASE_URL'))}.`;
     const jobs = (this.#options.jobs ?? 1) > 1 ? ` ${jobsAdvice}` : '';
     if (this.exit !== null)
       return `Correct the command, and keep the server in the foreground.${engine}${jobs}`;

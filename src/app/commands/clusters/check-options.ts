@@ -2,7 +2,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
-import { requireStandbys } from '../../programs/run/start-check.ts';
+import { checkedEngines, requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
 import { choice, repeated, text, UsageError } from '../params.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
@@ -12,7 +12,7 @@ import type { StartValues } from './up-options.ts';
 export const readCheckOptions = {
   check: choice(
     'stale-reads|none',
-    "name the statements that missed the program's own write at a PostgreSQL replica, and exit 1",
+    `name the statements that missed the program's own write at a ${checkedEngines.map(({ title }) => title).join(' or ')} replica, and exit 1`,
     ['stale-reads', 'none'],
   ),
   allow: repeated(

@@ -1,5 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { engineNames, findEngine } from '../../../engines/engines.ts';
+import { findsCommits } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { findSpelled } from '../../../lib/spelling.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
@@ -21,7 +22,7 @@ import type { StartValues } from './up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
 /** The engines in whose protocols replab can find commits. */
-export const sweptEngines = engineNames.filter((name) => findEngine(name)!.wire !== undefined);
+export const sweptEngines = engines.filter(findsCommits).map(({ name }) => name);
 
 export const sweepOptions = {
   strict: flag('answer "not decided" for each doubt and each run that stopped halfway, until you accept it'),

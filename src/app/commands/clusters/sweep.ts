@@ -1,3 +1,5 @@
+import { findsCommits, nameEngines } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
 import { defineCommand } from '../command.ts';
 import { verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
@@ -11,7 +13,7 @@ export const sweepCommand = defineCommand({
   summary: 'break each commit of your program, and find double and missing writes',
   notes: [
     'replab runs the command twice without a fault, to learn its commits and the data that it leaves. At each commit it then loses the reply, and the request, each with a close and with a reset of the connection. It resets the cluster between the runs, and compares the data with those of the clean runs. After a failure, it runs the command again to see whether it recovers.',
-    'The command gets the variables of `replab run`. It has to do the same each time, and end with exit 0 only if it has succeeded. Sweeps work on PostgreSQL, Redis and the built-in nodes.',
+    `The command gets the variables of \`replab run\`. It has to do the same each time, and end with exit 0 only if it has succeeded. Sweeps work on ${nameEngines(engines, findsCommits)}.`,
     'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. In CI, use --strict, and record the intended results with --accept. The default --seed is 1. `replab help sweeps` says what exit 0 promises.',
   ],
   args: { command: withCompletion(files, verbatim('COMMAND', 'your program and its arguments, after --')) },

@@ -1,6 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
 import { longestLagMs } from '../../../faults/lag.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -11,11 +13,13 @@ import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { forOption, injectFault, understandFault } from './fault-command.ts';
 
+const appliesLate = inAnyMode((mode) => mode.lagging({}).by === 'apply');
+
 export const lagCommand = defineCommand({
   name: 'lag',
   summary: 'make followers apply each write late, or not at all',
   notes: [
-    'Standbys of PostgreSQL and MariaDB receive each write at once and apply it late, so the usual lag queries see the lag, and a failover loses nothing. Other nodes get their writes over a delayed link. `replab engines NAME` says which.',
+    `Standbys of ${nameEngines(engines, appliesLate)} receive each write at once and apply it late, so the usual lag queries see the lag, and a failover loses nothing. Other nodes get their writes over a delayed link. \`replab engines NAME\` says which.`,
     '`@followers` and `all` stay with the role, also through a failover and for new nodes. Other selectors mean the nodes that they match now. A lag that names a node wins over the lag of its role. A leader does not lag, unless the cluster has several.',
     'A follower that restarts, or gets a new leader, first catches up and then lags again. `heal` ends the lag. `replab help fault-kinds` has the details.',
   ],

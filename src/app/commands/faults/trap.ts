@@ -1,4 +1,6 @@
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { findsCommits, nameEngines } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
 import { formatFault, parseFault } from '../../../faults/faults.ts';
 import { maxTrapNth } from '../../../faults/trap.ts';
 import { advise } from '../../../lib/advice.ts';
@@ -17,7 +19,7 @@ export const trapCommand = defineCommand({
     `Effects:\n${trapEffects.map((effect) => `  ${effect}\n      ${trapEffectSummaries[effect]}`).join('\n')}`,
     'A trap fires once. It counts the writes that commit, on all connections of your programs together. Reads, failed writes and the commands of replab do not count, except a command with --as-app.',
     'A PATTERN is a part of a statement, in which * stands for any text, or on PostgreSQL the name of a table. Letter case does not count.',
-    '`replab faults` names the statement that a trap hit, and `replab heal` removes the trap. Traps work on PostgreSQL, Redis and the built-in nodes. `replab help traps` has the details.',
+    `\`replab faults\` names the statement that a trap hit, and \`replab heal\` removes the trap. Traps work on ${nameEngines(engines, findsCommits)}. \`replab help traps\` has the details.`,
   ],
   args: { effect: requiredChoice('EFFECT', trapEffects.join(', '), trapEffects) },
   options: {

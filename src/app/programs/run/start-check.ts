@@ -1,12 +1,16 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { inAnyMode } from '../../../cluster/servers/engine-lists.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { engines } from '../../../engines/engines.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 
 export interface CheckOptions {
   readonly check: 'stale-reads' | 'none' | null;
   readonly allow: readonly string[];
 }
+
+export const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
 
 export async function startCheck(cluster: ClusterConnection, { check, allow }: CheckOptions): Promise<void> {
   if (check !== 'stale-reads') return;
@@ -18,6 +22,6 @@ export function requireStandbys(kind: ClusterKind, options: ModeOptions): void {
   if (kind.repeatsReads?.(options) === true) return;
   throw usageError(
     'run',
-    '--check stale-reads needs --engine postgres with one leader and --log wal, because it asks a standby which tables a statement has read and which commits it lacks.',
+    `--check stale-reads needs --engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader and --log wal, because it asks a standby which tables a statement has read and which commits it lacks.`,
   );
 }

@@ -1,4 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { findsCommits, formatEngineFlags } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
+import { replabEngine } from '../../../engines/replab/replab.ts';
 import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../model/statement-kind.ts';
@@ -90,10 +93,7 @@ export class SweepJob {
       isFirst
         ? `${what} in the clean run. ${advice}`
         : `${what} in the second clean run, unlike in the first. Does it keep state outside the database?`;
-    const engineHint =
-      options.engine === null
-        ? ' If it needs PostgreSQL or a full Redis, add `--engine postgres` or `--engine redis`.'
-        : '';
+    const engineHint = options.engine === null ? ` ${describeServerChoice()}` : '';
     const jobsHint =
       options.jobs > 1
         ? ' With --jobs, its copies must not share a port or a file; REPLAB_JOB has the number of each.'
@@ -139,4 +139,11 @@ function describeIdleRun(run: WatchedRun, variable: string): string {
   return sent.length > 0
     ? 'It connected, but only read.'
     : `Does it connect to ${variable}? Commands of replab count only with --as-app.`;
+}
+
+function describeServerChoice(): string {
+  const servers = engines.filter((engine) => engine.database !== null && findsCommits(engine));
+  // The built-in nodes speak a part of that protocol.
+  const titles = servers.map(({ title, wire }) => (wire === replabEngine.wire ? `a full ${title}` : title));
+  return `If it needs ${titles.join(' or ')}, add ${formatEngineFlags(servers)}.`;
 }
