@@ -51,6 +51,7 @@ const deferred = [
   'src/cluster/control/errors/error-table.ts',
   'src/cluster/control/leftovers.ts',
   'src/cluster/control/saved-results.ts',
+  'src/cluster/control/source-lines.ts',
   'src/lib/cells.ts',
   'src/modes/explain.ts',
   ...observers,
@@ -112,7 +113,7 @@ function install(files: ReadonlyMap<string, string | Uint8Array>): void {
   mkdirSync(dist, { recursive: true });
   for (const [name, contents] of files) replace(join(dist, name), Buffer.from(contents));
   for (const name of readdirSync(dist)) {
-    if (/\.(js|map|bytecode)$/.test(name) && !files.has(name)) rmSync(join(dist, name));
+    if (/\.(c?js|map|bytecode)$/.test(name) && !files.has(name)) rmSync(join(dist, name));
   }
 }
 

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import type { Plugin } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 
 /**
  * Keeps the modules that every command loads in few chunks. esbuild makes a chunk for each set of lazy imports that reach
@@ -12,15 +12,34 @@ export function withCommonCore(core: readonly string[], entries: readonly string
     name: 'common-core',
     setup(bundler) {
       const root = bundler.initialOptions.absWorkingDir!;
+      const wrapped: string[] = [];
       bundler.onResolve({ filter: /\.ts$/ }, ({ kind, path: given, resolveDir }) => {
         const path = relative(root, join(resolveDir, given));
         const getsCore = kind === 'dynamic-import' || (kind === 'entry-point' && entries.includes(path));
         return getsCore ? { namespace, path } : undefined;
       });
-      bundler.onLoad({ filter: /./, namespace }, ({ path }) => ({
-        contents: [...core.map((one) => `import './${one}';`), `export * from './${path}';`].join('\n'),
-        resolveDir: root,
-      }));
+      bundler.onLoad({ filter: /./, namespace }, ({ path }) => {
+        wrapped.push(path);
+        const lines = [...core.map((one) => `import './${one}';`), `export * from './${path}';`];
+        return { contents: lines.join('\n'), resolveDir: root };
+      });
+      bundler.onEnd(() => refuseDefaultExports(root, wrapped));
     },
   };
+}
+
+/** `export *` leaves out a default export, so the importer would get `undefined`. */
+async function refuseDefaultExports(root: string, entryPoints: string[]): Promise<void> {
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints,
+    outdir: 'unwritten',
+    format: 'esm',
+    logLevel: 'silent',
+    metafile: true,
+    write: false,
+  });
+  const found = Object.values(metafile.outputs).find(({ exports }) => exports.includes('default'));
+  if (found !== undefined)
+    throw new Error(`${found.entryPoint} loads lazily, and would lose its default export. Give that a name.`);
 }

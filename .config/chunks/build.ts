@@ -7,11 +7,15 @@ import { basename, join } from 'node:path';
 import { build, type BuildOptions, type Metafile } from 'esbuild';
 import { commands } from '../../src/app/commands/commands.ts';
 import type { ChunkPlace } from './loader.ts';
+import { joinMaps } from './source-map.ts';
 import { hasTopLevelAwait, toFunction, writeLoad, type ChunkFacts } from './to-function.ts';
 
 type Options = BuildOptions & { readonly metafile: true; readonly write: false };
 type BuiltFile = [name: string, text: string];
 type Output = Metafile['outputs'][string];
+
+/** These entries run inside a process of another program, whose stacks are not ours to change. */
+const guests: ReadonlySet<string> = new Set(['library.js', 'execute.js', 'execa.js']);
 
 const metaOfCommonJs = `'use strict';
 const meta = { dirname: __dirname, filename: __filename, get url() { return require('node:url').pathToFileURL(__filename).href; } };`;
@@ -21,11 +25,7 @@ export async function buildChunks(
   entryPoints: Readonly<Record<string, string>>,
   options: Options,
 ): Promise<{ files: BuiltFile[]; inputs: string[] }> {
-  const { file, text, define, outputs, factsOf, inputs } = await splitIntoChunks(
-    'chunks',
-    entryPoints,
-    options,
-  );
+  const { files, define, outputs, factsOf, inputs } = await splitIntoChunks('chunks', entryPoints, options);
   const loader = await bundleStart('shared-loader.ts', { define });
   const cli = await bundleCommonJs('start-cli.ts', {
     ...define,
@@ -36,10 +36,12 @@ export async function buildChunks(
   return {
     // The chunks come first, because a command may start at any moment.
     files: [
-      [file, text],
+      ...files,
+      ['source-lines.cjs', await bundleCommonJs('../../src/cluster/control/source-lines.ts', {})],
+      ['stack-hook.js', await bundleStart('../stack-hook.ts', {})],
       ['loader.js', loader],
       ['cli.cjs', cli],
-      ...others.map((name): BuiltFile => [name, writeEntry(outputs.get(name)!, factsOf(name))]),
+      ...others.map((name): BuiltFile => [name, writeEntry(name, outputs.get(name)!, factsOf(name))]),
     ],
     inputs,
   };
@@ -74,20 +76,37 @@ export async function splitIntoChunks(
   options: Options,
   variant = '',
 ) {
-  const split = await build({ ...options, entryPoints, splitting: true, chunkNames: '[hash]' });
+  const split = await build({
+    ...options,
+    entryPoints,
+    splitting: true,
+    chunkNames: '[hash]',
+    sourcemap: 'external',
+    sourcesContent: false,
+    // `eval` can assign to an export, and cannot see the imports that the rewriting replaces.
+    logOverride: { 'direct-eval': 'error' },
+  });
   const outputs = new Map(Object.entries(split.metafile.outputs).map(([path, one]) => [basename(path), one]));
-  const modules = split.outputFiles.map(({ path, text }): BuiltFile => [basename(path), text]);
+  const texts = new Map(split.outputFiles.map(({ path, text }) => [basename(path), text]));
+  const modules = [...texts].filter(([name]) => name.endsWith('.js'));
   const waits = await findWaiting(modules, outputs);
   const names = modules.map(([name]) => name);
   const factsOf = (name: string): ChunkFacts => ({ index: names.indexOf(name), waits: waits(name) });
-  const chunks = await Promise.all(modules.map(([name, text]) => toFunction(name, text, factsOf)));
+  const functions = await Promise.all(
+    modules.map(([name, code]) => toFunction(name, { code, map: texts.get(`${name}.map`)! }, factsOf)),
+  );
+  const chunks = functions.map(({ code }) => code);
   const { text, places } = joinChunks(chunks, (index) => Object.keys(outputs.get(names[index]!)!.inputs));
   const file = `${prefix}-${createHash('sha256')
     .update(text + variant)
     .digest('hex')
     .slice(0, 12)}.js`;
   const define = { CHUNKS: JSON.stringify(file), PLACES: JSON.stringify(JSON.stringify(places)) };
-  return { file, text, chunks, define, outputs, factsOf, inputs: Object.keys(split.metafile.inputs) };
+  const files: BuiltFile[] = [
+    [file, text],
+    [`${file}.map`, joinMaps(functions.map(({ map }, index) => ({ line: places[index]![2], map })))],
+  ];
+  return { file, files, chunks, define, outputs, factsOf, inputs: Object.keys(split.metafile.inputs) };
 }
 
 /** Tells whether a chunk has a top-level `await`, or imports one that has. */
@@ -106,7 +125,7 @@ async function findWaiting(
   return (chunk) => waiting.has(chunk);
 }
 
-/** A comment before each chunk names its modules, for those who follow a stack trace. */
+/** A comment before each chunk names its modules. */
 function joinChunks(
   chunks: readonly string[],
   modulesOf: (index: number) => readonly string[],
@@ -128,7 +147,10 @@ function joinChunks(
   return { text, places };
 }
 
-function writeEntry({ exports }: Output, facts: ChunkFacts): string {
+function writeEntry(name: string, { exports }: Output, facts: ChunkFacts): string {
+  const hook = guests.has(name)
+    ? ''
+    : `import { installStackHook } from './stack-hook.js';\ninstallStackHook();\n`;
   const loading = writeLoad('load', facts);
-  return `import { load } from './loader.js';\nexport const { ${exports.join(', ')} } = ${loading};\n`;
+  return `${hook}import { load } from './loader.js';\nexport const { ${exports.join(', ')} } = ${loading};\n`;
 }

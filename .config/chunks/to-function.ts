@@ -3,10 +3,14 @@
  * module as to run a script, and only a script gives the bytecode of the functions that have run.
  *
  * The patterns rely on how esbuild prints a chunk. A statement that they miss is a syntax error, and fails the build, as
- * does a match inside a string. An import becomes a constant, which is right because chunks have no cycles and the source
- * has no `export let`.
+ * does a match inside a string. An import becomes a constant, which is right because chunks have no cycles and
+ * `constant-exports.ts` refuses an export that changes. Each replacement keeps the lines, so the chunk's source map still fits.
  */
+import { createRequire } from 'node:module';
+import { isModuleNamespaceObject } from 'node:util/types';
 import { transform } from 'esbuild';
+import { tryOr } from '../../src/lib/try-or.ts';
+import { refuseChangingExports } from './constant-exports.ts';
 import { deferredPrefix } from './deferred.ts';
 
 const importStatement = /^import (?:(?:\* as )?([\w$]+)|\{([^}]*)\})?(?: from )?"([^"]+)";$/gm;
@@ -14,6 +18,12 @@ const exportStatement = /^export (\{[^}]*\});$/m;
 const importCall = /(?<![\w$.#])import\((?:"\.\/([^"]+)")?/g;
 /** Each match leaves a name that begins so. esbuild replaces these names, but only where they are code. */
 const mark = 'REWRITTEN_';
+/**
+ * In a function, `import.meta` has only three properties, and the name `$loader` is taken. Ink looks for its developer
+ * tools with a fourth, and catches the error.
+ */
+const unsupported =
+  /\bimport\.meta\.(?!(?:url|dirname|filename|resolve\("react-devtools-core)\b)\w+|\$loader\b(?!\.now\b)/;
 
 export interface ChunkFacts {
   readonly index: number;
@@ -26,21 +36,32 @@ export function writeLoad(load: string, { index, waits }: ChunkFacts): string {
   return `${waits ? 'await ' : ''}${load}(${index})`;
 }
 
+/** Code with its source map. */
+export interface Mapped {
+  readonly code: string;
+  readonly map: string;
+}
+
 export async function toFunction(
   name: string,
-  text: string,
+  { code: text, map }: Mapped,
   factsOf: (chunk: string) => ChunkFacts,
-): Promise<string> {
+): Promise<Mapped> {
   // esbuild sets the exports of such a module late, after other chunks have copied them.
   if (text.includes('= __esm(')) throw new Error(`${name} has an ES module that CommonJS code requires.`);
+  const [refused] = unsupported.exec(text) ?? [];
+  if (refused !== undefined) throw new Error(`${name} uses ${refused}, which a chunk cannot have.`);
   const define: Record<string, string> = {
     'import.meta': '$loader.meta',
     [`${mark}STATEMENT`]: '0',
     [`${mark}IMPORT`]: '$loader.import',
   };
   const imports: string[] = [];
-  for (const [, whole, list = '', from = ''] of text.matchAll(importStatement)) {
+  for (const [statement, whole, list = '', from = ''] of text.matchAll(importStatement)) {
     const names = readNames(list);
+    const isStar = statement.startsWith('import *');
+    if (whole !== undefined && !isStar ? !isOwnDefault(from) : readsMissingDefault(text, from, whole, names))
+      throw new Error(`A chunk would get a wrong default export from ${from}. Import its names.`);
     const lazy = nameLazyModule(from, factsOf);
     if (lazy !== null) {
       if (whole !== undefined) define[whole] = `$loader.lazy.${lazy}`;
@@ -54,24 +75,65 @@ export async function toFunction(
   }
   const exported = readNames(exportStatement.exec(text)?.[1] ?? '');
   const body = text
-    .replaceAll(importStatement, `${mark}STATEMENT;`)
-    .replace(exportStatement, `${mark}STATEMENT;`)
-    .replaceAll(
-      importCall,
-      (_, chunk?: string) => `${mark}IMPORT(${chunk === undefined ? '' : factsOf(chunk).index}`,
+    .replaceAll(importStatement, blankOut)
+    .replace(exportStatement, blankOut)
+    // A lazy chunk loads only after this one has returned. If it imports this one, it would otherwise run it again.
+    .replaceAll(importCall, (_, chunk?: string) =>
+      chunk === undefined ? `${mark}IMPORT(` : `Promise.resolve(${factsOf(chunk).index}).then(${mark}IMPORT`,
     );
   // Without a prototype, V8 makes a dictionary of the exports, and no hidden class for each of them.
-  const { code } = await transform(
-    `(${factsOf(name).waits ? 'async ' : ''}function ($loader, require) {
-      'use strict';
-      ${imports.join('\n')}
-      ${body}
+  const result = await transform(
+    `(${factsOf(name).waits ? 'async ' : ''}function ($loader, require) { 'use strict'; ${imports.join(' ')}\n${body}
       return { __proto__: null, ${exported.map(([ours, theirs]) => toProperty([theirs, ours])).join(', ')} };
-    })`,
-    { define, sourcefile: name, legalComments: 'none', minifyWhitespace: true, lineLimit: 160 },
+    })\n${writeMapComment(map)}`,
+    {
+      define,
+      sourcefile: name,
+      sourcemap: 'external',
+      sourcesContent: false,
+      legalComments: 'none',
+      minifyWhitespace: true,
+      lineLimit: 160,
+    },
   );
-  refuseChangedText(code);
-  return code;
+  refuseChangedText(result.code);
+  await refuseChangingExports(text, new Set(exported.map(([ours]) => ours)));
+  return result;
+}
+
+function blankOut(statement: string): string {
+  return `${mark}STATEMENT;${statement.replaceAll(/[^\n]/g, '')}`;
+}
+
+/** esbuild follows this comment back to the source. The semicolon skips the line with the head of the function. */
+function writeMapComment(map: string): string {
+  const shifted = Buffer.from(map.replace('"mappings": "', '$&;'));
+  return `//# sourceMappingURL=data:application/json;base64,${shifted.toString('base64')}`;
+}
+
+/** `import x from` gives a chunk the whole module. That is the default export only of a built-in module or of CommonJS. */
+function isOwnDefault(from: string): boolean {
+  if (from.startsWith('node:')) return true;
+  // A package that is not installed fails in the source too.
+  const loadPackage = (): unknown => createRequire(import.meta.url)(from);
+  return !isChunk(from) && !isModuleNamespaceObject(tryOr(loadPackage, null));
+}
+
+/** Only chunks are sure to have the default export as a property. */
+function readsMissingDefault(
+  text: string,
+  from: string,
+  whole: string | undefined,
+  names: readonly Renamed[],
+): boolean {
+  if (isChunk(from)) return false;
+  return whole === undefined
+    ? names.some(([theirs]) => theirs === 'default')
+    : text.includes(`${whole}.default`);
+}
+
+function isChunk(from: string): boolean {
+  return from.startsWith('.') || from.startsWith(deferredPrefix);
 }
 
 function refuseChangedText(code: string): void {
@@ -99,6 +161,8 @@ type Renamed = readonly [from: string, to: string];
 
 /** Reads a list such as `a, b as c`. */
 function readNames(list: string): Renamed[] {
+  if (/[^\w$\s,{}]/.test(list))
+    throw new Error(`An imported or exported name is no ASCII identifier: ${list}`);
   return [...list.matchAll(/([\w$]+)(?: as ([\w$]+))?/g)].map(([, from = '', to = from]) => [from, to]);
 }
 

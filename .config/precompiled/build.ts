@@ -57,7 +57,7 @@ export async function buildPrecompiled(
   return {
     // The entry comes last, because a running cluster may start it at any moment.
     files: [
-      [split.file, split.text],
+      ...split.files,
       [
         bytecode,
         readIfSound(join(options.outdir, bytecode), split.chunks) ?? (await compile(split.chunks, flags)),

@@ -1,12 +1,24 @@
-import { chownSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { splitIntoChunks } from '../../.config/chunks/build.ts';
 import { keptFiles, openBytecodeCache } from '../../.config/chunks/bytecode-cache.ts';
 import { toFunction } from '../../.config/chunks/to-function.ts';
+import { withCommonCore } from '../../.config/common-core.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
+
+const map = '{ "version": 3, "sources": [], "mappings": "" }';
 
 test('a chunk becomes a function that imports and exports the same', async () => {
   const chunk = [
@@ -18,7 +30,10 @@ test('a chunk becomes a function that imports and exports the same', async () =>
     'all.push(...await Promise.all([import("pg"), import(late)]));',
     'export {\n  all as found\n};',
   ].join('\n');
-  const code = await toFunction('main.js', chunk, (name) => ({ index: name.length, waits: name !== 'd.js' }));
+  const { code } = await toFunction('main.js', { code: chunk, map }, (name) => ({
+    index: name.length,
+    waits: name !== 'd.js',
+  }));
   const loader = {
     load: (index: number) => Promise.resolve({ one: index }),
     import: (index: number) => Promise.resolve(index),
@@ -36,13 +51,72 @@ test.for([
   ['var text = `\nexport { a };\n`;', 'looks like an import'],
   ['var text = "use await import(x)";', 'looks like an import'],
   ['import { late } from "defer:d.js";', 'top-level await'],
-] as const)('the build refuses %j, whose meaning would change', async ([chunk, says]) => {
-  await expect(toFunction('main.js', chunk, () => ({ index: 0, waits: true }))).rejects.toThrow(says);
+  ['import late from "defer:d.js";', 'wrong default'],
+  ['import marked from "marked";', 'wrong default'],
+  ['import { default as pg } from "pg";', 'wrong default'],
+  ['import * as fs from "node:fs";\nfs.default.rm();', 'wrong default'],
+  ['var a = 1;\nexport {\n  a as "b c"\n};', 'no ASCII identifier'],
+  ['import.meta.main;', 'import.meta.main'],
+  ['var $loader = 1;', '$loader'],
+] as const)('the build refuses %j, whose meaning would change', async ([code, says]) => {
+  await expect(toFunction('main.js', { code, map }, () => ({ index: 0, waits: true }))).rejects.toThrow(says);
 });
 
-test('the source exports no variable, because another chunk would not see it change', async () => {
-  const found = await execa('grep', ['-rlE', '^export (let|var) ', 'src'], { cwd: root, reject: false });
-  expect([found.exitCode, found.stdout]).toEqual([1, '']);
+describe('the build of a program with a lazy import', () => {
+  /** The entry and a lazy module both import the package `shared`. Answers the chunks. */
+  function split(shared: string, lazy = 'export const one = 1;') {
+    const dir = tempDir();
+    mkdirSync(join(dir, 'node_modules/shared'), { recursive: true });
+    writeFileSync(join(dir, 'node_modules/shared/index.js'), shared);
+    const use = `import { n, raise } from 'shared'; raise(); console.log(n);`;
+    writeFileSync(join(dir, 'main.ts'), `${use} import('./lazy.ts');`);
+    writeFileSync(join(dir, 'lazy.ts'), `${use} ${lazy}`);
+    const plugins = [withCommonCore([], [])];
+    const options = {
+      absWorkingDir: dir,
+      outdir: dir,
+      bundle: true,
+      format: 'esm',
+      logLevel: 'silent',
+    } as const;
+    return splitIntoChunks('t', { main: 'main.ts' }, { ...options, plugins, metafile: true, write: false });
+  }
+
+  const sound = 'let n = 0, hidden = 0; export { n }; export function raise(n) { n = hidden++; }';
+
+  test('accepts a variable that never changes, and changes of others', async () => {
+    expect((await split(sound)).chunks).toHaveLength(3);
+  });
+
+  test.for([
+    'let n = 0; export { n }; export function raise() { n += 1; }',
+    'export var n; export const raise = () => ([n] = [1]);',
+    'export let { n } = globalThis; export function raise() { for (n of [1]); }',
+    'export function n() {} export function raise() { n = () => 1; }',
+    'export class n {} export function raise() { n = 1; }',
+    'if (globalThis.a) { var n = 0; } export { n }; export function raise() { n++; }',
+  ])('refuses an export that changes: %s', async (shared) => {
+    await expect(split(shared)).rejects.toThrow(/The export n of .* may change/);
+  });
+
+  test('refuses eval, which could change any export', async () => {
+    await expect(split('export let n = 0; export const raise = () => eval("n++");')).rejects.toThrow('eval');
+  });
+
+  test('refuses a default export of the lazy module', async () => {
+    await expect(split(sound, 'export default 1;')).rejects.toThrow('lazy.ts loads lazily');
+  });
+});
+
+test('a lazy import at the top level waits until its chunk has returned, because it may import that chunk', async () => {
+  const code = 'import("./lazy.js");';
+  const built = await toFunction('main.js', { code, map }, () => ({ index: 0, waits: false }));
+  const steps: string[] = [];
+  const run = runInThisContext(built.code) as (loader: unknown) => unknown;
+  run({ import: () => steps.push('lazy') });
+  steps.push('returned');
+  await Promise.resolve();
+  expect(steps).toEqual(['returned', 'lazy']);
 });
 
 describe('the cache of bytecode', () => {
@@ -114,7 +188,9 @@ describe('the cache of bytecode', () => {
     const { stderr } = await execa(process.execPath, args, { env });
     expect(statSync(file).ino).toBe(ino);
     expect(stderr).toContain('NativeModule zlib');
-    expect(stderr).not.toMatch(/NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\//m);
+    expect(stderr).not.toMatch(
+      /NativeModule (?:crypto|child_process|tls)$|\/(?:pg|mysql2|marked)\/|source-lines/m,
+    );
   });
 });
 
