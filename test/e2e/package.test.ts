@@ -64,6 +64,8 @@ test('the package holds what runs, and what must be said of it: no source, no te
     ]),
   );
   expect(installed.files).toContain('dist/licenses.txt');
+  // crash.test.ts shows that a stack needs these.
+  expect(installed.files.filter((path) => /^dist\/(source-lines|.*\.map$)/.test(path))).toHaveLength(7);
 });
 
 describe.runIf(hasRegistry)('the installed package', () => {

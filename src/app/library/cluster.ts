@@ -34,6 +34,7 @@ import type {
   TrapOptions,
   UpOptions,
 } from './options.ts';
+import { mapStackOf, withSourceStacks } from './source-stacks.ts';
 import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
 import type { TrapEffect } from '../../model/commit.ts';
 import { findTrapHits } from '../../model/trap-outcomes.ts';
@@ -124,7 +125,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   }
 
   client(options: ClientOptions = {}): Client<R> {
-    return createClient(this.#connection, options) as Client<R>;
+    return withSourceStacks(createClient(this.#connection, options)) as Client<R>;
   }
 
   /** As `snapshot()`, with the type of this mode. Throws ReplabError `usage` if the cluster has another mode. */
@@ -376,6 +377,11 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     };
   }
 }
+
+withSourceStacks(Cluster);
+withSourceStacks(Cluster.prototype);
+// Unlike a handler, a monitor does not change how the process ends.
+process.on('uncaughtExceptionMonitor', mapStackOf);
 
 function throwItsError({ document }: Ran): never {
   throw errorIn(document) ?? new ReplabError('internal', { message: 'up ended without a cluster' });

@@ -167,7 +167,7 @@ function settle(message: FromProxy, pending: Map<number, Pending>, ready: (value
     case 'result':
       return request?.resolve(message.result as never);
     case 'error':
-      return request?.reject(new Error(message.message));
+      return request?.reject(message.error);
     default:
       return unreachable(message);
   }

@@ -153,4 +153,4 @@ export type FromProxy =
   | { readonly type: 'notice'; readonly notice: CommitNotice }
   | { readonly type: 'suspect'; readonly suspect: number; readonly read: SuspectRead }
   | { readonly type: 'result'; readonly id: number; readonly result: ProxyMethods[ProxyMethod]['result'] }
-  | { readonly type: 'error'; readonly id: number; readonly message: string };
+  | { readonly type: 'error'; readonly id: number; readonly error: Error };

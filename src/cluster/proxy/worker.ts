@@ -3,7 +3,6 @@ import { assert } from '../../lib/assert.ts';
 import { CommitWatch } from '../../wire/commit-watch.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
-import { messageOf } from '../../lib/text.ts';
 import { ReadChecker } from './read-checker.ts';
 import { QueryGate } from './query-gate.ts';
 import { Tracer } from './tracer.ts';
@@ -81,7 +80,7 @@ async function handle<M extends ProxyMethod>(
   try {
     send({ type: 'result', id, result: await handlers[method](params) });
   } catch (error) {
-    send({ type: 'error', id, message: messageOf(error) });
+    send({ type: 'error', id, error: error instanceof Error ? error : new Error(String(error)) });
   }
 }
 

@@ -1,8 +1,11 @@
 import { tryOr } from '../../lib/try-or.ts';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { findFirstSourceLine } from '../control/source-lines.ts';
 
 const tailBytes = 4096;
 
+/** A line of a JavaScript stack. Node.js shortens the stack of an error that has a cause. */
+const frame = /^ +(?:at |\.{3} \d+ lines)/;
 /** Lines of the native stack trace that Node.js prints after the reason for an abort. */
 const nativeStack = /^\s*(\d+: 0x|-+ \w+ stack trace -+$)/;
 
@@ -18,20 +21,35 @@ const notTheReason =
  * none.
  */
 export function lastWords(path: string, start = 0): string | null {
+  const lines = readLastLines(path, start);
+  const errorLine = lines.findLast((line) => /^\s*(Uncaught )?[A-Z]\w*(Error|Exception)\b/.test(line));
+  const found = describeCrash(lines) ?? errorLine ?? findFatal(lines);
+  return (found ?? lines.findLast((line) => line.trim() !== ''))?.trim() ?? null;
+}
+
+/** The last error in the log that the code of replab has thrown, with its source line. */
+export function findCrash(path: string): string | null {
+  return describeCrash(readLastLines(path, 0));
+}
+
+function describeCrash(lines: readonly string[]): string | null {
+  const top = lines.findLastIndex((line, i) => frame.test(line) && !frame.test(lines[i - 1] ?? line));
+  const place = top === -1 ? null : findFirstSourceLine(lines.slice(top).join('\n'));
+  return place === null ? null : `${lines[top - 1]!.trim()}, at ${place}`;
+}
+
+function readLastLines(path: string, start: number): readonly string[] {
   const file = tryOr(() => openSync(path, 'r'), null);
-  if (file === null) return null;
+  if (file === null) return [];
   try {
     const { size } = fstatSync(file);
     const from = Math.max(start, size - tailBytes);
     const bytes = Buffer.alloc(Math.max(0, size - from));
     const read = readSync(file, bytes, 0, bytes.length, from);
-    const lines = bytes
-      .subarray(0, read)
-      .toString('utf8')
+    return bytes
+      .toString('utf8', 0, read)
       .split('\n')
       .filter((line) => !nativeStack.test(line));
-    const errorLine = lines.findLast((line) => /^\s*(Uncaught )?[A-Z]\w*(Error|Exception)\b/.test(line));
-    return (errorLine ?? findFatal(lines) ?? lines.findLast((line) => line.trim() !== ''))?.trim() ?? null;
   } finally {
     closeSync(file);
   }

@@ -5,8 +5,10 @@ import { ReplabError, describeError, summarizeError } from '../control/errors/er
 import { endProcesses } from '../control/leftovers.ts';
 import type { Methods } from '../control/message.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
-import { removeClusterDir } from '../control/state-dir.ts';
+import { paths, removeClusterDir } from '../control/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
+import { findCrash } from '../servers/log-tail.ts';
+import { BootError } from '../servers/node-runner.ts';
 import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
 import { type RunningCluster, createCluster, type ClusterStart } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
@@ -206,11 +208,24 @@ const neededKiB = 256;
  * disk.
  */
 function whyNotMade(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 'spec'>): unknown {
-  if (!(error instanceof ReplabError) || !ofNodes.includes(error.code)) return error;
-  const detail = error.code === 'not-ready' ? describeError(error).why : summarizeError(error);
+  if (!(error instanceof ReplabError)) return error;
+  // A node that cannot use its store or get a port also leaves a stack, but that is no bug.
+  const isExplained =
+    error.code === 'no-free-port' || (error.cause instanceof BootError && error.cause.store !== null);
+  const crash = isExplained ? null : describeFirstCrash(dir, spec);
+  if (crash === null && !ofNodes.includes(error.code)) return error;
+  const detail = crash ?? (error.code === 'not-ready' ? describeError(error).why : summarizeError(error));
   const room = roomIn(dirname(dir), neededKiB * spec.nodes.length);
   const failed = error.code === 'node-failed' && { failedNode: String(error.facts.node) };
   return new ReplabError('not-ready', { cluster: spec.name, detail, ...failed, ...room }, { cause: error });
+}
+
+function describeFirstCrash(dir: string, { nodes }: ClusterSpec): string | null {
+  for (const node of nodes) {
+    const crash = findCrash(paths.nodeLog(dir, node));
+    if (crash !== null) return `Node ${node} crashed: ${crash}`;
+  }
+  return null;
 }
 
 /** The free space at `path`, if it is less than `enoughKiB`. Empty if there is enough, or if that is not known. */

@@ -26,6 +26,12 @@ test.for([
     'FATAL:  too low: max_connections',
   ],
   ['the error of MariaDB', '0 [ERROR] no plugin\n0 [ERROR] Aborting\n', 0, '0 [ERROR] no plugin'],
+  [
+    'a crash of replab with its line',
+    'Error: no\n    at assert (src/lib/assert.ts:20)\n    at a (src/b.ts:7)\n\nNode.js v24.21.0\n',
+    0,
+    'Error: no, at src/b.ts:7',
+  ],
   ['nothing', '', 0, null],
   ['only what came after the start', 'earlier\n', 8, null],
   ['the end of a long file', `${'x'.repeat(100_000)}\nlast\n`, 0, 'last'],

@@ -158,7 +158,7 @@ export const clusterErrors = {
     notFound,
     (f) => `The supervisor of ${f.cluster} does not run any more.`,
     (f) =>
-      `It was killed, or the machine restarted. Remaining processes of the cluster that replab ended now: ${f.reaped ?? 0}.`,
+      `It was killed, or the machine restarted. If it crashed, logs/supervisor.log in the cluster's directory has the stack. Remaining processes of the cluster that replab ended now: ${f.reaped ?? 0}.`,
     (f) =>
       `Start the cluster again with its data: \`replab up${c(f)}\`. Or remove it: \`replab down${c(f)}\`.`,
   ),
@@ -256,7 +256,7 @@ export const clusterErrors = {
     internal,
     (f) => `The supervisor of ${f.cluster} did not start.`,
     (f) => detail(f, 'It ended before it was ready.'),
-    'Please report this, together with its log.',
+    'Tell whoever gave you replab. Send this error, the log, and the output of `replab version`.',
   ),
   'node-failed': row(
     internal,
@@ -339,11 +339,11 @@ export const clusterErrors = {
   // The process itself.
   interrupted: row<AbortFact>(exitCodes.interrupted, 'Interrupted.', whetherDone, lookForIt, false),
   terminated: row<AbortFact>(exitCodes.terminated, 'Terminated.', whetherDone, lookForIt, false),
-  internal: row<'message'>(
+  internal: row<'message' | 'thrownAt'>(
     internal,
     (f) => `This is a bug in replab${f.message === undefined ? '.' : `: ${f.message}`}`,
-    'replab reached a state that should be impossible.',
-    'Please report it, with the commands that led to it.',
+    (f) => `replab reached a state that should be impossible${f.thrownAt ? `, at ${f.thrownAt}` : ''}.`,
+    'Tell whoever gave you replab. Send this error, the commands that led to it, and the output of `replab version`. REPLAB_DEBUG=1 adds the stack.',
     false,
   ),
 };

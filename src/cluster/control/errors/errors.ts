@@ -5,6 +5,7 @@ import type { Outcome } from '../../../replication/request.ts';
 import { errorTable, refusedCodes, unknownCodes, type ErrorCode, type FactsOf } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
+import { findThrowingLine } from '../source-lines.ts';
 import { messageOf } from '../../../lib/text.ts';
 import {
   publishFacts,
@@ -46,7 +47,8 @@ export const ReplabError = class extends Error {
   readonly facts: Facts;
   readonly #given: ErrorFacts;
 
-  constructor(code: ErrorCode, given: ErrorFacts = {}, options: ErrorOptions = {}) {
+  constructor(code: ErrorCode, facts: ErrorFacts = {}, options: ErrorOptions = {}) {
+    const given = code === 'internal' ? withThrowingLine(facts, options) : facts;
     super(`${code}: ${summarizeError({ code, given })}`, options);
     this.code = code;
     this.facts = publishFacts(given);
@@ -61,6 +63,11 @@ export const ReplabError = class extends Error {
     return errorTable[this.code].definite;
   }
 } as unknown as ErrorClass;
+
+/** An error from another process already has its line. */
+function withThrowingLine(facts: ErrorFacts<'thrownAt'>, options: ErrorOptions): ErrorFacts<'thrownAt'> {
+  return { ...facts, thrownAt: facts.thrownAt ?? findThrowingLine(new Error('here', options)) };
+}
 
 type AllFacts = RowFacts<FactsOf<ErrorCode>>;
 
@@ -129,6 +136,7 @@ const sometimes: readonly (string | symbol)[] = [
   'onlyIn',
   'fault',
   'withinMs',
+  'thrownAt',
 ] satisfies (keyof AllFacts)[];
 
 /** Describes a row in general, with words in capitals (`NODE`) in place of facts. */

@@ -1,0 +1,36 @@
+/**
+ * Makes the stacks of the library's bugs name source lines. The other processes of replab have a hook for that in
+ * `Error.prepareStackTrace`, but here that function belongs to the user's test runner.
+ */
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { mapStack } from '../../cluster/control/source-lines.ts';
+
+/** A `ReplabError` is no crash, or already names its line. */
+export function mapStackOf(error: unknown): void {
+  if (error instanceof Error && !(error instanceof ReplabError) && typeof error.stack === 'string')
+    Reflect.set(error, 'stack', mapStack(error.stack));
+}
+
+function rethrow(error: unknown): never {
+  mapStackOf(error);
+  throw error;
+}
+
+function apply(method: () => unknown, self: unknown, args: readonly unknown[]): unknown {
+  try {
+    const result: unknown = Reflect.apply(method, self, args);
+    return result instanceof Promise ? result.catch(rethrow) : result;
+  } catch (error) {
+    return rethrow(error);
+  }
+}
+
+/** Changes the methods of the object, so that they map the stacks of the errors that they throw. */
+export function withSourceStacks<Methods extends object>(object: Methods): Methods {
+  for (const name of Reflect.ownKeys(object)) {
+    const method: unknown = Object.getOwnPropertyDescriptor(object, name)?.value;
+    if (typeof method === 'function' && name !== 'constructor')
+      Reflect.set(object, name, new Proxy(method, { apply }));
+  }
+  return object;
+}
