@@ -16,6 +16,7 @@ const tables: Readonly<Record<string, Readonly<Partial<Record<PartName, number>>
   engines: { engines: 3 },
   baseline: { baseline: 3 },
   programs: { drill: 1, sweep: 1, serve: 1 },
+  data: { data: 1 },
   check: { check: 1 },
   replicated: { replicated: 3 },
   single: { resp: 3 },

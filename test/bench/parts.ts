@@ -3,6 +3,7 @@ import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
 import { commands } from './commands.ts';
 import { cut } from './cut.ts';
+import { largeData } from './data.ts';
 import { delay } from './delay.ts';
 import { hop } from './hop.ts';
 import { joinAt } from './join.ts';
@@ -36,6 +37,7 @@ export const parts = {
   jobs: sweepJobs,
   drill: drillCost,
   serve: keptServerGain,
+  data: largeData,
   stores,
   resp,
   writes,
