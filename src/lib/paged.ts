@@ -95,23 +95,28 @@ function subtractPages(pages: readonly Page[], others: readonly Page[]): readonl
   return pages.filter((page) => open.get(page)?.pop() === undefined);
 }
 
-/** Reads both sides in step, so that a line soon meets its twin. Null if more than `mostOpen` lines wait. */
+/**
+ * Reads on in one side until a page ends with a line that the other side has not shown yet, so that a line soon meets its
+ * twin. Null if more than `mostOpen` lines wait.
+ */
 function findUnequal(
   sides: Sides<readonly Page[]>,
   counts: (line: string) => boolean,
   mostOpen: number,
 ): readonly string[] | null {
   const surplus = new Map<string, number>();
-  let [left, right, lead] = [0, 0, 0];
+  let [left, right, isLeft] = [0, 0, true];
   while (left < sides[0].length || right < sides[1].length) {
-    const isLeft = right === sides[1].length || (left < sides[0].length && lead <= 0);
+    isLeft = right === sides[1].length || (left < sides[0].length && isLeft);
     const [page, step] = isLeft ? [sides[0][left++]!, 1] : [sides[1][right++]!, -1];
+    let isAhead = true;
     for (const line of page.readLines().filter(counts)) {
       const sum = (surplus.get(line) ?? 0) + step;
       if (sum === 0) surplus.delete(line);
       else surplus.set(line, sum);
-      lead += step;
+      isAhead = sum * step > 0;
     }
+    if (isAhead) isLeft = !isLeft;
     if (surplus.size > mostOpen) return null;
   }
   return [...surplus.keys()];

@@ -5,7 +5,9 @@ import { quotePgText, type PgResult } from './connection.ts';
 
 const { BOOL, BYTEA, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, NUMERIC } = pg.types.builtins;
 
-const readInteger = (text: string): ColumnValue => scalarValueOf(BigInt(text));
+/** A double holds every integer of 15 digits, and `Number` is faster than `BigInt`. */
+const readInteger = (text: string): ColumnValue =>
+  text.length <= 15 ? Number(text) : scalarValueOf(BigInt(text));
 const readReal = (text: string): ColumnValue => (text === 'NaN' ? text : scalarValueOf(Number(text)));
 
 /** Values of all other types stay text. */

@@ -36,13 +36,16 @@ export async function walkRedisKeys(
     if (database === home) continue;
     const prefix = `(db ${database}) `;
     const [selected] = await connection.send(['SELECT', database]);
-    if (selected!.kind === 'error')
-      refused.push({
-        name: `database ${database}`,
-        reason: selected!.text,
-        keys: (key) => key.startsWith(prefix),
-      });
-    else await walkDatabase(prefix).finally(() => connection.call(['SELECT', home]));
+    if (selected!.kind === 'error') {
+      const keys = (key: string): boolean => key.startsWith(prefix);
+      refused.push({ name: `database ${database}`, reason: selected!.text, keys });
+      continue;
+    }
+    try {
+      await walkDatabase(prefix);
+    } finally {
+      await connection.call(['SELECT', home]);
+    }
   }
   return refused;
 }

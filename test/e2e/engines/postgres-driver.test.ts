@@ -164,7 +164,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
           ['v'],
         );
       expect(await walk('1 / (n - 3)')).toBe('division by zero');
-      expect([...(await walk('0'))]).toEqual([[1], [2], [0], [4]]);
+      expect(Array.from<unknown>(await walk('0'))).toEqual([[1], [2], [0], [4]]);
       await expect(
         walk('pg_terminate_backend(pg_backend_pid())::int + length(pg_sleep(60)::text)'),
       ).rejects.toThrow(/terminating/);
