@@ -14,8 +14,8 @@ type Options = BuildOptions & { readonly metafile: true; readonly write: false }
 type BuiltFile = [name: string, text: string];
 type Output = Metafile['outputs'][string];
 
-/** These entries run inside a process of another program, whose stacks are not ours to change. */
-const guests: ReadonlySet<string> = new Set(['library.js', 'execute.js', 'execa.js']);
+/** These entries are processes with a log. The others print no stack, or map it themselves. */
+const logging: ReadonlySet<string> = new Set(['reaper.js']);
 
 const metaOfCommonJs = `'use strict';
 const meta = { dirname: __dirname, filename: __filename, get url() { return require('node:url').pathToFileURL(__filename).href; } };`;
@@ -148,9 +148,9 @@ function joinChunks(
 }
 
 function writeEntry(name: string, { exports }: Output, facts: ChunkFacts): string {
-  const hook = guests.has(name)
-    ? ''
-    : `import { installStackHook } from './stack-hook.js';\ninstallStackHook();\n`;
+  const hook = logging.has(name)
+    ? `import { installStackHook } from './stack-hook.js';\ninstallStackHook();\n`
+    : '';
   const loading = writeLoad('load', facts);
   return `${hook}import { load } from './loader.js';\nexport const { ${exports.join(', ')} } = ${loading};\n`;
 }

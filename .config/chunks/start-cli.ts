@@ -1,5 +1,4 @@
 /** dist/cli.cjs: loads the command line with the bytecode that earlier runs of the same command have left. */
-import { installStackHook } from '../stack-hook.ts';
 import { openBytecodeCache } from './bytecode-cache.ts';
 import { createLoader } from './loader.ts';
 
@@ -7,8 +6,6 @@ import { createLoader } from './loader.ts';
 declare const CHUNKS: string;
 declare const CLI: number;
 declare const COMMANDS: readonly string[];
-
-installStackHook();
 
 // The directory of Node's compile cache is specific to the user and to the Node.js, and users know its settings.
 const { enableCompileCache, getCompileCacheDir } = process.getBuiltinModule('node:module');

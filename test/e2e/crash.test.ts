@@ -58,6 +58,23 @@ test('a bug in a load names its source line in the error and in the log', async 
   );
 });
 
+test('a run without a crash reads no source map, although sockets fail and clients leave', async () => {
+  const [spy, seen] = [join(tempDir(), 'spy.cjs'), join(tempDir(), 'seen')];
+  writeFileSync(
+    spy,
+    `const fs = require('fs'), { readFileSync } = fs;
+    fs.readFileSync = (path, ...rest) => {
+      if (/\\.map$|source-lines/.test(path)) fs.appendFileSync('${seen}', process.argv[1] + ' ' + path);
+      return readFileSync(path, ...rest);
+    };`,
+  );
+  writeFileSync(seen, '');
+  const { run } = shell();
+  for (const line of ['up --nodes 2', 'kill n2', 'put x 1', 'wait converged --timeout 200ms', 'down'])
+    expect((await run(line.split(' '), { env: { NODE_OPTIONS: `-r ${spy}` } })).exit).toBeOneOf([0, 5]);
+  expect(readFileSync(seen, 'utf8')).toBe('');
+});
+
 test('a bug in the library names its source line, and the hook for stacks stays that of the user', async () => {
   const script = `
     const { prepareStackTrace } = Error;

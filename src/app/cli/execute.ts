@@ -14,6 +14,7 @@ import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../../lib/style.ts';
 import type { Topic } from './topics.ts';
 import { ReplabError, toReplabError, usageError } from '../../cluster/control/errors/errors.ts';
+import { mapStack } from '../../cluster/control/source-lines.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { rootOfCluster } from '../../cluster/control/lab-cluster.ts';
 import { saveResult } from '../../cluster/control/saved-results.ts';
@@ -302,7 +303,7 @@ class Line {
     printError(error, this.output, this.host.onError);
     printNote(notePasted(this.words, true), this.output);
     if (error.code === 'internal' && process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) {
-      this.host.err(`${thrown.stack}\n`);
+      this.host.err(`${mapStack(String(thrown.stack))}\n`);
     }
     return document.exit;
   }

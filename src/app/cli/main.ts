@@ -1,6 +1,7 @@
 import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { ownFile } from '../../cluster/control/own-files.ts';
+import { mapStack } from '../../cluster/control/source-lines.ts';
 import { plain } from '../../lib/style.ts';
 import { calledAs, calledElsewhere } from './called-as.ts';
 import type { Host } from './host.ts';
@@ -118,7 +119,8 @@ function fail(thrown: unknown): void {
     out: (text) => out(escapeInLines(text)),
     err,
   });
-  if (process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) err(escapeInLines(`${thrown.stack}\n`));
+  if (process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error)
+    err(escapeInLines(`${mapStack(String(thrown.stack))}\n`));
   exit(exitCodeOf(error));
 }
 

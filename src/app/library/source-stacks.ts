@@ -1,6 +1,6 @@
 /**
- * Makes the stacks of the library's bugs name source lines. The other processes of replab have a hook for that in
- * `Error.prepareStackTrace`, but here that function belongs to the user's test runner.
+ * Makes the stacks of the library's bugs name source lines. The processes of replab map a stack when they print it,
+ * but here the user's program prints it.
  */
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { mapStack } from '../../cluster/control/source-lines.ts';

@@ -53,7 +53,7 @@ function sendTraces(events: readonly TraceEvent[]): boolean {
 /** Ends the process. The supervisor gets the message of the error, and the log file its stack. */
 function exitWithError(failure: unknown): void {
   const message = messageOf(failure);
-  process.stderr.write(`${failure instanceof Error ? (failure.stack ?? message) : message}\n`);
+  console.error(failure instanceof Error ? (failure.stack ?? message) : message);
   process.exitCode = internalErrorCode;
   const store = failure instanceof StoreError ? failure.code : null;
   sendMessage({ type: 'fatal', message, store }, () => process.exit(internalErrorCode));

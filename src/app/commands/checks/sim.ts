@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { mapStack } from '../../../cluster/control/source-lines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { simulatedLogKinds, type SimulatedLogKind } from '../../../verify/sim/memory-data.ts';
@@ -117,7 +118,7 @@ function endText(report: SimReport, style: Style): string {
   if (failure === null) return [style.good('held'), ...lines].join('\n');
   return [
     `${style.bad('violated')} after step ${failure.step}: ${failure.invariant}`,
-    `  ${JSON.stringify(failure.facts)}`,
+    `  ${JSON.stringify(failure.facts, (name, value: unknown) => (name === 'stack' ? mapStack(String(value)) : value))}`,
     ...failure.tail.map((line) => style.dim(`  ${line}`)),
     ...lines,
     `  again: ${style.bold(replay)}`,

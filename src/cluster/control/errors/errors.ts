@@ -64,8 +64,9 @@ export const ReplabError = class extends Error {
   }
 } as unknown as ErrorClass;
 
-/** An error from another process already has its line. */
+/** An error from another process already has its line. An abort, as when a client leaves the supervisor, is no crash. */
 function withThrowingLine(facts: ErrorFacts<'thrownAt'>, options: ErrorOptions): ErrorFacts<'thrownAt'> {
+  if (options.cause instanceof Error && options.cause.name === 'AbortError') return facts;
   return { ...facts, thrownAt: facts.thrownAt ?? findThrowingLine(new Error('here', options)) };
 }
 
