@@ -40,6 +40,15 @@ export interface UnreadTraffic {
   /** A clause, such as `a client speaks TLS`. */
   readonly reason: string;
   readonly connections: number;
+  /** A reader has failed. It may also have broken its connection, so even a finding proves nothing. */
+  readonly isBug?: true;
+}
+
+/** The reason of traffic that `isBug`. */
+export const readerFailure = 'the reader of the protocol has failed, which is a bug in replab';
+
+export function hasReaderFailed(unread: readonly UnreadTraffic[]): boolean {
+  return unread.some(({ isBug }) => isBug);
 }
 
 /** The commits of users' programs while the proxy listed them. */

@@ -91,7 +91,11 @@ const fault: Fields<FaultView> = {
     fields: {
       passed: number,
       fired: objectShape({ statement: text, tables: text, node: text }),
-      unread: objectShape({ reason: text, connections: number }),
+      unread: objectShape({
+        reason: text,
+        connections: number,
+        isBug: { kind: 'scalar', type: 'boolean', isOptional: true },
+      }),
     },
     isOptional: true,
   },

@@ -1,9 +1,17 @@
-import type { Commit, TrapEffect, TrapEnding, TrapManner, TrapView } from '../model/commit.ts';
+import { assert } from '../lib/assert.ts';
+import {
+  readerFailure,
+  type Commit,
+  type TrapEffect,
+  type TrapEnding,
+  type TrapManner,
+  type TrapView,
+} from '../model/commit.ts';
 import { matchCommit } from '../model/statement-pattern.ts';
 import type { TraceStep } from '../model/trace.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { PendingCommit } from './conversation.ts';
-import { UnreadTally } from './unread-tally.ts';
+import { UnreadTally, type UnreadCause } from './unread-tally.ts';
 import type { ReadCheck } from './reads/read-check.ts';
 
 export interface TrapRule extends TrapManner {
@@ -18,7 +26,9 @@ type Fired = NonNullable<TrapView['fired']>;
 
 export type CommitNotice =
   | ({ readonly name: 'trap-fired' } & Pick<TrapRule, 'id' | 'effect'> & Fired)
-  | { readonly name: 'unread-traffic'; readonly node: NodeId; readonly reason: string };
+  | ({ readonly name: 'unread-traffic'; readonly node: NodeId } & UnreadCause);
+
+export const failedReader: UnreadCause = { reason: readerFailure, isBug: true };
 
 export interface CommitListener {
   readonly unread: UnreadTally;
@@ -140,7 +150,10 @@ export class CommitWatch {
     if (!this.#passRequest(matches, connection, commit)) return null;
     for (const { trap } of matches) trap.inFlight += 1;
     const endInLedger = this.reads?.ledger.begin(commit);
+    let isSettled = false;
     const land = (hasSucceeded: boolean): void => {
+      assert(!isSettled, 'a commit leaves the count of those in flight once');
+      isSettled = true;
       endInLedger?.(hasSucceeded);
       for (const { trap } of matches) trap.inFlight -= 1;
     };
@@ -162,9 +175,17 @@ export class CommitWatch {
     return this.#passRequest(aimed, connection, commit);
   }
 
-  noteUnread(connection: WatchedConnection, reason: string): void {
-    const news = [...this.#armed, ...this.#listeners].map(({ unread }) => unread.add(connection, reason));
-    if (news.includes(true)) this.#notify({ name: 'unread-traffic', node: connection.node, reason });
+  noteUnread(connection: WatchedConnection, cause: UnreadCause): void {
+    if (!this.wantsCommits) return;
+    const news = [...this.#armed, ...this.#listeners].map(({ unread }) => unread.add(connection, cause));
+    if (news.includes(true)) this.#notify({ name: 'unread-traffic', node: connection.node, ...cause });
+  }
+
+  /** A failure also concerns the traps that have fired, because it may have broken a connection that they had not chosen. */
+  noteFailure(connection: WatchedConnection): void {
+    for (const { unread } of [...this.#traps.values(), ...this.#listeners])
+      unread.add(connection, failedReader);
+    this.#notify({ name: 'unread-traffic', node: connection.node, ...failedReader });
   }
 
   #match(commit: Commit): readonly Match[] {
@@ -197,6 +218,7 @@ export class CommitWatch {
 
   #fire({ trap, statement }: Match, connection: WatchedConnection, commit: Commit): void {
     const { id, effect } = trap;
+    assert(trap.fired === null, 'a trap fires once', { id });
     trap.fired = { statement, tables: commit.tables, node: connection.node };
     this.#armed.delete(trap);
     this.#notify({ name: 'trap-fired', id, effect, ...trap.fired });

@@ -7,7 +7,8 @@ export type WireProtocol = 'postgres' | 'resp';
 
 /**
  * Follows one connection between a client and a server from its first byte, and finds its commits. It gets all bytes of both
- * sides, split in any way, and passes them on through its host. It never throws, and its memory is bounded.
+ * sides, split in any way, and passes them on through its host. Its memory is bounded. No traffic makes it throw:
+ * it throws only if replab has a bug, as when one of the invariants in README.md fails.
  */
 export interface Conversation {
   fromClient(bytes: Uint8Array): void;
@@ -20,6 +21,11 @@ export interface Conversation {
   readonly isBusy: boolean;
   /** The client has begun commands that libraries send without a wait, as from MULTI to EXEC. */
   readonly isInBatch?: boolean;
+  /**
+   * Present until the client has opened its session. So long, the conversation may gather bytes and answer them itself, even
+   * without `wantsCommits`. These are the bytes that it has gathered.
+   */
+  readonly unsentStart?: Uint8Array | undefined;
 }
 
 /** A host never calls its conversation from inside one of these functions. */

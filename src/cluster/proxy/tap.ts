@@ -1,14 +1,16 @@
 import type { Socket } from 'node:net';
+import { assert } from '../../lib/assert.ts';
 import type { Commit, TrapEnding } from '../../model/commit.ts';
 import type { TraceStep } from '../../model/trace.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
+import { failedReader, type CommitWatch, type WatchedConnection } from '../../wire/commit-watch.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
 import type { StartConversation } from './protocols.ts';
 import { ReplyGate } from './reply-gate.ts';
 import type { Room } from './room.ts';
 import { isBlocked, resetSocket, type PipeSink, type PipeSource } from './socket.ts';
 import type { ReadWatch } from '../../wire/reads/read.ts';
+import type { UnreadCause } from '../../wire/unread-tally.ts';
 
 /** The part of a link that its taps use. */
 export interface TapLink {
@@ -27,7 +29,7 @@ interface TapListeners {
   broken(ending: TrapEnding): void;
 }
 
-const readerFailed = 'the reader of the protocol has failed, which is a bug in replab';
+type Side = 'fromClient' | 'fromServer';
 
 /**
  * Runs the conversation of one connection. For the pipes it takes the place of the dialled socket:
@@ -36,18 +38,22 @@ const readerFailed = 'the reader of the protocol has failed, which is a bug in r
  *        back pipe <──     <──              <──
  *
  * It gathers what the conversation sends, and writes it after the call. So the pieces of a chunk leave together, and no
- * pipe calls back into a conversation that is still at work.
+ * pipe calls back into a conversation that is still at work. If a call throws, nothing that it has sent leaves: see `#guard`.
  */
 export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConnection {
   readonly #server: Socket;
   readonly #link: TapLink;
   readonly #listeners: Partial<TapListeners> = {};
   /** Null when it has stepped aside or is over. */
-  #conversation: Conversation | null;
+  #conversation: Conversation | null = null;
+  /** The state of the conversation after its last call. Pipes and timers read these copies, so they run no code of a reader. */
+  #backlogBytes = 0;
+  #isReaderBusy = false;
+  #isInBatch = false;
   #state: 'open' | 'hung' | 'breaking' | 'broken' = 'open';
   /** Why the conversation has stepped aside. */
-  #unreadReason: string | null = null;
-  readonly #pending = new Set<PendingCommit>();
+  #unread: UnreadCause | null = null;
+  #pending: PendingCommit | null = null;
   readonly #toServer: Uint8Array[] = [];
   readonly #toClient: Uint8Array[] = [];
   #willFlush = false;
@@ -60,15 +66,15 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   #ending: TrapEnding = 'close';
   #holds = 0;
   readonly #gate = new ReplyGate({
-    isWorking: () => this.#isBusy || this.#pending.size > 0,
-    isInBatch: () => this.#conversation?.isInBatch === true,
+    isWorking: () => this.#isBusy || this.#pending !== null,
+    isInBatch: () => this.#isInBatch,
     pass: (bytes) => this.#passToClient(bytes),
   });
 
   constructor(server: Socket, link: TapLink) {
     this.#server = server;
     this.#link = link;
-    this.#conversation = link.startConversation(this);
+    this.#guard(() => (this.#conversation = link.startConversation(this)));
     server.on('data', (chunk: Buffer) => this.#feed('fromServer', chunk, this.#toClient));
     server.on('drain', () => this.#flush());
     server.on('close', () => this.#endConversation());
@@ -92,13 +98,9 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     return this.isCutOff ? 0 : this.#server.writableLength + this.#backlogBytes;
   }
 
-  get #backlogBytes(): number {
-    return this.#conversation?.backlogBytes ?? 0;
-  }
-
   /** The server has not got all requests yet. */
   get #isBusy(): boolean {
-    return this.#holds > 0 || this.#conversation?.isBusy === true;
+    return this.#holds > 0 || this.#isReaderBusy;
   }
 
   get writableNeedDrain(): boolean {
@@ -120,7 +122,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   }
 
   write(chunk: Buffer): void {
-    if (this.#unreadReason !== null) this.noteUnread(this.#unreadReason);
+    if (this.#unread !== null) this.#link.commits.noteUnread(this, this.#unread);
     this.#feed('fromClient', chunk, this.#toServer);
     this.#gate.noteRequest();
   }
@@ -165,27 +167,33 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   get reads(): ReadWatch | undefined {
     if (this.#isFlooded) return undefined;
-    return this.#link.commits.reads?.watchAt(this.node, (resume) => {
-      try {
-        if (this.#conversation !== null) resume();
-      } catch (error) {
-        this.#giveUp(error);
-      }
-      this.#flushSoon();
-    });
+    return this.#link.commits.reads?.watchAt(
+      this.node,
+      (resume) => {
+        if (this.#conversation !== null) this.#guard(resume);
+        this.#flushSoon();
+      },
+      (error) => (this.#conversation === null ? this.#report(error) : this.#giveUp(error)),
+    );
   }
 
   beginCommit(commit: Commit): PendingCommit | null {
+    assert(this.#pending === null, 'a connection has one commit in flight at a time');
     const pending = this.#link.commits.begin(this, commit);
     if (pending === null) return null;
-    this.#pending.add(pending);
+    this.#pending = pending;
+    const take = (): PendingCommit => {
+      assert(this.#pending === pending, 'a reader settles a commit once');
+      this.#pending = null;
+      return pending;
+    };
     return {
       succeed: () => {
-        const passes = this.#pending.delete(pending) && pending.succeed();
+        const passes = take().succeed();
         this.#gate.noteCommit();
         return passes;
       },
-      fail: () => void (this.#pending.delete(pending) && pending.fail()),
+      fail: () => take().fail(),
     };
   }
 
@@ -194,12 +202,12 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   }
 
   noteUnread(reason: string): void {
-    if (this.#link.commits.wantsCommits) this.#link.commits.noteUnread(this, reason);
+    this.#link.commits.noteUnread(this, { reason });
   }
 
   stepAside(reason: string | null): void {
     this.#dropConversation();
-    this.#unreadReason = reason;
+    this.#unread = reason === null ? null : { reason };
     if (reason !== null) this.noteUnread(reason);
   }
 
@@ -217,8 +225,8 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   }
 
   mutePipeline(finish: () => void): void {
-    this.#gate.shut(this.#backlogBytes > 0, (pipeline) => {
-      if (pipeline !== null) this.trace?.({ type: 'pipeline', ...pipeline });
+    this.#gate.shut((this.#conversation?.backlogBytes ?? 0) > 0, (pipeline) => {
+      if (pipeline !== null) this.#guard(() => this.trace?.({ type: 'pipeline', ...pipeline }));
       finish();
     });
   }
@@ -231,44 +239,79 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     };
   }
 
-  #feed(side: 'fromClient' | 'fromServer', chunk: Buffer, onward: Uint8Array[]): void {
+  #feed(side: Side, chunk: Buffer, onward: Uint8Array[]): void {
     if (this.isCutOff) return;
     this.#willFlush = true;
     if (this.#isFlooded) this.noteUnread('a client sends a huge pipeline before it reads the answers');
     this.#mayHaveChangedBytes ||= this.wantsCommits;
-    try {
-      if (this.#conversation === null) onward.push(chunk);
-      else this.#conversation[side](chunk);
-    } catch (error) {
-      this.#giveUp(error);
-      if (!this.isCutOff) onward.splice(0, onward.length, chunk);
-    }
+    if (this.#conversation === null) onward.push(chunk);
+    else this.#read(this.#conversation, side, chunk, onward);
     this.#flush();
+  }
+
+  #read(conversation: Conversation, side: Side, chunk: Buffer, onward: Uint8Array[]): void {
+    let start: Uint8Array | undefined;
+    const isRead = this.#guard(() => {
+      start = conversation.unsentStart;
+      const other = onward === this.#toServer ? this.#toClient : this.#toServer;
+      const from = onward.length;
+      const otherCount = other.length;
+      conversation[side](chunk);
+      if (this.#mayHaveChangedBytes || start !== undefined) return;
+      assert(
+        other.length === otherCount && makeUp(onward, from, chunk),
+        'without a trap or a check, each chunk passes at once and unchanged',
+      );
+    });
+    if (isRead || this.isCutOff) return;
+    if (start !== undefined) this.toServer(start);
+    onward.push(chunk);
   }
 
   #endConversation(): void {
     this.#willFlush = true;
-    try {
-      this.#conversation?.serverEnded();
-    } catch (error) {
-      this.#giveUp(error);
-    }
+    this.#guard(() => this.#conversation?.serverEnded());
     this.#dropConversation();
     this.#flush();
     this.#gate.settle();
   }
 
+  /** All code of `wire/` that a connection runs goes through here, so that a bug in it cannot end the proxy. False if it threw. */
+  #guard(work: () => unknown): boolean {
+    const toServer = this.#toServer.length;
+    const toClient = this.#toClient.length;
+    try {
+      work();
+      const conversation = this.#conversation;
+      this.#backlogBytes = conversation?.backlogBytes ?? 0;
+      this.#isReaderBusy = conversation?.isBusy === true;
+      this.#isInBatch = conversation?.isInBatch === true;
+      return true;
+    } catch (error) {
+      this.#toServer.splice(toServer);
+      this.#toClient.splice(toClient);
+      this.#giveUp(error);
+      return false;
+    }
+  }
+
   /** Bytes may be stuck in the conversation. The connection then has to end, or the client could get a wrong answer. */
   #giveUp(error: unknown): void {
-    console.error(error);
-    this.stepAside(readerFailed);
-    if (this.#mayHaveChangedBytes) this.breakOff();
+    this.#report(error);
+    this.#unread = failedReader;
+    if (this.#mayHaveChangedBytes && !this.isCutOff) this.breakOff();
+    else this.#dropConversation();
+  }
+
+  #report(error: unknown): void {
+    console.error(`On a connection to ${this.node}, ${failedReader.reason}:`, error);
+    this.#link.commits.noteFailure(this);
   }
 
   #dropConversation(): void {
-    this.#conversation = null;
-    for (const pending of this.#pending) pending.fail();
-    this.#pending.clear();
+    const pending = this.#pending;
+    this.#conversation = this.#pending = null;
+    this.#guard(() => pending?.fail());
     this.#flushSoon();
   }
 
@@ -322,6 +365,13 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     this.#listeners.broken?.(this.#ending);
     if (this.#ending === 'close') this.#listeners.end?.();
   }
+}
+
+/** Whether the pieces after the first `from` have exactly the bytes of `chunk`. Nearly always they are that very object. */
+function makeUp(pieces: readonly Uint8Array[], from: number, chunk: Buffer): boolean {
+  return (
+    (pieces.length === from + 1 && pieces[from] === chunk) || chunk.equals(Buffer.concat(pieces.slice(from)))
+  );
 }
 
 /** Empties `pieces`. A single piece is not copied. */

@@ -15,7 +15,10 @@ export function requireWire(engine: Engine, cluster: string): void {
 
 export function logCommitNotice(events: EventLog, notice: CommitNotice): void {
   if (notice.name === 'unread-traffic')
-    events.append(notice.node, 'unread-traffic', { reason: notice.reason });
+    events.append(notice.node, 'unread-traffic', {
+      reason: notice.reason,
+      ...(notice.isBug && { isBug: true }),
+    });
   else {
     const { node, id, effect, statement, tables } = notice;
     events.append(node, 'trap-fired', { id, effect, statement, tables: tables.join(', ') });

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
 import { PgBuffer } from './buffers.ts';
 import { PgExchange, type PgSteps } from './exchange.ts';
@@ -51,6 +52,10 @@ export class PgConversation implements Conversation {
 
   get isBusy(): boolean {
     return !this.#isOver && !this.#readsClient;
+  }
+
+  get unsentStart(): Uint8Array | undefined {
+    return this.#exchange === null && !this.#isAside ? this.#startup.peek() : undefined;
   }
 
   fromClient(bytes: Uint8Array): void {
@@ -139,13 +144,11 @@ export class PgConversation implements Conversation {
   }
 
   #step(exchange: PgExchange, steps: PgSteps): void {
+    assert(this.#frames.isBetween, 'steps add requests only between two messages of the client');
     const next = steps.next();
     this.#steps = next.done ? null : steps;
     if (!next.done) this.#canGoOn = next.value;
-    else {
-      exchange.unsent = null;
-      exchange.replies.release();
-    }
+    else exchange.endSteps();
   }
 
   /** Reads at most one message. */
@@ -178,6 +181,7 @@ export class PgConversation implements Conversation {
     if (!frames.isBetween) return frames.isBroken ? notPgProtocol : null;
     const message = frames.kept.take();
     if (this.#isGathering) {
+      assert(this.#steps === null, 'steps work at one message at a time');
       exchange.unsent = message;
       this.#step(
         exchange,
@@ -188,11 +192,10 @@ export class PgConversation implements Conversation {
   }
 
   #stepAside(exchange: PgExchange, reason: string, restOfServer?: Uint8Array): void {
-    exchange.giveUp();
+    exchange.giveUp(restOfServer);
     if (this.#isGathering) exchange.toServer.add(this.#frames.kept.take());
     if (this.#chunk !== null) exchange.toServer.add(this.#chunk, this.#at);
     exchange.toServer.add(this.#later.take());
-    if (restOfServer !== undefined) exchange.replies.show(restOfServer);
     exchange.flush();
     this.#isAside = true;
     this.#exchange = this.#steps = this.#chunk = null;

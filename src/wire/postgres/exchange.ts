@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
 import { PgOutbox } from './buffers.ts';
@@ -34,6 +35,8 @@ export class PgExchange {
   isOver = false;
   readonly #toClient: PgOutbox;
   #pending: PendingCommit | null = null;
+  /** The client has got an error for the message at which the steps work. */
+  #hasShownError = false;
 
   constructor(host: ConversationHost, startup: ReadonlyMap<string, string>, wake: () => void) {
     this.wake = wake;
@@ -125,16 +128,33 @@ export class PgExchange {
     return error === null;
   }
 
+  /** Gives the client the error of a question. It may take the place of the answer to the client's message. */
+  showError(error: Uint8Array): void {
+    this.#hasShownError = true;
+    this.replies.show(error);
+  }
+
+  endSteps(): void {
+    assert(this.#pending === null, 'the answer to a commit waits until the commit is settled');
+    assert(
+      this.unsent === null || this.#hasShownError,
+      'a message of the client reaches the server, or gets an error',
+    );
+    this.unsent = null;
+    this.#hasShownError = false;
+    this.replies.release();
+  }
+
   flush(): void {
     this.toServer.flush();
     this.#toClient.flush();
   }
 
   /** Passes on all that it holds. */
-  giveUp(): void {
+  giveUp(restOfServer?: Uint8Array): void {
     this.#pending?.fail();
     if (this.unsent !== null) this.toServer.add(this.unsent);
-    this.replies.giveUp();
+    this.replies.giveUp(restOfServer);
   }
 
   *#stop(): PgSteps<never> {

@@ -27,7 +27,7 @@ export function* passPgSync(exchange: PgExchange, message: Uint8Array): PgSteps 
   exchange.replies.hold('results');
   const isOpen = yield* exchange.drain();
   // The server would ignore this Sync, and the client sends another one after the rows.
-  if (session.requests.isCopying) return;
+  if (session.requests.isCopying) return void (exchange.unsent = null);
   if (isOpen) yield* exchange.probe.leader.askForWrites();
   const commit = isOpen && session.status === 'I' ? yield* askForPgCommit(exchange) : null;
   yield* exchange.commit(commit === 'failed' ? null : commit, () => exchange.finish(exchange.send(message)));

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { PgBuffer } from './buffers.ts';
 import { pgHeaderBytes } from './messages.ts';
 
@@ -40,6 +41,7 @@ export class PgFrames {
         this.isBetween = this.#seen === this.size;
       }
     }
+    assert(from < to && to <= chunk.length, 'each read of a message moves on within its chunk');
     if (before < this.#keep) this.kept.add(chunk, from, Math.min(to, from + this.#keep - before));
     return to;
   }

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import type { PgSql } from './statements.ts';
 
 /** A prepared statement, or a portal. */
@@ -33,6 +34,10 @@ export class PgNames {
     this.bytes += (entry ? measure(entry) : 0) - (old ? measure(old) : 0);
     if (entry === undefined) this.#entries.delete(name.slice(0, maxName));
     else this.#entries.set(name.slice(0, maxName), entry);
+    assert(
+      this.#entries.size === 0 ? this.bytes === 0 : this.bytes > 0,
+      'only present names count as memory',
+    );
   }
 
   /** A pipeline uses a name before the server has accepted it. The result takes the change back. */

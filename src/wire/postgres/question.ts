@@ -81,8 +81,8 @@ export function describeOpaquePgCommit({ session, host }: PgExchange, { wording 
   };
 }
 
-function showFailure({ replies, host }: PgExchange, error: Uint8Array): 'failed' {
-  replies.show(error);
-  if (!isPgCancel(error)) host.noteUnread('the server refused to say whether a transaction wrote');
+function showFailure(exchange: PgExchange, error: Uint8Array): 'failed' {
+  exchange.showError(error);
+  if (!isPgCancel(error)) exchange.host.noteUnread('the server refused to say whether a transaction wrote');
   return 'failed';
 }

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { PgBuffer, type PgOutbox } from './buffers.ts';
 import { maxPgGathered, PgFrames } from './frames.ts';
 import { readPgDataRow, readPgField, shiftPgPosition } from './messages.ts';
@@ -20,6 +21,8 @@ export class PgReplies {
   readonly #session: PgSessionState;
   readonly #out: PgOutbox;
   #route: 'pass' | 'gather' | 'drop' = 'pass';
+  /** The current message answers a hidden request. */
+  #isHidden = false;
   #holding: 'no' | 'results' | 'outcome' | 'all' = 'no';
   readonly #held = new PgBuffer();
   #holdsNotice = false;
@@ -51,13 +54,26 @@ export class PgReplies {
     if (this.#holdsNotice) this.#passHeld();
   }
 
-  giveUp(): void {
+  /** `rest`: the bytes of the server that `read` has not got. */
+  giveUp(rest?: Uint8Array): void {
     this.release();
     if (this.#route === 'gather') this.#out.add(this.frames.kept.take());
+    if (rest !== undefined) this.#out.add(rest);
   }
 
-  /** Sends bytes to the client, behind all that is held. */
-  show(bytes: Uint8Array, from = 0, to = bytes.length): void {
+  /** Sends a whole message to the client, behind all that is held. */
+  show(message: Uint8Array): void {
+    assert(this.frames.isBetween, 'the client gets a message of the reader only between two of the server');
+    this.#send(message, 0, message.length);
+  }
+
+  /** Passes a part of the current message on. */
+  #pass(bytes: Uint8Array, from = 0, to = bytes.length): void {
+    assert(!this.#isHidden, 'the reply to a hidden request does not pass');
+    this.#send(bytes, from, to);
+  }
+
+  #send(bytes: Uint8Array, from: number, to: number): void {
     if (this.#holding === 'no' || this.#overflows) return this.#out.add(bytes, from, to);
     this.#held.add(bytes, from, to);
     this.#overflows = this.#held.length > maxHeld;
@@ -75,10 +91,10 @@ export class PgReplies {
     const request = this.#session.requests.first;
     if (frames.isBetween) this.#begin(String.fromCharCode(chunk[from]!), request);
     const to = frames.read(chunk, from);
-    if (this.#route === 'pass') this.show(chunk, from, to);
+    if (this.#route === 'pass') this.#pass(chunk, from, to);
     else if (this.#route === 'gather' && frames.size > maxPgGathered) {
       this.#route = request?.view === 'hidden' ? 'drop' : 'pass';
-      if (this.#route === 'pass') this.show(frames.kept.peek());
+      if (this.#route === 'pass') this.#pass(frames.kept.peek());
     }
     if (
       this.listener !== null &&
@@ -95,6 +111,7 @@ export class PgReplies {
 
   #begin(type: string, request: PgRequest | undefined): void {
     this.#route = chooseRoute(type, request);
+    this.#isHidden = request?.view === 'hidden' && !isUnasked(type);
     if (request?.view === 'uncommitted' && !'ZSAN'.includes(type)) this.showUncommitted();
     // The end of a result waits even if its rows could not.
     if (
@@ -127,7 +144,7 @@ export class PgReplies {
 
   #useGathered(type: string, message: Uint8Array, request: PgRequest): void {
     if (type === 'C' || type === 'V') this.#uncommitted = message;
-    else if (request.view !== 'hidden') this.show(shiftPgPosition(message, request.shift));
+    else if (request.view !== 'hidden') this.#pass(shiftPgPosition(message, request.shift));
     else if (type === 'D' && (this.#hiddenBytes += message.length + 64) <= maxPgGathered)
       request.rows.push(readPgDataRow(message, this.#session.lexing.encoding));
   }
@@ -138,9 +155,13 @@ export class PgReplies {
   }
 }
 
+/** Notifications and changes of settings belong to no request. */
+function isUnasked(type: string): boolean {
+  return type === 'A' || type === 'S';
+}
+
 function chooseRoute(type: string, request: PgRequest | undefined): 'pass' | 'gather' | 'drop' {
-  // Notifications and changes of settings belong to no request.
-  if (request === undefined || request.view === 'whole' || type === 'A' || type === 'S') return 'pass';
+  if (request === undefined || request.view === 'whole' || isUnasked(type)) return 'pass';
   const { view, shift, index, sql } = request;
   if (view === 'hidden') return type === 'D' || type === 'E' ? 'gather' : 'drop';
   if (type === 'E' || type === 'N') return shift > 0 ? 'gather' : 'pass';

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import type { PgSql } from './statements.ts';
 
 /**
@@ -118,6 +119,13 @@ export class PgRequests {
     this.count -= 1;
     this.bytes -= bytes;
     if (request.endsReady) this.readyCount -= 1;
+    assert(!request.isDone, 'a request is answered once');
+    assert(
+      this.#first === null
+        ? this.count === 0 && this.readyCount === 0 && this.bytes === 0
+        : this.readyCount >= 0 && this.readyCount <= this.count,
+      'the counts of open requests agree with their list',
+    );
     request.isDone = true;
     return request;
   }

@@ -36,8 +36,8 @@ export class ReadCheck {
     this.#unused = new Set(allow);
   }
 
-  /** `wake` lets the conversation go on, unless its connection has ended. */
-  watchAt(node: NodeId, wake: (resume: () => void) => void): ReadWatch {
+  /** `wake` lets the conversation go on, unless its connection has ended. `fail` gets the error of a late verdict. */
+  watchAt(node: NodeId, wake: (resume: () => void) => void, fail: (error: unknown) => void): ReadWatch {
     return {
       countAcknowledged: () => this.ledger.acknowledged,
       countFindings: () => this.#findings.count,
@@ -50,7 +50,7 @@ export class ReadCheck {
       listUncommitted: (database) =>
         [...this.#transactions].flatMap(({ written }) => (written?.database === database ? [written] : [])),
       isLate: (moment) => this.ledger.listLacking(moment).next().done !== true,
-      judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume)) !== undefined,
+      judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume), fail) !== undefined,
     };
   }
 

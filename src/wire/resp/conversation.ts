@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { Fifo } from '../../lib/fifo.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
 import { readLatin1 } from '../latin1.ts';
@@ -34,7 +35,13 @@ export class RespConversation implements Conversation {
 
   /** The first byte of a reply, if the second is needed to judge it. */
   #replyStart: Uint8Array | null = null;
+  /** `#judgeReply` has seen the start of the current reply, for a commit or a question. */
+  #isReplyJudged = false;
   #isReplyHidden = false;
+
+  /** The bytes of each side that have come, less those that have passed or were hidden. Only assertions use them. */
+  #owedToServer = 0;
+  #owedToClient = 0;
 
   constructor(host: ConversationHost, scripts: ScriptNames) {
     this.#host = host;
@@ -59,20 +66,45 @@ export class RespConversation implements Conversation {
     if (this.#isOver || bytes.length === 0) return;
     this.#chunks.push(bytes);
     this.#backlogBytes += bytes.length;
+    this.#owedToServer += bytes.length;
     this.#passRequests();
+    this.#assertBalance();
   }
 
   fromServer(chunk: Uint8Array): void {
     if (this.#isOver) return;
     const bytes = this.#replyStart === null ? chunk : Uint8Array.from([...this.#replyStart, ...chunk]);
     this.#replyStart = null;
+    this.#owedToClient += chunk.length;
     this.#passReplies(bytes);
     if (this.#waitsAt !== null) this.#passRequests();
+    this.#assertBalance();
   }
 
   serverEnded(): void {
-    if (!this.#isOver && this.#replyStart !== null) this.#host.toClient(this.#replyStart);
+    if (!this.#isOver && this.#replyStart !== null) this.#toClient(this.#replyStart);
     this.#end();
+  }
+
+  #assertBalance(): void {
+    if (this.#isOver) return;
+    let waiting = this.#backlogBytes - this.#sent;
+    for (const part of this.#commandStart) waiting += part.length;
+    assert(this.#owedToServer === waiting, 'each byte of the client passes once, or still waits');
+    assert(
+      this.#owedToClient === (this.#replyStart?.length ?? 0),
+      'each byte of the server passes once, or answers a question',
+    );
+  }
+
+  #toServer(bytes: Uint8Array): void {
+    this.#owedToServer -= bytes.length;
+    this.#host.toServer(bytes);
+  }
+
+  #toClient(bytes: Uint8Array): void {
+    this.#owedToClient -= bytes.length;
+    this.#host.toClient(bytes);
   }
 
   #passRequests(): void {
@@ -101,6 +133,7 @@ export class RespConversation implements Conversation {
     if (stop === 'garbage') return { leave: 'a client speaks TLS, or another protocol than RESP' };
     if (this.#session.awaitedCount >= mostAwaited)
       return { leave: 'a client has too many unanswered commands' };
+    assert(this.#sent < this.#scanned, 'the last byte of a command waits for its verdict');
     return this.#judge.judgeCommand();
   }
 
@@ -122,12 +155,15 @@ export class RespConversation implements Conversation {
 
   #clearScanned(): void {
     this.#cleared = this.#scanned;
-    if (this.#commandStart.length > 0)
-      for (const part of this.#commandStart.splice(0)) this.#host.toServer(part);
+    if (this.#commandStart.length > 0) for (const part of this.#commandStart.splice(0)) this.#toServer(part);
   }
 
   #sendCleared(bytes: Uint8Array): void {
-    if (this.#cleared > this.#sent) this.#host.toServer(cutBytes(bytes, this.#sent, this.#cleared));
+    assert(
+      this.#sent <= this.#cleared && this.#cleared <= bytes.length,
+      'the bytes of the client pass in order',
+    );
+    if (this.#cleared > this.#sent) this.#toServer(cutBytes(bytes, this.#sent, this.#cleared));
     this.#sent = this.#cleared;
   }
 
@@ -135,7 +171,8 @@ export class RespConversation implements Conversation {
     const reply = this.#reply;
     let sent = 0;
     const sendUpTo = (end: number): void => {
-      if (end > sent && !this.#isReplyHidden) this.#host.toClient(cutBytes(bytes, sent, end));
+      if (this.#isReplyHidden) this.#owedToClient -= end - sent;
+      else if (end > sent) this.#toClient(cutBytes(bytes, sent, end));
       sent = end;
     };
     for (let at = 0; at < bytes.length; at = reply.offset) {
@@ -149,19 +186,32 @@ export class RespConversation implements Conversation {
         if (!this.#judgeReply(readLatin1(bytes, at, at + 2))) return this.#end();
       }
       const stop = reply.scan(bytes, at);
-      if (stop === 'garbage' || (stop === 'end' && !this.#session.takeReply(reply))) {
+      if (stop === 'garbage' || (stop === 'end' && !this.#takeReply())) {
         sendUpTo(reply.offset);
         this.#isReplyHidden = false;
         sendUpTo(bytes.length);
         return this.#leave('a server has sent a reply that replab cannot match to a command');
       }
-      if (stop === 'end' && this.#isReplyHidden && next?.type === 'question') {
+      if (stop === 'end' && this.#isReplyHidden) {
+        assert(next?.type === 'question', 'only the answer to a question is hidden');
         this.#judge.learn(next.name, reply);
-        sent = reply.offset;
+        sendUpTo(reply.offset);
         this.#isReplyHidden = false;
       }
     }
     sendUpTo(bytes.length);
+  }
+
+  /**
+   * False if no command explains the reply. A commit or a question needs the very reply that was judged for it: one that had
+   * begun earlier is no answer.
+   */
+  #takeReply(): boolean {
+    const session = this.#session;
+    const wasDeciding = session.isDeciding;
+    const wasJudged = this.#isReplyJudged;
+    this.#isReplyJudged = false;
+    return session.takeReply(this.#reply) && wasJudged === (wasDeciding && !session.isDeciding);
   }
 
   #needsVerdict(): boolean {
@@ -175,6 +225,7 @@ export class RespConversation implements Conversation {
   /** Two bytes of a reply tell whether its command has written. False if a trap takes the reply. */
   #judgeReply(start: string): boolean {
     const { next } = this.#session;
+    this.#isReplyJudged = this.#session.isDeciding;
     this.#isReplyHidden = next?.type === 'question';
     // A null or an empty list: there was nothing to pop, or WATCH has stopped the transaction.
     const isEmpty = /^(?:_|[$*]-|[*~%]0)/.test(start);
@@ -194,7 +245,8 @@ export class RespConversation implements Conversation {
       this.#sendCleared(bytes);
       this.#sent = 0;
     }
-    if (this.#replyStart !== null) this.#host.toClient(this.#replyStart);
+    if (this.#replyStart !== null) this.#toClient(this.#replyStart);
+    assert(this.#owedToServer === 0 && this.#owedToClient === 0, 'a reader that steps aside keeps no byte');
     this.#end();
     this.#host.stepAside(reason);
   }

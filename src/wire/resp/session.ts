@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { Fifo } from '../../lib/fifo.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
@@ -57,8 +58,7 @@ export class RespSession {
 
   /** A commit or a question is open. Nothing else is then, and nothing may follow it. */
   get isDeciding(): boolean {
-    const type = this.next?.type;
-    return type === 'commit' || type === 'question';
+    return travelsAlone(this.next);
   }
 
   get isBlocked(): boolean {
@@ -70,6 +70,11 @@ export class RespSession {
   }
 
   expect(awaited: AwaitedReply): void {
+    assert(!this.isDeciding, 'no command follows an open commit or question');
+    assert(
+      !travelsAlone(awaited) || this.#awaited.size === 0,
+      'a commit or a question waits for all earlier replies',
+    );
     if (mayBlock(awaited)) this.#blocking += 1;
     this.#awaited.push((this.#last = awaited));
   }
@@ -121,6 +126,10 @@ export class RespSession {
     if (next === undefined) return reply.isError;
     if (next.type !== 'plain' || --next.count === 0) this.#awaited.shift();
     if (mayBlock(next)) this.#blocking -= 1;
+    assert(
+      this.#blocking >= 0 && this.#blocking <= this.#awaited.size,
+      'each blocked command awaits a reply',
+    );
     if (reply.isError) this.#takeRefusal(next, reply.head);
     else this.#takeSuccess(next);
     return true;
@@ -149,6 +158,10 @@ export class RespSession {
       this.#subscriptions = new RespSubscriptions();
     }
   }
+}
+
+function travelsAlone(awaited: AwaitedReply | undefined): boolean {
+  return awaited?.type === 'commit' || awaited?.type === 'question';
 }
 
 function mayBlock({ type }: AwaitedReply): boolean {

@@ -6,12 +6,13 @@ import { readBytes } from '../../../src/cluster/proxy/socket.ts';
 import { CommitWatch, type CommitNotice } from '../../../src/wire/commit-watch.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../../src/wire/conversation.ts';
 import { protocols } from '../../../src/cluster/proxy/protocols.ts';
+import { PgConversation } from '../../../src/wire/postgres/conversation.ts';
 import { until } from '../../support/until.ts';
 import { dial, faultsOf, listen, type End } from './support.ts';
 
 /**
  * A reader that can be made to fail, which the real ones cannot. A capital letter is a commit, and the next bytes of the
- * server answer it. `?` is unreadable, and `!` meets a bug.
+ * server answer it. `?` is unreadable, `!` meets a bug, and `2` meets one that sends it twice.
  */
 class Letters implements Conversation {
   readonly #host: ConversationHost;
@@ -63,6 +64,7 @@ class Letters implements Conversation {
         if (this.#pending === null) return;
       }
       this.#host.toServer(Buffer.from(text));
+      if (text === '2') this.#host.toServer(Buffer.from(text));
       if (text === '?') this.#host.stepAside('it is garbage');
     }
   }
@@ -252,12 +254,38 @@ test('a bug in a reader changes nothing without a trap, and breaks only its conn
   await gets(server, 'a!b');
   faults(idleTrap);
   const other = await connect();
-  other.client.socket.write('!');
+  other.client.socket.write('a!');
   await until('the break', () => other.client.ended);
-  expect(notices).toMatchObject([{ reason: expect.stringContaining('a bug in replab') }]);
+  const notice = { reason: expect.stringContaining('a bug in replab'), isBug: true };
+  expect(notices).toMatchObject([notice, notice]);
+  expect(textOf(other.server)).toBe('');
   expect(log).toHaveBeenCalledTimes(2);
   server.socket.write('c');
   await gets(client, 'c');
+});
+
+test('without a trap, bytes that a reader has changed never leave, and the log names the invariant', async () => {
+  const log = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  const { client, server } = await startTapped();
+  client.socket.end('a2b');
+  await until('the end', () => server.ended);
+  expect(textOf(server)).toBe('a2b');
+  expect(log.mock.calls[0]![1].stack).toMatch(/passes at once and unchanged\n[^]*tap\.ts/);
+});
+
+test('the start that a reader of PostgreSQL has gathered still reaches the server after a bug', async () => {
+  const log = vi.spyOn(console, 'error').mockImplementation(() => {});
+  const start = vi.spyOn(PgConversation.prototype, 'fromClient');
+  onTestFinished(() => [log, start].forEach((spy) => spy.mockRestore()));
+  const { connect } = await startTapped();
+  vi.mocked(protocols.resp).mockImplementation(protocols.postgres);
+  const { client, server } = await connect();
+  client.socket.write('\0\0');
+  await until('the first bytes', () => start.mock.calls.length > 0);
+  start.mockImplementation(() => expect.unreachable());
+  client.socket.write('rest');
+  await gets(server, '\0\0rest');
 });
 
 test('the hub of the data has a tap, and that of a Sentinel has none', async () => {

@@ -95,6 +95,19 @@ describe('garbage', () => {
     );
   });
 
+  test('breaks no invariant while traps come and go', () => {
+    fc.assert(
+      fc.property(inputs, fc.array(fc.boolean(), { minLength: 1 }), (all, armed) => {
+        const talk = logIn();
+        for (const [at, [side, bytes]] of all.entries()) {
+          talk.wantsCommits = armed[at % armed.length]!;
+          expect(() => talk.conversation[side](bytes)).not.toThrow();
+        }
+      }),
+      { numRuns: 300 },
+    );
+  });
+
   test('has the same effect in any split while a trap is armed', () => {
     fc.assert(
       fc.property(inputs, fc.integer({ min: 1, max: 9 }), (all, size) => {

@@ -1,6 +1,7 @@
 import { PgConversation } from '../../../src/wire/postgres/conversation.ts';
 import { buildPgMessage as message } from '../../../src/wire/postgres/messages.ts';
 import type { Commit } from '../../../src/model/commit.ts';
+import { OneCommit } from '../one-commit.ts';
 
 export { message };
 export const join = (...parts: Uint8Array[]) => Buffer.concat(parts);
@@ -40,6 +41,7 @@ export class Talk {
   readonly sent: Uint8Array[] = [];
   readonly received: Uint8Array[] = [];
   readonly conversation = new PgConversation(this);
+  readonly #inFlight = new OneCommit();
 
   toServer = (bytes: Uint8Array) => void this.sent.push(bytes);
   toClient = (bytes: Uint8Array) => void this.received.push(bytes);
@@ -55,7 +57,7 @@ export class Talk {
       this.hasFired = loses === 'reply';
       return !this.hasFired;
     };
-    return this.hasFired ? null : { succeed, fail() {} };
+    return this.hasFired ? null : this.#inFlight.begin(succeed);
   }
 
   get outcome() {

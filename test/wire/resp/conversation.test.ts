@@ -167,6 +167,15 @@ describe('however the bytes are split', () => {
   });
 });
 
+test('a reply that began before a commit does not count as its answer', () => {
+  const seen = new Transcript();
+  seen.server('-ERR max');
+  seen.client(commands('INCR n'));
+  seen.server(' clients\r\n');
+  expect([seen.atClient, seen.commits]).toEqual(['-ERR max clients\r\n', []]);
+  expect(seen.aside).toContain('cannot match');
+});
+
 test.for(['GETSET', 'EVAL'])('a gigabyte in %s and in its reply takes no memory', (name) => {
   let passed = 0;
   const count = (bytes: Uint8Array): void => void (passed += bytes.length);

@@ -2,6 +2,7 @@ import { protocols } from '../../../src/cluster/proxy/protocols.ts';
 import type { Commit } from '../../../src/model/commit.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 import type { Conversation, ConversationHost, PendingCommit } from '../../../src/wire/conversation.ts';
+import { OneCommit } from '../one-commit.ts';
 
 /** Commands from lines whose words have no spaces. */
 export function commands(...lines: readonly string[]): string {
@@ -18,6 +19,7 @@ export class Transcript implements ConversationHost {
   aside: string | null | undefined;
   /** The number of the commit whose reply a trap takes. */
   trapped = 0;
+  readonly #inFlight = new OneCommit();
 
   client(text: string): void {
     if (this.aside === undefined) this.conversation.fromClient(Buffer.from(text, 'latin1'));
@@ -38,7 +40,7 @@ export class Transcript implements ConversationHost {
   }
 
   beginCommit(commit: Commit): PendingCommit {
-    return { succeed: () => this.commits.push(commit) !== this.trapped, fail: () => undefined };
+    return this.#inFlight.begin(() => this.commits.push(commit) !== this.trapped);
   }
 
   passBlocking(commit: Commit, part: 'request' | 'reply'): boolean {

@@ -294,7 +294,7 @@ export class PgReadProbe {
     const request = yield* exchange[way](sql);
     if (request.error === null) return request.rows;
     this.#failed = request;
-    exchange.replies.show(request.error);
+    exchange.showError(request.error);
     if (!/^(?:57014|40001|55P03)$/.test(readPgField(request.error, 'C') ?? '')) {
       this.#isOff = true;
       exchange.host.noteUnread('a replica refused a question about a read');
