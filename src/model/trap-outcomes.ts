@@ -33,3 +33,8 @@ export function findTrapHits(events: readonly ClusterEvent[]): ReadonlyMap<strin
       .map(({ node, fields: { id, statement } }) => [id, { node: node!, statement }]),
   );
 }
+
+/** Whether the event says that a reader of the proxy has failed. */
+export function isReaderFailure({ name, fields }: ClusterEvent): boolean {
+  return name === 'unread-traffic' && fields['isBug'] === true;
+}

@@ -1,5 +1,7 @@
 import { advise } from '../../lib/advice.ts';
+import { hasReaderFailed, readerFailure } from '../../model/commit.ts';
 import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { unmet, type Condition, type ConditionRow } from './condition.ts';
 
 export const trapCondition: ConditionRow = {
@@ -20,7 +22,8 @@ function createTrapped(): Condition {
     const traps = new Map(
       faults.flatMap(({ id, trap }) => (trap === undefined ? [] : [[id, trap] as const])),
     );
-    for (const [id, { fired }] of traps) {
+    for (const [id, { fired, unread }] of traps) {
+      if (hasReaderFailed(unread)) throw new ReplabError('reader-failed', { reason: readerFailure });
       if (fired === null) awaited.add(id);
       else awaited.delete(id);
     }

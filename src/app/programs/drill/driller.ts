@@ -5,8 +5,11 @@ import {
   summarizeError,
   usageError,
 } from '../../../cluster/control/errors/errors.ts';
+import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { shortDuration } from '../../../lib/duration.ts';
+import { readerFailure } from '../../../model/commit.ts';
+import { isReaderFailure } from '../../../model/trap-outcomes.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Series } from '../series.ts';
 import { jobsAdvice, UserServer } from '../user-server.ts';
@@ -95,6 +98,8 @@ export class Driller {
       });
       if (outcome instanceof ScenarioStop && outcome.kind === 'bad-probe') return this.#refuseProbe();
     }
+    if (readRecordedEvents(connection.dir, []).some(isReaderFailure))
+      this.#parts.result.doubts.add(`The drill may have disturbed a connection, because ${readerFailure}.`);
   }
 
   async #repeatAfterStandstill(name: ScenarioName, attempt: () => Promise<Attempt>): Promise<Attempt> {

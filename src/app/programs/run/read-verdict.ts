@@ -1,5 +1,6 @@
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
+import { hasReaderFailed, readerFailure } from '../../../model/commit.ts';
 import type { ReadGroup } from '../../../model/read-report.ts';
 import type { ReviewedReads } from './accept-reads.ts';
 
@@ -24,6 +25,7 @@ export function judgeReadReport(report: ReviewedReads | null): ReadVerdict {
     commits,
     unread,
   } = report;
+  if (hasReaderFailed(unread)) return leaveUndecided(readerFailure);
   const among = `${count(reads, 'read')} at replicas`;
   const found = [
     ...(stale.length > 0 ? [`${sumReads(stale)} stale`] : []),

@@ -19,6 +19,7 @@ import { UserServer } from '../user-server.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
 import { summarizeRun, type ProgramSummary } from './summary.ts';
+import { hasReaderFailed, readerFailure } from '../../../model/commit.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import type { AcceptedResults, AcceptOptions } from '../accepted.ts';
@@ -72,8 +73,9 @@ export async function runOnNewCluster(
       heading,
     );
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
-    const checked = verdict?.exit ?? exitCodes.ok;
-    const exit = chooseExit(ended, checked, unwritten);
+    const isUndecided = isSpoiled(review);
+    const checked = isUndecided ? exitCodes.inconclusive : (verdict?.exit ?? exitCodes.ok);
+    const exit = chooseExit(ended, checked, isUndecided, unwritten);
     const leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
       options['leave-up'] &&
@@ -111,13 +113,19 @@ export async function runOnNewCluster(
   }
 }
 
+/** A reader of the proxy has failed under a trap or a check. That may have hidden a commit, or made the program fail. */
+function isSpoiled({ summary, staleReads }: Pick<Review, 'summary' | 'staleReads'>): boolean {
+  return summary?.isUndecided === true || hasReaderFailed(staleReads?.unread ?? []);
+}
+
 /** Null: that of the command. A timeout or a signal says more than a finding, because the run is not complete. */
 function chooseExit(
   { exit, timedOut }: Ended,
   checked: ExitCode,
+  isUndecided: boolean,
   unwritten: ReplabError | null,
 ): ExitCode | null {
-  if (checked === exitCodes.violated && !timedOut && exit <= 128) return checked;
+  if ((checked === exitCodes.violated || isUndecided) && !timedOut && exit <= 128) return checked;
   if (exit !== 0) return null;
   if (unwritten !== null) return exitCodeOf(unwritten);
   return checked === exitCodes.ok ? null : checked;
@@ -203,7 +211,12 @@ async function reviewRun(
       .catch((error: unknown) => void addProblem('replab cannot say which reads were stale.', error));
     if (reads === undefined) return null;
     try {
-      return acceptReads(reads, accepted, exit === 0, accept && !timedOut && exit <= 128);
+      return acceptReads(
+        reads,
+        accepted,
+        exit === 0,
+        accept && !timedOut && exit <= 128 && !hasReaderFailed(reads.unread),
+      );
     } catch (error) {
       unwritten = addProblem(`replab did not write ${accepted.path}.`, error);
       return acceptReads(reads, accepted, exit === 0, false);
@@ -216,6 +229,7 @@ async function reviewRun(
     await started.writePage(file, {
       ...heading,
       ...(found.staleReads !== undefined && { verdict: addReadVerdict(heading.verdict!, found.staleReads) }),
+      ...(isSpoiled(found) && { verdict: { text: 'not decided', tone: 'warn' } }),
       ...(lines.length > 0 && { summary: lines.join('\n') }),
     });
     return { ...found, report: resolve(file), unwritten };
@@ -274,6 +288,7 @@ function describeEnd(
   return [
     `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${started.title}`,
     ...describeFindings(run, style),
+    ...(run.summary?.isUndecided ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
     ...describeServer(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),

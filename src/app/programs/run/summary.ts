@@ -13,7 +13,7 @@ import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
 import { countFaults, type FaultCount } from './count-faults.ts';
-import { listTrapOutcomes, type TrapOutcome } from '../../../model/trap-outcomes.ts';
+import { isReaderFailure, listTrapOutcomes, type TrapOutcome } from '../../../model/trap-outcomes.ts';
 import type { ProgramCluster } from '../host.ts';
 
 /** The faults that a program went through, and their effects. */
@@ -23,6 +23,8 @@ export interface ProgramSummary {
   readonly traps: readonly TrapOutcome[];
   /** The reasons why the proxy could not look for commits in some traffic. */
   readonly unreadTraffic: readonly string[];
+  /** The program had traps, and a reader of the proxy has failed. Its result then proves nothing. */
+  readonly isUndecided?: true;
   readonly resets: number;
   /** The time in which no write could be acknowledged. */
   readonly noWrites: {
@@ -65,12 +67,14 @@ export async function summarizeRun(
     fromMs: toMs - (after.tMs - before.tMs),
     toMs,
   });
+  const traps = listTrapOutcomes(before.faults, own);
   return {
     faults,
-    traps: listTrapOutcomes(before.faults, own),
+    traps,
     unreadTraffic: [
       ...new Set(own.flatMap(({ name, fields }) => (name === 'unread-traffic' ? fields.reason : []))),
     ],
+    ...(traps.length > 0 && own.some(isReaderFailure) && { isUndecided: true }),
     resets: own.filter(({ name }) => name === 'reset').length,
     noWrites: sumStops(stops),
     staleAddressMs,

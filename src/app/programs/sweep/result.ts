@@ -135,6 +135,8 @@ export class SweepResult {
   leftOut: readonly LeftOut[] = [];
   /** Sentences that say why the sweep may have missed a bug. */
   readonly doubts = new Set<string>();
+  /** A reader of the proxy has failed, and may itself have caused a finding. */
+  isSpoiled = false;
   readonly warnings: string[] = [];
 }
 
@@ -232,7 +234,7 @@ export function countResults({
   };
 }
 
-export function concludeSweep({ runs, doubts }: SweepResult): 'violated' | 'inconclusive' | 'ok' {
-  if (runs.some(isNewFinding)) return 'violated';
+export function concludeSweep({ runs, doubts, isSpoiled }: SweepResult): 'violated' | 'inconclusive' | 'ok' {
+  if (runs.some(isNewFinding) && !isSpoiled) return 'violated';
   return doubts.size > 0 ? 'inconclusive' : 'ok';
 }

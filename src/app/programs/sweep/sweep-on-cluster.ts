@@ -3,6 +3,7 @@ import { advise } from '../../../lib/advice.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { plain } from '../../../lib/style.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
+import { hasReaderFailed } from '../../../model/commit.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import type { ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
@@ -72,7 +73,10 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   const cluster = main.name;
   let acceptance = acceptor.review(result, options);
   const isComplete = new Set(result.runs.map(({ target }) => target)).size === result.plan?.targets.length;
-  await series.accept(isComplete, () => (acceptance = acceptor.save(result, acceptance)));
+  await series.accept(
+    isComplete && !result.isSpoiled,
+    () => (acceptance = acceptor.save(result, acceptance)),
+  );
   addRunDoubts(result, strict);
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
   const title = `${basename(command[0]!)} on ${main.title}`;
@@ -133,6 +137,7 @@ function withJobs(
   const noteRun = ({ unread, program }: WatchedRun): void => {
     result.programRuns.count += 1;
     result.programRuns.tookMs += program.tookMs;
+    result.isSpoiled ||= hasReaderFailed(unread);
     for (const { reason } of unread) result.doubts.add(`replab may have missed commits, because ${reason}.`);
   };
   return started.use(async (cluster) => {

@@ -47,6 +47,12 @@ export const programErrors = {
     quoteOutput,
     'Correct the command. It also runs before the first run, when there is nothing to clean up.',
   ),
+  'reader-failed': row<'reason'>(
+    exitCodes.inconclusive,
+    'It is not decided whether the traps have fired at the right commits.',
+    (f) => `Commits may have passed unseen, because ${f.reason}.`,
+    "Please report this, together with the supervisor's log.",
+  ),
   'setup-failed': row<'exitCode'>(
     exitCodes.refused,
     (f) => `The command of --setup ended with exit ${f.exitCode}.`,
