@@ -36,5 +36,5 @@ export function findTrapHits(events: readonly ClusterEvent[]): ReadonlyMap<strin
 
 /** Whether the event says that a reader of the proxy has failed. */
 export function isReaderFailure({ name, fields }: ClusterEvent): boolean {
-  return name === 'unread-traffic' && fields['isBug'] === true;
+  return name === 'unread-traffic' && fields.isBug === true;
 }

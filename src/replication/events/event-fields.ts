@@ -44,7 +44,7 @@ export const faultFields = {
     statement: 'string',
     tables: 'string?',
   },
-  'unread-traffic': { reason: 'string' },
+  'unread-traffic': { reason: 'string', isBug: 'boolean?' },
 } as const;
 
 /** The events of the supervisor and of processes, which every mode has. */
