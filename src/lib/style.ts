@@ -11,3 +11,10 @@ export interface Style {
 const same = (text: string): string => text;
 
 export const plain: Style = { good: same, caution: same, bad: same, dim: same, bold: same };
+
+/** Asks for the text that a lab shows beside its picture: without colours, and without the parts that only a script needs. */
+export const briefStyle: Style = { ...plain };
+
+export function isBrief(style: Style): boolean {
+  return style === briefStyle;
+}

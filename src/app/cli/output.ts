@@ -1,5 +1,5 @@
 import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
-import { plain, type Style } from '../../lib/style.ts';
+import { briefStyle, plain, type Style } from '../../lib/style.ts';
 import { describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
@@ -21,6 +21,8 @@ export interface OutputStreams {
   errorColumns?(): number | undefined;
   /** The start of suggested command lines: see `called-as.ts`. `replab` if absent. */
   calledAs?(where?: 'in another terminal'): string;
+  /** Gets each result and error a second time, in the style `briefStyle`. */
+  readonly brief?: Pick<OutputStreams, 'out' | 'err'> | undefined;
 }
 
 /** Results go to standard output, everything else to standard error. */
@@ -34,7 +36,14 @@ export interface Output extends OutputStreams {
   readonly chance: Chance | null;
 }
 
+/** The output for the brief form; null if the caller wants none. */
+function briefOutputOf({ brief, ...output }: Output): Output | null {
+  return brief === undefined ? null : { ...output, ...brief, style: briefStyle };
+}
+
 export function printDocument(result: DocumentResult, output: Output): void {
+  const brief = briefOutputOf(output);
+  if (brief !== null) printDocument(result, brief);
   if (output.json) {
     output.out(encodeLine({ ...result.json, ...exitJson(result), ...choicesJson(output) }));
     return;
@@ -68,16 +77,19 @@ export async function printStream(
   const kept: unknown[] = [];
   let count = 0;
   const columns = output.columns?.() || undefined;
+  const outputs = [output, briefOutputOf(output)].filter((one) => one !== null);
   for await (const { json, text } of items) {
-    if (count === 0) printChoices(output);
+    for (const one of outputs) {
+      if (count === 0) printChoices(one);
+      const line = one.json ? (json === null ? null : encodeLine(json)) : text(one.style, columns);
+      if (line !== null) one.out(one.json ? line : `${line}\n`);
+    }
     count += 1;
     if (isKept && json !== null) kept.push(json);
-    const line = output.json ? (json === null ? null : encodeLine(json)) : text(output.style, columns);
-    if (line !== null) output.out(output.json ? line : `${line}\n`);
     if (paced === true) await output.drained?.();
   }
   if (count === 0 && empty !== undefined && !output.json && !output.quiet)
-    output.err(`${output.style.dim(adaptCommands(empty, output))}\n`);
+    for (const one of outputs) one.err(`${one.style.dim(adaptCommands(empty, one))}\n`);
   return isKept ? kept : null;
 }
 
@@ -131,6 +143,7 @@ export function printError(
     fix: folded(fix, '  fix: '.length),
   };
   onPrinted?.(printed);
+  output.brief?.err(`${printed.what}\n${printed.why}\n`);
   const lines = [
     `${style.bad('replab:')} ${printed.what}`,
     ...(why === '' ? [] : [`  why: ${printed.why}`]),

@@ -173,6 +173,8 @@ export interface Invoked {
   readonly exit: number;
   readonly out: string;
   readonly err: string;
+  /** For a command line of a lab: the same output in the style `briefStyle`. */
+  readonly brief?: Pick<Invoked, 'out' | 'err'>;
   /** The document of the result; null for a stream or for help. */
   readonly document: object | null;
   /** The parts of the error in `err`, if there is one. */

@@ -10,6 +10,8 @@ import { painterOf } from './painter.ts';
 import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
+import { plain } from '../../lib/style.ts';
+import { formatEventNumber } from '../commands/shared/event-number.ts';
 
 /**
  * Shows a cluster until the user leaves, the cluster ends or the signal aborts. Returns a text that says why the screen
@@ -169,10 +171,12 @@ async function invoked(
     error,
     found,
     values = [],
+    event,
   } = (document ?? {}) as {
     readonly error?: Extract<CommandEnd, { ok: false }>['error'];
     readonly found?: boolean;
     readonly values?: readonly string[];
+    readonly event?: number;
   };
   // The screen takes commands without the word replab.
   if (error !== undefined)
@@ -184,18 +188,14 @@ async function invoked(
   }
   if (found === true && values.length > 1)
     return { ok: true, exit, text: `${values.length} siblings: ${values.join(' | ')}` };
-  return {
-    ok: true,
-    exit,
-    text: linesOf(exit === exitCodes.ok ? out : out + err).join(' | ') || nothingSaid(found),
-  };
+  // The screen shows no numbers of events.
+  const hidden = event === undefined ? null : formatEventNumber(event, plain);
+  const lines = linesOf(exit === exitCodes.ok ? out : out + err).filter((line) => line !== hidden);
+  return { ok: true, exit, text: lines.join(' | ') || nothingSaid(found) };
 }
 
 function linesOf(text: string): readonly string[] {
-  // The screen shows no numbers of events.
-  return text
-    .split('\n')
-    .flatMap((line, i) => (line.trim() === '' || (i > 0 && /^event \d+$/.test(line)) ? [] : [line.trim()]));
+  return text.split('\n').flatMap((line) => line.trim() || []);
 }
 
 /** The text for a command that has printed nothing visible, such as an empty value. */

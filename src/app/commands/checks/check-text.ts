@@ -8,7 +8,7 @@ import {
   type CheckReport,
 } from '../../../verify/checkers/check-report.ts';
 import { count, capitalize } from '../../../lib/text.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { listVisibility } from './visibility-text.ts';
 import { countCells, padCells } from '../../../lib/cells.ts';
@@ -47,7 +47,7 @@ export function checkText(report: CheckReport, style: Style, columns?: number, i
     style.caution(escapeControls(`not checked: ${key}: ${why}`)),
   );
   return [
-    head,
+    ...(isBrief(style) ? [] : [head]),
     ...torn,
     ...listSkipped(report).map((line) => style.dim(line)),
     ...unjudged,

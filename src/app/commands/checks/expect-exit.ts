@@ -6,7 +6,7 @@ import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 
 export const expectExitCommand = defineCommand({
   name: 'expect-exit',
@@ -55,12 +55,19 @@ export const expectExitCommand = defineCommand({
           ? exitCodes.internal
           : exitCodes.violated,
       text: (style) => textOf(codes, invoked, held, style),
-      note: () => invoked.err.trimEnd(),
+      note: (style) => outputIn(style, invoked).err.trimEnd(),
     };
   },
 });
 
-function textOf(codes: readonly number[], { exit, out }: Invoked, held: boolean, style: Style): string {
+function outputIn(style: Style, invoked: Invoked): Pick<Invoked, 'out' | 'err'> {
+  return isBrief(style) ? (invoked.brief ?? invoked) : invoked;
+}
+
+function textOf(codes: readonly number[], invoked: Invoked, held: boolean, style: Style): string {
+  const { exit } = invoked;
+  const { out } = outputIn(style, invoked);
+  if (held && isBrief(style)) return out;
   const verdict = held
     ? style.good(`exit ${exit}, as expected`)
     : style.bad(`exit ${exit}, expected ${codes.join(' or ')}`);

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { flag } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { keepDrops } from '../status/lost/drops.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',
@@ -42,7 +43,7 @@ export const resetCommand = defineCommand({
           leaders: answer.led,
         },
         text: (style) =>
-          `${cluster.name} is ${answer.baseline === true ? 'back at its baseline' : 'empty'}${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${style.dim(`event ${answer.event}`)}`,
+          `${cluster.name} is ${answer.baseline === true ? 'back at its baseline' : 'empty'}${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${formatEventNumber(answer.event, style)}`,
         next: [advise('put', cluster.name, ['greeting', 'hello'])],
       };
     }),

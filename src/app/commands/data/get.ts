@@ -11,7 +11,12 @@ import { positionView } from '../../../replication/position-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
-import { describeHolders, holderFields, listParticipants } from '../shared/holders.ts';
+import {
+  describeHolders,
+  describeHoldersBriefly,
+  holderFields,
+  listParticipants,
+} from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
 import { completesRead } from '../shared/completes.ts';
@@ -24,6 +29,7 @@ import { formatPosition } from '../../../replication/position.ts';
 import { quoted } from '../shared/quoted.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import type { Session } from '../../../cluster/client/session.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 
 export const getCommand = defineCommand({
   name: 'get',
@@ -144,13 +150,17 @@ function oneValue(key: string, read: SessionRead, reader: Reader): DocumentResul
     json: jsonOf(key, read, reader, { found: value !== null, value }),
     text: () => value ?? '',
     exact: true,
-    note: () =>
-      [
-        ...(value === null ? [`${escapeControls(key)} does not exist`] : []),
-        ...where,
-        ...listReadNotes(read),
-      ].join('; '),
+    note: (style) => {
+      const clauses = [...where, ...listReadNotes(read)];
+      return value === null ? describeMissing(key, '', clauses, style) : clauses.join('; ');
+    },
   };
+}
+
+/** `whose` names the replicas that say so. A brief text calls a missing value "nothing", as the picture does. */
+function describeMissing(key: string, whose: string, clauses: readonly string[], style: Style): string {
+  if (isBrief(style)) return `nothing\n${[whose, ...clauses].filter((one) => one !== '').join('; ')}`;
+  return [`${escapeControls(key)} does not exist ${whose}`.trimEnd(), ...clauses].join('; ');
 }
 
 /** The result in a mode in which a key can have several values. */
@@ -168,14 +178,14 @@ function allValues(
     replicas?.length === copies
       ? nodeList(replicas)
       : `${copies} of ${count(of, 'replica')}${describeHolders(holderFields(read, cluster.spec))}`;
-  const source =
-    from === node || cluster.kind.rules.regional !== undefined
-      ? `${node} answered`
-      : `${node} read from ${from}`;
+  const holders =
+    replicas?.length === copies ? null : describeHoldersBriefly(holderFields(read, cluster.spec));
+  const describeSource = (style: Style): string => {
+    if (from === node || cluster.kind.rules.regional !== undefined) return `${node} answered`;
+    return isBrief(style) && holders !== null && of > 1 ? `from ${holders}` : `${node} read from ${from}`;
+  };
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
-  const missing = `${escapeControls(key)} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
-  const several = `${siblings.length} values, written without knowledge of each other`;
-  const howMany = siblings.length === 0 ? [missing] : siblings.length === 1 ? [] : [several];
+  const whose = replicas === null ? '' : `according to ${nodeList(replicas)}`;
   return {
     kind: 'document',
     json: jsonOf(key, read, reader, {
@@ -188,13 +198,17 @@ function allValues(
     }),
     text: () => siblings.join('\n'),
     exact: true,
-    note: () =>
-      [
-        ...howMany,
-        ...(siblings.length === 0 && from === node ? [] : [source]),
+    note: (style) => {
+      const clauses = [
+        ...(siblings.length < 2
+          ? []
+          : [`${siblings.length} values, written without knowledge of each other`]),
+        ...(siblings.length === 0 && from === node ? [] : [describeSource(style)]),
         ...warning,
         ...listReadNotes(read),
-      ].join('; '),
+      ];
+      return siblings.length === 0 ? describeMissing(key, whose, clauses, style) : clauses.join('; ');
+    },
   };
 }
 

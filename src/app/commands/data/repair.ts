@@ -9,6 +9,7 @@ import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
 import { table } from '../shared/table.ts';
 import { advise } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 /** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
 const longestRepairMs = 3_600_000;
@@ -60,7 +61,7 @@ export const repairCommand = defineCommand({
             ...(skipped.length === 0
               ? []
               : [style.caution(`not compared, because not running: ${nodeList(skipped)}`)]),
-            style.dim(`event ${event}`),
+            formatEventNumber(event, style),
           ].join('\n'),
         next: [advise('diff', cluster.name)],
       };

@@ -11,6 +11,7 @@ import { fixed, type Completes, wordFrom } from '../shared/completes.ts';
 import { withCompletion, optional, required, nodeArg } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 const does: Readonly<Record<string, string>> = {
   slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',
@@ -96,7 +97,7 @@ function copy(
     return {
       kind: 'document',
       json: { schema: 'replab.disk/1', cluster: c, action, ...answer },
-      text: (style) => `${node} ${done}\n${style.dim(`event ${answer.event}`)}`,
+      text: (style) => `${node} ${done}\n${formatEventNumber(answer.event, style)}`,
       next: action === 'save' ? [advise('disk', c, [node, 'restore', name])] : [advise('status', c)],
     };
   });

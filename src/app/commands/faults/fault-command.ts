@@ -25,6 +25,8 @@ import { flag, lasting } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { maxDelayMs } from '../../../faults/link.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
+import { isBrief } from '../../../lib/style.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;
@@ -100,9 +102,9 @@ export async function injectFault(cluster: ClusterConnection, asked: AskedFault)
     json,
     text: (style) =>
       [
-        `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}`,
+        `${isBrief(style) ? '' : `${style.bold(answer.id)}  `}${answer.text}: ${done}${ends}${replacedText(answer.replaced)}`,
         ...notes.map((note) => style.caution(note)),
-        style.dim(`event ${answer.event}`),
+        formatEventNumber(answer.event, style),
       ].join('\n'),
     next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
   };

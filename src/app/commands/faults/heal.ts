@@ -7,6 +7,8 @@ import { defineCommand } from '../command.ts';
 import { faultWords } from '../shared/completes.ts';
 import { effectText } from '../shared/fault-text.ts';
 import { withCompletion, several } from '../params.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
+import { isBrief } from '../../../lib/style.ts';
 
 export const healCommand = defineCommand({
   name: 'heal',
@@ -41,16 +43,18 @@ export const healCommand = defineCommand({
         kind: 'document',
         json: { schema: 'replab.heal/1', cluster: cluster.name, ...answer, lost: losses.lost },
         text: (style, columns = Infinity) => {
-          const lines = answer.healed.flatMap(({ id, text, hit, trap }) =>
-            fold(`healed ${id} (${text}): ${effectText(hit, text, trap)}`, columns),
-          );
+          const lines = isBrief(style)
+            ? [answer.healed.map(({ text }) => `ended ${text}`).join(', ')]
+            : answer.healed.flatMap(({ id, text, hit, trap }) =>
+                fold(`healed ${id} (${text}): ${effectText(hit, text, trap)}`, columns),
+              );
           return [
-            ...(lines.length === 0 ? ['There were no faults to heal.'] : lines),
+            ...(answer.healed.length === 0 ? ['There were no faults to heal.'] : lines),
             ...(offline.length === 0
               ? []
               : [style.caution(`still offline, until \`replab online\`: ${someOf(offline)}`)]),
             ...losses.lines.map((line) => style.caution(line)),
-            style.dim(`event ${answer.event}`),
+            formatEventNumber(answer.event, style),
           ].join('\n');
         },
         ...(answer.changed ? { next: [...remedies, adviseAfterReturn(cluster), ...losses.next] } : {}),

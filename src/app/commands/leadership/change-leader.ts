@@ -7,6 +7,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 type Promotion = Methods['promote'];
 
@@ -54,7 +55,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
             ? []
             : [`${from} handed over${heldMs === null ? '' : `, and ${held} ${heldMs} ms`}`]),
           ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
-          style.dim(`event ${answer.event}`),
+          formatEventNumber(answer.event, style),
         ].join('\n');
       },
       next: [

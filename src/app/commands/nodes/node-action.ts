@@ -13,6 +13,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { severalNodes } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
 import type { Advice } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 interface ActionCommand {
   readonly action: NodeAction;
@@ -134,7 +135,7 @@ function actionText(
     const lost = lostInFlight > 0 ? style.caution(`; ${count(lostInFlight, 'message')} in flight lost`) : '';
     return `${id} ${doneText(spec, disk, options)}${lost}${unsyncedText(lostUnsynced, disk, style)}`;
   });
-  return [...(lines.length === 0 ? ['No node had to change.'] : lines), style.dim(`event ${event}`)].join(
+  return [...(lines.length === 0 ? ['No node had to change.'] : lines), formatEventNumber(event, style)].join(
     '\n',
   );
 }

@@ -30,6 +30,7 @@ const removableWords: Completes = wordFrom((known, before) =>
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -120,7 +121,7 @@ async function add(
           ? []
           : [`${fault} limits copies to ${node} to ${asked.bandwidth} until you heal it`]),
         ...describeVerifiedLinks(verified, style),
-        style.dim(`event ${event}`),
+        formatEventNumber(event, style),
       ].join('\n'),
     next: waits
       ? [advise('status', name), advise('diff', name)]
@@ -189,7 +190,7 @@ async function remove(
               tabulateLost(kept, style),
             ]),
         ...losses.lines.map((line) => style.caution(line)),
-        style.dim(`event ${answer.event}`),
+        formatEventNumber(answer.event, style),
       ].join('\n'),
     next: [advise('status', name), ...losses.next],
   };

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { nodeArg } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',
@@ -49,7 +50,7 @@ export const skipCommand = defineCommand({
                   ),
                 ]),
             ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
-            style.dim(`event ${event}`),
+            formatEventNumber(event, style),
           ].join('\n'),
         next: [advise(halted === null ? 'diff' : 'status', cluster.name)],
       };

@@ -7,6 +7,7 @@ import { withCompletion, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 export const regionArgs = {
   region: withCompletion(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),
@@ -59,7 +60,7 @@ export function switchRegion(
       kind: 'document',
       json,
       text: (style) =>
-        `${nameRegion(region)} ${answer.changed ? `is ${state}${work}` : `was already ${state}`}\n${style.dim(`event ${answer.event}`)}`,
+        `${nameRegion(region)} ${answer.changed ? `is ${state}${work}` : `was already ${state}`}\n${formatEventNumber(answer.event, style)}`,
       next:
         state === 'online'
           ? [advise('wait', name, ['converged']), advise('conflicts', name)]

@@ -13,7 +13,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { KeyWriteOp } from '../../../replication/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
 import { quoted } from './quoted.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { readKeyWrites, type KeyWrite } from '../../../modes/single-leader/client/key-writes.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { formatLiteral } from './sql-text.ts';
@@ -23,10 +23,15 @@ const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, stepChar
 
 /** `1@n1/3  x = "2"  (was "1")`: an entry of the log for people. `bytes` adds a column with its size. */
 export function entryLine(entry: Entry, style: Style, bytes: number | null = null): string {
-  const writers = writersOf(entry);
+  const writers = isBrief(style) ? nameUsers(entry) : writersOf(entry);
   const by = writers === null ? '' : style.dim(`  by ${escapeControls(writers)}`);
   const size = bytes === null ? '' : style.dim(`${String(bytes).padStart(7)} B  `);
   return `${style.bold(formatPosition(entry.at).padEnd(12))}  ${size}${describeBody(entry)}${by}`;
+}
+
+/** The id of a session is the name of its user and a random part. */
+function nameUsers({ writes }: Entry): string | null {
+  return writes?.map(({ client }) => client.replace(/\.[\da-f]{8}$/, '')).join(', ') ?? null;
 }
 
 /** The content of an entry in one line, without characters that control a terminal. */

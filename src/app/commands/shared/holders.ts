@@ -29,12 +29,27 @@ export function listParticipants({ holders, standIns = [] }: Answer): readonly N
 }
 
 /** ` (n1 and n2 in eu) and n4 in place of n3`, after the number of replicas. */
-export function describeHolders({ holders = [], standIns = [], regions = [] }: HolderFields): string {
+export function describeHolders(fields: HolderFields): string {
+  const [homes, others] = listHolderWords(fields);
+  return `${homes === '' ? '' : ` (${homes})`}${others}`;
+}
+
+/** `n1 n2 in eu and n4 in place of n3`, in place of the number of replicas. Null: the answer names no homes. */
+export function describeHoldersBriefly(fields: HolderFields): string | null {
+  const [homes, others] = listHolderWords(fields);
+  return homes === '' ? null : homes + others;
+}
+
+function listHolderWords({
+  holders = [],
+  standIns = [],
+  regions = [],
+}: HolderFields): readonly [string, string] {
   const where = regions.length === 0 ? '' : ` in ${regions.join(', ')}`;
   const others = standIns
     .map(({ node, home }, i) => `${i === 0 ? ' and' : ','} ${node} in place of ${home}`)
     .join('');
-  return `${holders.length === 0 ? '' : ` (${nodeList(holders)}${where})`}${others}`;
+  return [holders.length === 0 ? '' : nodeList(holders) + where, others];
 }
 
 /** Empty for a strict write. */

@@ -7,7 +7,7 @@ import { count } from '../../../lib/text.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
 import { judgeState, type ShownState } from './replica-state.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
@@ -17,9 +17,9 @@ import { parseAddressBehaviour } from '../../../model/address.ts';
 export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {
   const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
   const about = [
-    aboutLine(kind, snapshot),
+    aboutLine(kind, snapshot, style),
     ...distanceLine(snapshot),
-    ...addressLine(snapshot),
+    ...(isBrief(style) ? [] : addressLine(snapshot)),
     ...behaviourLine(snapshot),
     ...readersLine(snapshot),
   ];
@@ -51,7 +51,7 @@ function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] 
   return words.length === 0 ? [] : [`${id}  ${words.join(', ')}`];
 }
 
-function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot): string {
+function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot, style: Style): string {
   const { mode, nodes, options, tMs, divergence, events } = snapshot;
   const shards = shardCount(snapshot);
   return [
@@ -63,7 +63,7 @@ function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot): string {
     `up ${upTime(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
-    `event ${events}`,
+    ...(isBrief(style) ? [] : [`event ${events}`]),
   ].join(' · ');
 }
 
@@ -138,7 +138,8 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
   );
   const columns = columnsOf(face);
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
-  const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), 'KEYS', 'PORT'];
+  const numbers = isBrief(style) ? ['KEYS'] : ['KEYS', 'PORT'];
+  const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), ...numbers];
   const rows = replicas.map(({ shard, node }, i): TableCell[] => [
     { text: node.id, paint: 'bold' },
     ...(placed ? [node.region ?? '-'] : []),
@@ -146,9 +147,14 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
     stateCell(judgeState(node, shard, face)),
     ...columns.map(({ cell }) => cell(node)),
     node.keys === null ? '?' : String(node.keys),
-    portOf(node),
+    ...(isBrief(style) ? [] : [portOf(node)]),
   ]);
-  return table(titles, rows, style, [titles.length - 2, titles.length - 1]);
+  return table(
+    titles,
+    rows,
+    style,
+    numbers.map((title) => titles.indexOf(title)),
+  );
 }
 
 /** The port of the node for Redis clients. */
@@ -164,5 +170,7 @@ function stateCell({ text, paint }: ShownState): TableCell {
 function verdictLine({ cluster, health }: Snapshot, style: Style, columns: number): string {
   const indent = `${cluster}: `.length;
   const lines = fold(escapeControls(health.summary), columns, indent).join('\n').trimStart();
-  return `${style.bold(cluster)}: ${style[health.level](lines)}`;
+  // A reader never types the name that a lab has made up for its cluster.
+  const name = isBrief(style) && cluster.startsWith('lab-') ? '' : `${style.bold(cluster)}: `;
+  return name + style[health.level](lines);
 }
