@@ -1,7 +1,7 @@
 import type { ClientKind, ClientRules } from '../cluster/client/client-rules.ts';
 import type { EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from '../engines/engine-row.ts';
-import { requireKind } from '../engines/engines.ts';
+import { engines, requireKind } from '../engines/engines.ts';
 import type { ModeName } from '../replication/modes.ts';
 import type { SupervisorKind } from '../cluster/supervisor/supervisor-kind.ts';
 import { assert } from '../lib/assert.ts';
@@ -51,7 +51,7 @@ export async function loadClientKind(names: EngineAndMode): Promise<ClientKind> 
 export async function loadSupervisorKind(names: EngineAndMode): Promise<SupervisorKind> {
   const { kind, row } = findRows(names);
   const [createOperator, hosting] = await Promise.all([row.loadOperator(), kind.engine.loadHosting()]);
-  return { ...kind, createOperator, hosting };
+  return { ...kind, createOperator, hosting, allEngines: engines };
 }
 
 function findRows(names: EngineAndMode): { kind: ReturnType<typeof requireKind>; row: ModeRow } {

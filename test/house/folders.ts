@@ -57,7 +57,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'verify/history',
       ...model,
     ],
-    packages: ['chalk', 'ink', 'marked', 'react', 'string-width'],
+    packages: ['chalk', 'ink', 'marked', 'react'],
   },
   'app/lab': {
     from: [

@@ -108,7 +108,7 @@ export async function createCluster(
   keepObserverMemory({ dir, record, observer, sampler, events });
   const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
   const regions = regionNames(spec.regions);
-  const faults = new FaultControl({ ...world, pacer, engine, regions, nodes, nowMs });
+  const faults = new FaultControl({ ...world, pacer, kind, engine, regions, nodes, nowMs });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
   const operator = kind.createOperator(parts);
   const loads = new Loads(world);

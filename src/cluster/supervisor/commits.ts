@@ -1,14 +1,15 @@
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { Engine } from '../servers/kind.ts';
+import { findsCommits, nameEngines } from '../servers/engine-lists.ts';
 import type { EventLog } from './event-log.ts';
+import type { SupervisorKind } from './supervisor-kind.ts';
 
 /** Throws unless the proxy can find the commits of the engine's clients. */
-export function requireWire(engine: Engine, cluster: string): void {
-  if (engine.wire !== undefined) return;
+export function requireWire({ engine, allEngines }: SupervisorKind, cluster: string): void {
+  if (findsCommits(engine)) return;
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `Traps do not work on ${engine.name}: replab finds commits only in the protocols of PostgreSQL, Redis and the built-in nodes`,
+    detail: `Traps do not work on ${engine.name}: replab finds commits only in the protocols of ${nameEngines(allEngines, findsCommits)}`,
     advice: `Hold back all answers of a node instead: \`replab cut -c ${cluster} n1:client\`.`,
   });
 }

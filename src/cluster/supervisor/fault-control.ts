@@ -28,7 +28,10 @@ import { connectivityAmong } from '../../faults/connectivity.ts';
 import { findLag } from '../../faults/lag.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 
-export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'proxy' | 'events' | 'nowMs'> {
+export interface FaultDependencies extends Pick<
+  RunningCluster,
+  'record' | 'proxy' | 'events' | 'nowMs' | 'kind'
+> {
   readonly cluster: string;
   readonly engine: Engine;
   readonly regions: readonly string[];
@@ -283,8 +286,8 @@ function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly
   return parsed;
 }
 
-function refuseEngineMisfit({ cluster, engine }: FaultDependencies, params: FaultParams): void {
-  if (params.kind === 'trap') requireWire(engine, cluster);
+function refuseEngineMisfit({ cluster, engine, kind }: FaultDependencies, params: FaultParams): void {
+  if (params.kind === 'trap') requireWire(kind, cluster);
   const misfit = findEngineMisfit(params);
   if (misfit === null || !(misfit.name in engine.faultMisfits)) return;
   throw new ReplabError('unsupported', {

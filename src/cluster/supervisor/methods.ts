@@ -118,7 +118,7 @@ function createTrafficHandlers(
     'gate-view': () => whileUp().then(() => cluster.proxy.viewGate()),
     async trace({ isOn }) {
       await whileUp();
-      requireWire(cluster.kind.engine, cluster.spec.name);
+      requireWire(cluster.kind, cluster.spec.name);
       await cluster.proxy.switchTrace(isOn);
       return {};
     },

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { ClusterKind, Installation } from '../servers/kind.ts';
+import type { ClusterKind, Engine, Installation } from '../servers/kind.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { ClusterOperator, OperatorDependencies } from './operator.ts';
@@ -8,6 +8,8 @@ import type { RecordFile } from './record-file.ts';
 /** One mode on one engine, as a supervisor needs it. */
 export interface SupervisorKind extends ClusterKind {
   readonly hosting: EngineHosting;
+  /** The table of engines, so that an error can name those that have an ability. */
+  readonly allEngines: readonly Engine[];
   createOperator(dependencies: OperatorDependencies): ClusterOperator;
 }
 

@@ -43,6 +43,8 @@ import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/
 import { readEvent, type ClusterEvent } from '../../../model/event.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
+import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
 
 const schema = 'replab.sql/1';
 
@@ -65,12 +67,14 @@ const options = {
 
 type Options = InputOf<typeof args, typeof options>['options'];
 
+const hasSql = inAnyMode(({ face }) => face.accepted.operations.includes('sql'));
+
 export const sqlCommand = defineCommand({
   name: 'sql',
   summary: 'run SQL statements on your own tables, as one transaction',
   notes: [
     'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL. `replab help sql-tables` lists the limits of SQL on the built-in nodes.',
-    'On PostgreSQL and MariaDB, the statements go to the server as they are, also with several leaders, and the keys are in the table `replab_kv` (`replab.replab_kv` if the database has another name than the default of `up`). To call a function that writes, put BEGIN and COMMIT around the SELECT.',
+    `On ${nameEngines(engines, (engine) => engine.database !== null && hasSql(engine))}, the statements go to the server as they are, also with several leaders, and the keys are in the table \`replab_kv\` (\`replab.replab_kv\` if the database has another name than the default of \`up\`). To call a function that writes, put BEGIN and COMMIT around the SELECT.`,
     '`--file` and standard input also take a dump of pg_dump, mariadb-dump or sqlite3, also with gzip. A file that cannot be one transaction runs statement by statement, prints no rows, and stops at its first error with exit 9.',
     'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
     'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, `replab sql COMMIT` commits at once, and prints the outcome. Otherwise the leader commits when the time is over; `replab wait transactions` waits for that, but reports no outcome.',
