@@ -35,7 +35,7 @@ export function describeCopy(
       ],
     ];
   }
-  if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'no replica']], [['dim', '-']]);
+  if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
   const isOdd = key.odd.includes(node.id);
   const mark = isOdd ? ` ${story.glyphs.differs}` : '';

@@ -32,7 +32,7 @@ export function listEqualKeys(diff: ClusterDiff, scene: Scene, columns: number):
   const ids = someOf(compared.map(({ node }) => node));
   const where =
     placed !== undefined
-      ? 'equal on the replicas that answer'
+      ? 'equal on the homes that answer'
       : `${compared.length > 1 ? 'equal ' : ''}on ${ids}`;
   const notes = [
     ...(all.length > shown.length ? [`and ${all.length - shown.length} more; / finds a key`] : []),

@@ -68,7 +68,7 @@ function listSigns({
           `log ${entry}${noEntry}${cut}`,
           'an entry that the node has, one that it lacks, and one that the leader lacks',
         ]
-      : ['no replica', 'other nodes keep this key'],
+      : ['not a home', 'other nodes keep this key'],
     ...(kind.rules.locateKey === undefined
       ? []
       : [[`${cut} GONE`, 'an older value has won, or a client has replaced the write unread'] as const]),
