@@ -146,7 +146,10 @@ class Connection {
       });
       this.#send({ id, result });
     } catch (error) {
-      this.#send(errorReply(id, toReplabError(error)));
+      const failure = toReplabError(error);
+      // The client gets only the line of a bug, so the log gets its stack.
+      if (failure.code === 'internal' && !signal.aborted) console.error(error);
+      this.#send(errorReply(id, failure));
     }
   }
 
