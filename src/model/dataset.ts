@@ -1,4 +1,4 @@
-import type { Paged } from '../lib/paged.ts';
+import { appendKept, type Paged } from '../lib/paged.ts';
 import type { ColumnValue } from '../replication/entry.ts';
 import type { TableShape } from '../replication/sql/tables.ts';
 
@@ -48,4 +48,13 @@ export function listStringKeys(keys: Iterable<readonly [string, readonly string[
   return [...keys]
     .filter(([, values]) => values.length > 0)
     .map(([name, values]) => ({ name, fields: Array.from(new Set(values), (value) => ['', value]) }));
+}
+
+/** `data` with the chosen tables and keys of `other`. */
+export function addOwners(data: Dataset, other: Dataset, only: DataChoice): Dataset {
+  return {
+    ...data,
+    tables: [...data.tables, ...other.tables.filter(({ name }) => only(name))],
+    keys: appendKept(data.keys, other.keys, ({ name }) => only(name)),
+  };
 }

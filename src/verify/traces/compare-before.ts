@@ -1,6 +1,5 @@
-import { appendKept } from '../../lib/paged.ts';
 import type { TrapEffect } from '../../model/commit.ts';
-import { allDataName, type Dataset } from '../../model/dataset.ts';
+import { addOwners, allDataName, type Dataset } from '../../model/dataset.ts';
 import { WrittenPlaces } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
@@ -97,10 +96,5 @@ function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | u
     listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
   );
   const seen = new Set([...before.tables, ...before.keys].map(({ name }) => name));
-  const lacks = ({ name }: { readonly name: string }): boolean => !seen.has(name) && !written.mayHave(name);
-  return {
-    ...before,
-    tables: [...before.tables, ...start.tables.filter(lacks)],
-    keys: appendKept(before.keys, start.keys, lacks),
-  };
+  return addOwners(before, start, (name) => !seen.has(name) && !written.mayHave(name));
 }

@@ -1,5 +1,4 @@
 /** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
-import { pickEach } from '../../lib/paged.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
@@ -147,9 +146,8 @@ export function findLeftTime(start: Dataset, clean: Dataset, failed: Dataset): L
   const stamped = written.map(({ text }) => mask(text)).filter((text) => text.includes(timeMark));
   if (stamped.length === 0) return null;
   const wanted = new Set(stamped);
-  const usual = pickEach(new DataItems(clean), ({ text }) =>
-    wanted.has(mask(text)) ? mask(text) : undefined,
-  );
-  const [unfinished] = cancelEqual([stamped, [...usual]], (text) => text);
+  const usual: string[] = [];
+  for (const { text } of new DataItems(clean)) if (wanted.has(mask(text))) usual.push(mask(text));
+  const [unfinished] = cancelEqual([stamped, usual], (text) => text);
   return unfinished.length > 0 ? 'stamp' : null;
 }
