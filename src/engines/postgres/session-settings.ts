@@ -26,6 +26,8 @@ const pinned = {
   row_security: 'off',
   // Compiling a query of the catalog would take longer than running it.
   jit: 'off',
+  // A scan would join another one in the middle of a large table. Rows in different orders take longer to compare.
+  synchronize_seqscans: 'off',
 };
 
 const beginSnapshot = [
