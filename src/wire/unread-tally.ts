@@ -6,12 +6,12 @@ export type UnreadCause = Omit<UnreadTraffic, 'connections'>;
 export class UnreadTally {
   readonly #byReason = new Map<
     string,
-    UnreadCause & { readonly seen: WeakSet<object>; connections: number }
+    { readonly cause: UnreadCause; readonly seen: WeakSet<object>; connections: number }
   >();
 
   /** Returns whether the reason is new. */
   add(connection: object, cause: UnreadCause): boolean {
-    const entry = this.#byReason.get(cause.reason) ?? { ...cause, seen: new WeakSet(), connections: 0 };
+    const entry = this.#byReason.get(cause.reason) ?? { cause, seen: new WeakSet(), connections: 0 };
     if (entry.seen.has(connection)) return false;
     entry.seen.add(connection);
     entry.connections += 1;
@@ -20,6 +20,6 @@ export class UnreadTally {
   }
 
   view(): readonly UnreadTraffic[] {
-    return Array.from(this.#byReason.values(), ({ seen: _, ...traffic }) => traffic);
+    return Array.from(this.#byReason.values(), ({ cause, connections }) => ({ ...cause, connections }));
   }
 }

@@ -271,7 +271,7 @@ test('without a trap, bytes that a reader has changed never leave, and the log n
   client.socket.end('a2b');
   await until('the end', () => server.ended);
   expect(textOf(server)).toBe('a2b');
-  expect(log.mock.calls[0]![1].stack).toMatch(/passes at once and unchanged\n[^]*tap\.ts/);
+  expect((log.mock.calls[0]![1] as Error).stack).toMatch(/passes at once and unchanged\n[^]*tap\.ts/);
 });
 
 test('the start that a reader of PostgreSQL has gathered still reaches the server after a bug', async () => {
