@@ -82,7 +82,7 @@ class Line {
       .slice(0, end < 0 ? argv.length : end)
       .map(respellOption)
       .includes('--json');
-    const { out, err, inherited, suggests = true, calledAs, columns, errorColumns, drained } = host;
+    const { out, err, inherited, suggests = true, calledAs, columns, errorColumns, drained, brief } = host;
     this.host = host;
     this.globals = inherited;
     this.output = {
@@ -95,6 +95,7 @@ class Line {
       ...(columns === undefined ? {} : { columns }),
       ...(errorColumns === undefined ? {} : { errorColumns }),
       ...(drained === undefined ? {} : { drained }),
+      brief,
       out,
       err,
     };
@@ -343,6 +344,8 @@ class Line {
     { unattended = this.host.unattended ?? false, elsewhere, signal: other }: InvokeOptions = {},
   ): Promise<Invoked> {
     const caught: { out: string; err: string; error?: PrintedError } = { out: '', err: '' };
+    const brief = { out: '', err: '' };
+    const isOfLab = elsewhere !== undefined || this.host.isOfLab === true;
     let document: ResultDocument | null = null;
     const interrupts: Interrupts = { onFirst: () => {}, take: this.host.interrupts.take };
     const ending = other === undefined ? signal : AbortSignal.any([signal, other]);
@@ -357,12 +360,15 @@ class Line {
       interrupts,
       out: (text) => void (caught.out += text),
       err: (text) => void (caught.err += text),
+      brief: isOfLab
+        ? { out: (text) => void (brief.out += text), err: (text) => void (brief.err += text) }
+        : undefined,
       inherited: elsewhere === undefined ? this.inheritedGlobals() : onlyTimeout(this.globals),
       onDocument: (result) => (document = result),
       onError: (error) => (caught.error = error),
     });
     ending.removeEventListener('abort', onAbort);
-    return { exit, ...caught, document };
+    return { exit, ...caught, ...(isOfLab && { brief }), document };
   }
 }
 

@@ -129,6 +129,7 @@ export function printError(
 ): void {
   const { what, why, fix } = describeBriefly(error);
   if (output.json) {
+    output.brief?.err(`${what}\n`);
     output.out(encodeLine({ ...errorDocumentOf(error), ...choicesJson(output) }));
     return;
   }

@@ -32,7 +32,7 @@ import { makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from './verdict.ts';
 import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
-import { eventOf, isThin, outputOf } from './step-output.ts';
+import { briefOutputOf, eventOf, isThin, outputOf } from './step-output.ts';
 import type { ModeFields } from '../../replication/observer.ts';
 import { findKind } from '../../engines/engines.ts';
 import { resolveOptionPath } from '../commands/shared/mode-options.ts';
@@ -77,6 +77,8 @@ export interface LabStep {
   readonly ms: number;
   /** The output, or the reason why the step did not pass. */
   readonly said: string;
+  /** The output of a command without the parts that only a script needs. */
+  readonly brief?: string;
   readonly document: object | null;
   /** Only if the step failed or was inconclusive while the machine was busy: what was measured. */
   readonly busy?: string;
@@ -143,6 +145,7 @@ export class LabRun {
       event: eventOf(invoked.document),
       ms,
       said: outputOf(invoked, this.runDir.dir),
+      ...briefOutputOf(invoked, this.runDir.dir),
       document: invoked.document,
       ...this.#busy.noteOn(verdict, listCheckedFields(line)),
     });

@@ -8,7 +8,6 @@ type Words = Pick<CommandLine, 'words'>;
 
 interface AnswerFacts {
   readonly error?: object;
-  readonly found?: boolean;
   readonly moved?: readonly unknown[];
   /** `expect-exit` reports the exit code and the document of its command. */
   readonly seen?: number;
@@ -61,67 +60,28 @@ export function plainCommandText({ text, negated }: CommandLine): string {
 }
 
 /**
- * The output of a command that has passed, without the parts that only a script needs. `wanted` comes from the mark
- * `output:`. If no line matches it, all are shown, so that a changed wording hides nothing.
+ * The brief output of a command that has passed. `wanted` comes from the mark `output:`, and can also choose lines that
+ * only the whole output has. If no line matches it, all are shown, so that a changed wording hides nothing.
  */
 export function plainAnswerLines(
   command: Words,
-  { said, exit, document }: Pick<LabStep, 'said' | 'exit' | 'document'>,
+  { said, brief = said, exit, document }: Pick<LabStep, 'said' | 'brief' | 'exit' | 'document'>,
   wanted?: readonly string[],
 ): readonly string[] {
   if (wanted?.length === 0) return [];
-  const name = nameOfCommand(command);
-  const all = said
-    .replace(/^exit \d+, as expected$/m, '')
-    .split('\n')
-    .filter((line) => line.trim() !== '');
+  const chosen = [brief, said]
+    .map((output) => listLines(output).filter((line) => wanted?.some((text) => line.includes(text))))
+    .find((matches) => matches.length > 0);
+  if (chosen !== undefined) return chosen;
+  const lines = listLines(brief);
   const outer = (document ?? {}) as AnswerFacts;
   const { seen = exit } = outer;
-  const { error, found } = outer.document ?? outer;
   // A command line that is not valid leaves no document.
-  const isError = error !== undefined || seen === exitCodes.usage;
-  // A value or a row can look like anything.
-  const lines = !isError && (name === 'get' || name === 'sql') ? all : dropPlumbing(all);
-  const chosen = lines.filter((line) => wanted?.some((text) => line.includes(text)));
-  if (chosen.length > 0) return chosen;
+  const isError = (outer.document ?? outer).error !== undefined || seen === exitCodes.usage;
   if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
-  if (silent.has(name)) return [];
-  if (name === 'sql') return lines.map(shortenConfirmation);
-  if (name === 'get')
-    return found === false
-      ? lines.flatMap(shortenMissing)
-      : lines.map((line, i) => (i === lines.length - 1 ? shortenSource(line) : line));
-  const ended = lines.filter((line) => line.startsWith('ended '));
-  const rest = lines.filter((line) => !ended.includes(line)).map(shortenConfirmation);
-  return ended.length === 0 ? rest : [ended.join(', '), ...rest];
+  return silent.has(nameOfCommand(command)) ? [] : lines;
 }
 
-function shortenConfirmation(line: string): string {
-  return line
-    .replace(/^ok (\d+@\S+|n\d+),/, 'ok,')
-    .replace(/^ok, confirmed by \d+ of \d+ replicas \(([^()]*)\)$/, 'ok, on $1');
-}
-
-function shortenSource(note: string): string {
-  return note.replace(/n\d+ read from \d+ of \d+ replicas \(([^()]*)\)/, 'from $1');
-}
-
-/** The picture calls a missing value "nothing" too. */
-function shortenMissing(line: string): readonly string[] {
-  const note = /^.* does not exist;? ?(.*)$/.exec(line)?.[1];
-  return note === undefined ? [line] : ['nothing', shortenSource(note)].filter((one) => one !== '');
-}
-
-function dropPlumbing(lines: readonly string[]): readonly string[] {
-  const table = lines.findIndex((line) => /^NODE .* PORT$/.test(line));
-  return lines
-    .map((line, i) => (table >= 0 && i >= table ? line.replace(/ {2,}(PORT|\d+)$/, '') : line))
-    .filter((line) => !/^(event \d+$|cluster address |…\/\S+\.ndjson: | *(fix|next): )/.test(line))
-    .map((line) =>
-      line
-        .replace(/( by [\w-]+)\.[\da-f]{8}#\d+/, '$1')
-        .replace(/ · event \d+/, '')
-        .replace(/^(replab: | +why: |lab-\S+-[\da-f]{4}: |f\d+ {2})/, '')
-        .replace(/^healed f\d+ \((.*?)\):.*/, 'ended $1'),
-    );
+function listLines(text: string): readonly string[] {
+  return text.split('\n').filter((line) => line.trim() !== '');
 }

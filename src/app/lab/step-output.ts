@@ -1,4 +1,5 @@
 import type { Invoked } from '../commands/command.ts';
+import type { LabStep } from './lab-run.ts';
 import { hideFolder } from './run-dir.ts';
 
 /**
@@ -10,6 +11,15 @@ export function outputOf({ out, err, document }: Invoked, runDir: string): strin
   const refusal = inner?.error;
   const why = refusal?.why === refusal?.what ? '' : `  why: ${refusal?.why}`;
   const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}`, why, out];
+  return joinOutput(texts, runDir);
+}
+
+/** The brief form of the same output. A command in a process of its own has none. */
+export function briefOutputOf({ brief }: Invoked, runDir: string): Pick<LabStep, 'brief'> {
+  return brief === undefined ? {} : { brief: joinOutput([brief.out, brief.err], runDir) };
+}
+
+function joinOutput(texts: readonly string[], runDir: string): string {
   const said = texts
     .map((text) => text.trimEnd())
     .filter((text) => text !== '')

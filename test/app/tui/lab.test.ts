@@ -156,32 +156,20 @@ describe('marks', () => {
   });
 
   test.for([
+    ['get', { said: 'replab: a value\nevent 13' }, undefined, ['replab: a value', 'event 13']],
+    ['put', { said: 'ok 1@n1/3', brief: 'ok' }, undefined, ['ok']],
+    ['put', { said: 'ok 1@n1/3', brief: 'ok' }, ['@n1'], ['ok 1@n1/3']],
+    ['kill', { said: 'n1 killed' }, undefined, []],
+    ['load', { said: 'reads 1\nwrites 2' }, ['writes'], ['writes 2']],
+    ['load', { said: 'reads 1\nwrites 2' }, ['other'], ['reads 1', 'writes 2']],
     [
-      'status',
-      'up 1s · event 7\ncluster address 127.0.0.1:1\nNODE  KEYS  PORT\nn1  4  35489',
+      'kill',
+      { said: 'No.\nCut.', document: { seen: 8, document: { error: {} } } },
       undefined,
-      ['up 1s', 'NODE  KEYS', 'n1  4'],
-    ],
-    ['put', 'ok 1@n1/3, on 1 of 3 nodes', undefined, ['ok, on 1 of 3 nodes']],
-    ['put', 'ok 0@n1/1, confirmed by 2 of 3 replicas (n1 n2)', undefined, ['ok, on n1 n2']],
-    ['get', 'A\nn1 read from 2 of 3 replicas (n1 n3)', undefined, ['A', 'from n1 n3']],
-    ['get', 'replab: a value\n  why: not', undefined, ['replab: a value', '  why: not']],
-    ['get', 'event 13', undefined, ['event 13']],
-    ['load', 'reads 1\nwrites 2', ['writes'], ['writes 2']],
-    ['load', 'reads 1\nwrites 2', ['other'], ['reads 1', 'writes 2']],
-  ] as const)('the answer of %s: %j', ([name, said, wanted, lines]) => {
-    expect(plainAnswerLines({ words: [name] }, { ...noStep, said }, wanted)).toEqual(lines);
-  });
-
-  test.for([
-    ['x does not exist; from n3', { found: false }, ['nothing', 'from n3']],
-    [
-      'replab: No.\n  why: Cut.\nexit 8, as expected',
-      { seen: 8, document: { error: {} } },
       ['refused: No.', 'Cut.'],
     ],
-  ] as const)('the document tells a value from %j', ([said, document, lines]) => {
-    expect(plainAnswerLines({ words: ['get'] }, { ...noStep, said, document })).toEqual(lines);
+  ] as const)('the answer of %s: %j', ([name, step, wanted, lines]) => {
+    expect(plainAnswerLines({ words: [name] }, { ...noStep, ...step }, wanted)).toEqual(lines);
   });
 });
 

@@ -78,6 +78,11 @@ const outputs: Readonly<Record<string, string>> = {
   expect: 'true',
   'expect-exit': 'replab: n3 does not accept writes.\n  why: It is a follower.\nexit 8, as expected',
 };
+const briefOutputs: Readonly<Record<string, string>> = {
+  put: 'ok, on 1 of 3 nodes',
+  heal: 'ended isolate n3',
+  'expect-exit': 'n3 does not accept writes.\nIt is a follower.',
+};
 const longOutput = Array.from({ length: 24 }, (_, i) => `row ${i + 1}`).join('\n');
 
 function makeStep({ line, text, comment, words }: CommandLine): LabStep {
@@ -90,6 +95,7 @@ function makeStep({ line, text, comment, words }: CommandLine): LabStep {
     verdict: 'passed',
     document,
     said: outputs[words[0]!] ?? longOutput,
+    brief: briefOutputs[words[0]!],
   };
 }
 

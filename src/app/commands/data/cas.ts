@@ -4,7 +4,7 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
-import { lookAt, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, keyArg } from './values.ts';
 import { flag, mayBeEmpty, several } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -29,7 +29,7 @@ export const casCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const { expected, value } = wordsOf(args.words, options);
-    const { json, receipt, note, answered } = await writeKeys(
+    const { json, confirm, note, answered } = await writeKeys(
       context,
       { kind: 'cas', key: args.key, expected, value },
       { f: 'cas', key: args.key, value: [historyValue(expected), historyValue(value)] },
@@ -44,7 +44,7 @@ export const casCommand = defineCommand({
       exit: swapped ? exitCodes.ok : exitCodes.refused,
       text: (style) =>
         swapped
-          ? writtenText(receipt, style)
+          ? confirm(style)
           : `${style.caution('not changed')}: ${escapeControls(args.key)} ${now === null ? 'does not exist' : `is ${JSON.stringify(now)}`}`,
     };
   },

@@ -2,7 +2,7 @@ import type { RecordedOp } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand } from '../command.ts';
 import { warnOfHints } from '../shared/holders.ts';
-import { lookAt, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';
 import { several } from '../params.ts';
 import { writeLevel } from '../shared/replica-options.ts';
@@ -24,7 +24,7 @@ export const delCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const keys = args.keys.map((key) => checkWord(key, 'key'));
-    const { json, receipt, note, answered, hasOthers, isOverruled } = await writeKeys(
+    const { json, confirm, note, answered, hasOthers, isOverruled } = await writeKeys(
       context,
       { kind: 'del', keys },
       recordedOf(keys),
@@ -39,7 +39,7 @@ export const delCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.del/1', keys, deleted, ...json, ...(hasOthers === null ? {} : { hasOthers }) },
-      text: (style) => `${writtenText(receipt, style)}; deleted ${deleted}${left}`,
+      text: (style) => confirm(style, `; deleted ${deleted}${left}`),
       note: () => note || (deleted === 0 ? '' : warnOfHints(json)),
     };
   },

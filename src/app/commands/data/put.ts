@@ -5,7 +5,7 @@ import { maxKeyBytes, maxValueBytes } from '../../../replication/limits.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';
-import { lookAt, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, countedMore, valueOfBytes, keyArg } from './values.ts';
 import { siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { files } from '../shared/completes.ts';
@@ -50,7 +50,7 @@ export const putCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const value = await valueFor(context, args, options.file);
-    const { json, receipt, note, legend, answered, isOverruled } = await writeKeys(
+    const { json, confirm, note, legend, answered, isOverruled } = await writeKeys(
       context,
       { kind: 'put', key: args.key, value },
       { f: 'write', key: args.key, value: historyValue(value) },
@@ -67,7 +67,7 @@ export const putCommand = defineCommand({
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
       // Only a terminal gets the legend, because scripts read this text.
       text: (style, columns) =>
-        `${writtenText(receipt, style)}${others}${columns === undefined || legend === null ? '' : `\n${style.dim(legend)}`}`,
+        `${confirm(style)}${others}${columns === undefined || legend === null ? '' : `\n${style.dim(legend)}`}`,
       note: () => note || warnOfHints(json),
     };
   },

@@ -45,6 +45,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
+import { isBrief } from '../../../lib/style.ts';
 
 const schema = 'replab.sql/1';
 
@@ -272,7 +273,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const of = keyRulesOf(cluster).replicas;
   const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
-  const receipt = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;
+  const spread = `on ${copies} of ${count(of, 'node')}${changed}`;
   const json = {
     schema,
     cluster: cluster.name,
@@ -291,7 +292,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
     text: (style) =>
       [
         ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),
-        writtenText(receipt, style),
+        isBrief(style) ? `ok, ${spread}` : writtenText(`${nameWrite(cluster, done)}, ${spread}`, style),
         ...formatSqlWarnings(answer.warnings, style),
       ].join('\n'),
     note: () => lostNote(lost) || trapNote,

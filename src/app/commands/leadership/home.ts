@@ -25,6 +25,7 @@ import { table } from '../shared/table.ts';
 import { changeList } from '../shared/change-list.ts';
 import { regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
+import { formatEventNumber } from '../shared/event-number.ts';
 
 export const homeCommand = defineCommand({
   name: 'home',
@@ -145,7 +146,8 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
   return {
     kind: 'document',
     json,
-    text: (style) => `the home of ${quoted(key)} ${moved}${waited}\n${style.dim(`event ${answer.event}`)}`,
+    text: (style) =>
+      `the home of ${quoted(key)} ${moved}${waited}\n${formatEventNumber(answer.event, style)}`,
   };
 }
 

@@ -23,12 +23,18 @@ import type { WriteOp } from '../../../replication/request.ts';
 import { formatShardPosition } from '../../../replication/token.ts';
 import { count } from '../../../lib/text.ts';
 import type { Context, CommandWords } from '../command.ts';
-import { describeHolders, holderFields, listParticipants, type HolderFields } from './holders.ts';
+import {
+  describeHolders,
+  describeHoldersBriefly,
+  holderFields,
+  listParticipants,
+  type HolderFields,
+} from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { regionWords } from './completes.ts';
 import { withCompletion, text, nodeOption } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
@@ -180,6 +186,8 @@ export interface Written {
    * `nothing changed`.
    */
   readonly receipt: string;
+  /** `ok`, the receipt, and `more`. A brief text has no position, and names the replicas if it has nothing else to say. */
+  confirm(this: void, style: Style, more?: string): string;
   /** A line that explains the position in the receipt to a new user. */
   readonly legend: string | null;
   /** Tells of lost writes of the session, or else of a trap that let the write pass. It may be empty. */
@@ -208,8 +216,7 @@ export async function writeKeys(
 ): Promise<Written> {
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
-    const { rules, face } = cluster.kind;
-    const { replicas: of } = keyRulesOf(cluster);
+    const [{ rules, face }, { replicas: of }] = [cluster.kind, keyRulesOf(cluster)];
     const hasLeader = (rules.leader ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
@@ -241,6 +248,15 @@ export async function writeKeys(
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     const why =
       typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
+    // Without a leader, the deletion of a key that no replica knows writes nothing.
+    const isIdle =
+      op.kind === 'del' &&
+      !rules.hasCommonLog &&
+      position !== null &&
+      samePosition(answered.at, zeroPosition);
+    const spread = `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
+    const isSimple = !hasLeader && of > 1 && !holders.standIns?.length && where + why === '';
+    const names = isSimple ? describeHoldersBriefly(holders) : null;
     return {
       answered,
       json: {
@@ -255,20 +271,29 @@ export async function writeKeys(
         lost,
         ...holders,
       },
-      // Without a leader, the deletion of a key that no replica knows writes nothing.
-      receipt:
-        op.kind === 'del' &&
-        !rules.hasCommonLog &&
-        position !== null &&
-        samePosition(answered.at, zeroPosition)
-          ? 'nothing changed'
-          : `${nameWrite(cluster, answered)}, ${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
+      ...describeReceipt(isIdle ? null : nameWrite(cluster, answered), spread, names),
       legend: explainPosition(cluster.kind, position),
       note: lostNote(lost) || trapNote,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });
+}
+
+/** `name` is null if nothing was written. `spread` counts the copies, and `names` can stand for it in a brief text. */
+function describeReceipt(
+  name: string | null,
+  spread: string,
+  names: string | null,
+): Pick<Written, 'receipt' | 'confirm'> {
+  const receipt = name === null ? 'nothing changed' : `${name}, ${spread}`;
+  return {
+    receipt,
+    confirm(style, more = '') {
+      if (!isBrief(style) || name === null) return writtenText(receipt, style) + more;
+      return names === null || more !== '' ? `ok, ${spread}${more}` : `ok, on ${names}`;
+    },
+  };
 }
 
 /** A node refuses an operation that its mode lacks, but does not know the other modes. */
