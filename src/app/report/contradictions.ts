@@ -67,7 +67,10 @@ export function listWitnessed(findings: Findings): readonly Witnessed[] {
     const story = `${beginSentence(brief ?? tellInOrder(operations))}.`;
     const why =
       brief === null
-        ? [`${story} ${conclusions[claim.name as ClaimName]}`, ...claim.witness.why.map(shortenReason)]
+        ? [
+            `${story} ${conclusions[claim.name as ClaimName]}`,
+            ...claim.witness.why.map((one) => one.replaceAll('`', '')),
+          ]
         : [story];
     return [{ claim, lines, story, why }];
   });
@@ -112,11 +115,6 @@ function tellInOrder(operations: readonly Operation[]): string {
     i === 0 ? sayDeed(one) : `${sayGap(told[i - 1]!, one)} ${sayDeed(one)}`,
   );
   return `${left === 0 ? '' : `after ${count(left, 'other operation')}, `}${deeds.join('; ')}`;
-}
-
-/** The page shows the operations themselves, so their processes and lines in the history would only distract. */
-function shortenReason(reason: string): string {
-  return reason.replaceAll(/(?: of process \d+)? \(line \d+\)|`/g, '');
 }
 
 function describeStanding({ promise }: CheckedClaim): string {

@@ -55,9 +55,10 @@ function shortenValue(value: Value): string {
 
 /** `"write x=1" of process 3 (line 12)`. */
 export function describeOperation(operation: Operation): string {
-  const { process, session, line } = operation;
-  const who = session === String(process) ? `process ${process}` : session;
-  return `"${labelOf(operation)}" of ${who} (line ${line})`;
+  const { process, session, line, isDrawn = false } = operation;
+  const [label, isNamed] = [`"${labelOf(operation)}"`, session !== String(process)];
+  if (isDrawn) return isNamed ? `${label} of ${session}` : label;
+  return `${label} of ${isNamed ? session : `process ${process}`} (line ${line})`;
 }
 
 /** `read of a counter, or turn of a lock`, and for any number but 1 `reads of a counter, or turns of a lock`. */

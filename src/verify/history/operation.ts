@@ -61,6 +61,8 @@ export interface Operation {
   readonly result?: string;
   /** The line of the invocation. */
   readonly line: number;
+  /** A page draws the operation, so reasons leave out its line and its process, which would only distract. */
+  readonly isDrawn?: true;
 }
 
 /** The final contents of a node's replication log. */

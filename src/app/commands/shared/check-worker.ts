@@ -10,6 +10,8 @@ export interface ToChecker extends CheckRequest {
   /** The contents of the file. */
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly format: HistoryFormat | null;
+  /** The report is for a page: see `Operation.isDrawn`. */
+  readonly isDrawn?: true;
 }
 
 /** The messages of the thread: lines of progress, and at the end the report or the mistake in the file. */
@@ -30,11 +32,15 @@ const host = parentPort;
 const tell = (message: FromChecker): void => host.postMessage(message);
 
 /** Neither the bytes nor their text outlive this call. Each needs as much memory as the operations. */
-function read({ bytes, format }: ToChecker): History | FromChecker {
+function read({ bytes, format, isDrawn }: ToChecker): History | FromChecker {
   const decoded = decodeFile(bytes, { allowNul: true });
   bytes.buffer.transfer(0);
   if ('wrong' in decoded) return { type: 'no-text', wrong: decoded.wrong };
-  return decoded.text.trim() === '' ? { type: 'empty' } : readHistory(decoded.text, format ?? undefined);
+  if (decoded.text.trim() === '') return { type: 'empty' };
+  const history = readHistory(decoded.text, format ?? undefined);
+  return isDrawn
+    ? { ...history, operations: history.operations.map((one) => ({ ...one, isDrawn })) }
+    : history;
 }
 
 try {

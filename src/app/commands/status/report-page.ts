@@ -73,7 +73,14 @@ async function buildTimelines(
   kind: keyof typeof mostDrawn,
 ): Promise<readonly CountedTimeline[]> {
   const check: CheckRecorded = async ({ name, text }) => {
-    const request = { format: null, kind: null, initial: undefined, claims: null, exported: false };
+    const request = {
+      format: null,
+      kind: null,
+      initial: undefined,
+      claims: null,
+      exported: false,
+      isDrawn: true,
+    } as const;
     try {
       return (await checkInThread(context, { ...request, file: name, bytes: Buffer.from(text), budgetMs }))
         .report;
