@@ -15,7 +15,7 @@ import { deferredPrefix } from './deferred.ts';
 
 const importStatement = /^import (?:(?:\* as )?([\w$]+)|\{([^}]*)\})?(?: from )?"([^"]+)";$/gm;
 const exportStatement = /^export (\{[^}]*\});$/m;
-const importCall = /(?<![\w$.#])import\((?:"\.\/([^"]+)")?/g;
+const importCall = /(?<![\w$#]|(?<!\.\.)\.)import\((?:"\.\/([^"]+)")?/g;
 /** Each match leaves a name that begins so. esbuild replaces these names, but only where they are code. */
 const mark = 'REWRITTEN_';
 /**
@@ -49,6 +49,8 @@ export async function toFunction(
 ): Promise<Mapped> {
   // esbuild sets the exports of such a module late, after other chunks have copied them.
   if (text.includes('= __esm(')) throw new Error(`${name} has an ES module that CommonJS code requires.`);
+  if (text.includes('__reExport('))
+    throw new Error(`${name} has \`export *\` from a module that is not bundled.`);
   const [refused] = unsupported.exec(text) ?? [];
   if (refused !== undefined) throw new Error(`${name} uses ${refused}, which a chunk cannot have.`);
   const define: Record<string, string> = {

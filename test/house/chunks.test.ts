@@ -56,6 +56,7 @@ test.for([
   ['import { default as pg } from "pg";', 'wrong default'],
   ['import * as fs from "node:fs";\nfs.default.rm();', 'wrong default'],
   ['var a = 1;\nexport {\n  a as "b c"\n};', 'no ASCII identifier'],
+  ['__reExport(all, os);', 'export *'],
   ['import.meta.main;', 'import.meta.main'],
   ['var $loader = 1;', '$loader'],
 ] as const)('the build refuses %j, whose meaning would change', async ([code, says]) => {
@@ -109,7 +110,7 @@ describe('the build of a program with a lazy import', () => {
 });
 
 test('a lazy import at the top level waits until its chunk has returned, because it may import that chunk', async () => {
-  const code = 'import("./lazy.js");';
+  const code = '({ ...import("./lazy.js") });';
   const built = await toFunction('main.js', { code, map }, () => ({ index: 0, waits: false }));
   const steps: string[] = [];
   const run = runInThisContext(built.code) as (loader: unknown) => unknown;
