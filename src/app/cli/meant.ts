@@ -4,6 +4,7 @@ import { findEngineByAlias } from '../commands/shared/engine-names.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
+import { findTopic } from './topics.ts';
 
 /** The names that other programs have for replab's commands. */
 const synonyms: Readonly<Record<string, string>> = {
@@ -59,7 +60,8 @@ const synonyms: Readonly<Record<string, string>> = {
 /** The command, or the word of `others`, that the user most likely meant. */
 export function meantCommand(typed: string, others: readonly string[] = []): string | null {
   const word = typed.toLowerCase();
-  if (findEngineByAlias(word) !== null) return 'help databases';
+  const engine = findEngineByAlias(word);
+  if (engine !== null) return `help ${findTopic(engine)?.name ?? 'databases'}`;
   return Object.hasOwn(synonyms, word) ? synonyms[word]! : closestWord(word, [...commandNames, ...others]);
 }
 

@@ -53,8 +53,8 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['redis', 'Redis or Valkey: versions, settings and limits', 'redis-server'],
     ['mariadb', 'MariaDB: versions, settings and limits'],
     ['etcd', 'etcd: versions, settings and limits'],
-    ['redis-clients', 'the built-in nodes: connect any Redis client', 'redis'],
-    ['sql-tables', 'the built-in nodes: your own tables, and the limits of SQL', 'log-kinds'],
+    ['redis-clients', 'the built-in nodes: connect any Redis client'],
+    ['sql-tables', 'the built-in nodes: your own tables, and the limits of SQL'],
     ['attaching', 'watch and test a database cluster that runs elsewhere'],
   ],
   Reference: [
@@ -83,10 +83,9 @@ export function readTopics(): readonly Topic[] {
   );
 }
 
-/** The topic that has or had this name. If several pages now share its content, its text has them all. */
+/** The topic that has or had this name. */
 export function findTopic(word: string): Topic | null {
-  const pages = readTopics().filter(
-    ({ name, formerNames }) => findSpelled(word, [name, ...formerNames]) !== null,
+  return (
+    readTopics().find(({ name, formerNames }) => findSpelled(word, [name, ...formerNames]) !== null) ?? null
   );
-  return pages[0] === undefined ? null : { ...pages[0], text: pages.map(({ text }) => text).join('\n') };
 }

@@ -49,8 +49,8 @@ describe('route', () => {
     ['pages', /^# Reports /],
     ['labs', /^# Write a lab /],
     ['redis-server', /^# Redis or Valkey as the engine$/m],
-    ['redis', /^# Redis or Valkey as the engine$[^]*^# Connect a Redis client/m],
-    ['log-kinds', /^## Statements$[^]*^## Limits of SQL$/m],
+    ['redis', /^# Redis or Valkey as the engine$[^]*redis-clients/m],
+    ['log-kinds', /sql-tables[^]*^## Statements$/m],
   ] as const)('help %s has the content that a release had there', ([name, content]) => {
     expect(route(['help', name])).toMatchObject({ topic: { text: expect.stringMatching(content) } });
   });
