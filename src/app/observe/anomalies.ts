@@ -45,26 +45,27 @@ export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) 
   return { ...seen, operations: withLosses.map((one) => marked.get(one) ?? one) };
 }
 
-/** Asks the judge about the single commands. */
+/** Asks the judge about the reads of single commands. These can also miss the writes of a load. */
 function listStaleReads(
   all: readonly SeenOperation[],
   seen: Observation,
 ): readonly StaleRead<SeenOperation>[] {
-  const single = all.filter(({ load }) => load === null);
+  const keys = new Set(all.flatMap(({ load, key }) => (load === null && key !== null ? key : [])));
+  const judged = all.filter(({ load, f, key }) => load === null || (f !== 'read' && keys.has(key!)));
   const known = Object.entries(seen.snapshot.options).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
   );
   const header = { siblings: seen.kind.face.hasSiblings(Object.fromEntries(known)) };
-  const history = { header, operations: single.map(toHistoryOperation), keyed: false };
-  const found = tryOr(() => findStaleReads(history, ({ id }) => single[id]!.isLost === true), null) ?? [];
+  const history = { header, operations: judged.map(toHistoryOperation), keyed: false };
+  const found = tryOr(() => findStaleReads(history, ({ id }) => judged[id]!.isLost === true), null) ?? [];
   return found
     .map(({ kind, read, missed, before }) => ({
       kind,
-      read: single[read.id]!,
-      missed: single[missed.id]!,
-      ...(before && { before: single[before.id]! }),
+      read: judged[read.id]!,
+      missed: judged[missed.id]!,
+      ...(before && { before: judged[before.id]! }),
     }))
-    .filter((one) => one.read.f === 'read' && !mayBeGone(one, single, seen));
+    .filter((one) => one.read.f === 'read' && !mayBeGone(one, judged, seen));
 }
 
 /** Times stand for the order of lines. A command without a name is a session of its own, as in a history. */

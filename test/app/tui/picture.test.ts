@@ -37,7 +37,7 @@ test.for([
   ],
   [
     'al write x 0, al write x 1 n1 info, bo read x 1, cy read x 0 n3',
-    'Back in time: bo read "1", and then cy read "0"',
+    'A write comes and goes: bo read "1", and then cy read "0"',
   ],
   [
     'al write x 1, al delete x -, bo read x 1',
@@ -50,6 +50,12 @@ test.for([
 ] as const)('the sentence for %s', ([lines, sentence]) => {
   const seen = observationOf(behind(3, 9, 1, 0), operationsOf(...lines.split(', ')), { x: ['1', '1', null] });
   expect(asText(draw(seen))).toContain(sentence);
+});
+
+test('a single read can miss the write of a load', () => {
+  const [write, read] = operationsOf('u1 write x 1', 'bo read x - n3');
+  const seen = observationOf(behind(3, 9, 1, 0), [{ ...write!, load: 'l1' }, read!], { x: ['1', '1', null] });
+  expect(asText(draw(seen))).toContain('Stale read: bo got nothing from n3');
 });
 
 test('a node that was not read has no plain value, and the picture does not say that all are equal', () => {

@@ -168,7 +168,7 @@ export function tellUnsteadyRead(story: PictureStory): Remark | null {
   );
   return {
     level: 'bad',
-    text: `${beginSentence(staleNames.back)}: ${newer}, and then ${older}, which is older.`,
+    text: `A write comes and goes: ${newer}, and then ${older}, which is older.`,
     about: [second, first, ...sources],
     key: first.key,
   };
