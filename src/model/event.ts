@@ -1,6 +1,6 @@
 import { eventFields, faultStartFields } from '../replication/events/event-fields.ts';
-import type { AnyFields, EventName, FaultStartName, SeenEvent } from '../replication/events/event.ts';
-import { fitsTypes, type FieldTypes } from '../replication/events/field-types.ts';
+import type { EventName, FaultStartName, SeenEvent } from '../replication/events/event.ts';
+import { fitFields, type FieldTypes, type AnyFields } from '../replication/events/field-types.ts';
 import type { NodeId } from '../replication/node-id.ts';
 
 /**
@@ -25,9 +25,30 @@ export function readEvent(stored: StoredEvent): ClusterEvent {
   // In the first release, a replica that halted reported `stopped`, as the end of a process does.
   const name = stored.name === 'stopped' && 'at' in fields ? 'halted' : stored.name;
   const types: Readonly<Record<string, FieldTypes>> = eventFields;
-  return Object.hasOwn(types, name) && fitsTypes(fields, { ...types[name], shard: 'number?' })
-    ? ({ ...stored, name } as ClusterEvent)
-    : { ...stored, name: 'unknown', fields: { event: name, text: formatFields(fields) } };
+  const fitting = Object.hasOwn(types, name) ? fitFields(fields, { ...types[name], shard: 'number?' }) : null;
+  if (fitting !== null) return { ...stored, name, fields: fitting } as ClusterEvent;
+  const { shard: _, ...others } = fields;
+  return { ...stored, name: 'unknown', fields: { ...others, event: name } };
+}
+
+/** The event with its own name, also if `readEvent` did not know it. */
+export function restoreEvent(event: ClusterEvent): StoredEvent {
+  if (event.name !== 'unknown') return event;
+  const { event: name, ...fields } = event.fields;
+  return { ...event, name, fields };
+}
+
+/** True if a line of a file of events has the outline of one. */
+export function isStoredEvent(line: unknown): line is StoredEvent {
+  const { seq, node, name, fields } = (line ?? {}) as Partial<Record<keyof StoredEvent, unknown>>;
+  const hasNode = node === null || typeof node === 'string';
+  return (
+    typeof seq === 'number' &&
+    hasNode &&
+    typeof name === 'string' &&
+    typeof fields === 'object' &&
+    fields !== null
+  );
 }
 
 /** The fields as in the event log, but the field `text` without its name. */

@@ -136,7 +136,7 @@ const health: Fields<HealthView> = {
   summary: text,
   facts: { kind: 'record', of: text },
   notes: text,
-  remarks: objectShape(note),
+  noteDetails: objectShape(note),
   shards: objectShape(shard),
 };
 

@@ -64,7 +64,7 @@ export interface HealthView {
   /** Further remarks, such as one about lost writes. Each is a sentence. */
   readonly notes: readonly string[];
   /** The same notes, with their topics. The supervisors of earlier releases lack this field. */
-  readonly remarks?: readonly HealthNote[];
+  readonly noteDetails?: readonly HealthNote[];
   readonly shards: readonly ShardHealth[];
 }
 

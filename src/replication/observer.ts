@@ -137,7 +137,7 @@ export type HealthTopic = (typeof healthTopics)[number];
 export interface HealthNote {
   readonly text: string;
   readonly topic?: HealthTopic;
-  /** The news for a narrow screen, if the first clause of `text` is too long or says something else. */
+  /** The news alone, for a narrow screen. Without it, the screen cuts `text`. */
   readonly brief?: string;
 }
 

@@ -1,7 +1,7 @@
 import { messageClasses } from './message-class.ts';
 import type { NodeId } from './node-id.ts';
 import type { Effect, Message } from './protocol.ts';
-import type { EventFields, TraceEvent, EventName } from './events/event.ts';
+import type { EventFields, TraceEvent, EventName, Exact } from './events/event.ts';
 import type { Outcome, RequestId } from './request.ts';
 
 /** Collects the effects of one step. `M`: the messages of the mode. */
@@ -25,7 +25,10 @@ export class Outbox<M extends Message> {
     this.#effects.push({ type: 'shut-down', node, afterMs, why });
   }
 
-  trace<Name extends EventName>(name: Name, fields: EventFields[Name]): void {
+  trace<Name extends EventName, const Fields extends EventFields[Name]>(
+    name: Name,
+    fields: Exact<Name, Fields>,
+  ): void {
     this.#effects.push({ type: 'trace', event: { name, fields } as TraceEvent });
   }
 

@@ -27,6 +27,7 @@ import { splitWords } from '../../src/lib/shell-words.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
 import { tempDir } from '../support/until.ts';
 import { findEngine } from '../../src/engines/engines.ts';
+import { restoreEvent } from '../../src/model/event.ts';
 
 const { signal } = new AbortController();
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
@@ -236,12 +237,19 @@ describe('input that is left out is named', () => {
 
   test('the last events of a recording, if they have invalid bytes or are nested too deeply', () => {
     const lines = ['1', '"é"', nest('[', ']', 300)].map(
-      (value, i) => `{"seq":${i + 1},"axisMs":0,"name":"up","fields":{"a":${value}}}\n`,
+      (value, i) => `{"seq":${i + 1},"axisMs":0,"node":null,"name":"ready","fields":{"a":${value}}}\n`,
     );
     const gaps: string[] = [];
     expect(
       readRecordedEvents(dirname(save('events.ndjson', Buffer.from(lines.join(''), 'latin1'))), gaps),
     ).toHaveLength(1);
     expect(gaps).toEqual(['The file of events has 2 damaged lines.']);
+  });
+
+  test('an event of a recording that lacks a field', () => {
+    const [line, gaps] = ['{"seq":1,"axisMs":0,"node":null,"name":"cut","fields":{"id":"f1"}}\n', []];
+    const events = readRecordedEvents(dirname(save('events.ndjson', line)), gaps);
+    expect(events.map(restoreEvent)).toMatchObject([{ name: 'cut', fields: { id: 'f1' } }]);
+    expect(gaps).toEqual(['replab does not understand 1 event, so faults and states may be missing.']);
   });
 });

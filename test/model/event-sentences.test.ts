@@ -26,6 +26,7 @@ test.for([
   ],
   ['n2 reported grew size=3', 'grew', { size: 3 }],
   ['n2 reported healed ids=7', 'healed', { ids: 7 }],
+  ['n2 was killed', 'killed', { lostFrames: 'many' }],
   ['n2 reported constructor', 'constructor', {}],
   ['n2 halted at entry 4: no such table', 'stopped', { reason: 'no such table', at: '1@n1/4' }],
   ['n2 reported repaired from=n1', 'repaired', { from: 'n1' }],

@@ -12,6 +12,7 @@ import {
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
+import { isOneOf } from '../../replication/events/event.ts';
 import { sayElapsed } from './plain-words.ts';
 
 export type NamedRange = TimeRange & { readonly text: string };
@@ -54,7 +55,7 @@ export function listFaultRanges({
   const ranges = new OpenRanges<{ readonly text: string }>();
   for (const event of events) {
     const { name, tMs, fields } = event;
-    if (['reset', 'down', 'up'].includes(name)) ranges.end(tMs, () => true);
+    if (isOneOf(name, 'reset', 'down', 'up')) ranges.end(tMs, () => true);
     const ended = listEndedFaults(event);
     ranges.end(tMs, (_, id) => ended.includes(id));
     // A trap that has fired does nothing more, unless it keeps a connection silent.
@@ -139,7 +140,7 @@ export function listOutages(
   { events, endMs }: Pick<Recording, 'events' | 'endMs'>,
   shards: number,
 ): readonly Outage[] {
-  const breaks = events.filter(({ name }) => ['reset', 'down', 'up'].includes(name));
+  const breaks = events.filter(({ name }) => isOneOf(name, 'reset', 'down', 'up'));
   const leads = spans.filter(({ kind }) => kind === 'leads');
   return [...Map.groupBy(leads, ({ shard }) => shard)].flatMap(([shard, own]) =>
     [...new Set(own.map(({ toMs }) => toMs))].flatMap((fromMs) => {

@@ -5,7 +5,7 @@ import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import type { HealthFinding, HealthNote } from '../../replication/observer.ts';
 import { isSlow } from './node-words.ts';
-import { abridge, fitFindings, sortByHarm, type News } from './worst-news.ts';
+import { fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
 
@@ -21,7 +21,12 @@ export function headline(scene: Scene, columns: number): Line {
   const level = levels.find((one) => findings.some((finding) => finding.level === one))!;
   const paint: Paint = level === 'bad' ? 'alarm' : level;
   const mark = { good: glyphs.ok, caution: glyphs.warn, bad: glyphs.down }[level];
-  return [[paint, ` ${mark} ${fitFindings(findings, columns - widthOf(mark) - 3, ` ${glyphs.dot} `)} `]];
+  return [
+    [
+      paint,
+      ` ${mark} ${fitFindings(findings, columns - widthOf(mark) - 3, ` ${glyphs.dot} `, glyphs.more)} `,
+    ],
+  ];
 }
 
 /** The findings for the first line. There is always at least one. */
@@ -29,13 +34,14 @@ export function findingsOf(scene: Scene): readonly News[] {
   const { snapshot, health } = scene;
   if (scene.silentMs !== null) {
     const silentS = Math.round(scene.silentMs / 1000);
-    return [{ level: 'bad', text: `NO ANSWER from the supervisor for ${silentS}s: this screen is old` }];
+    const brief = `NO ANSWER from the supervisor for ${silentS}s`;
+    return [{ level: 'bad', text: `${brief}: this screen is old`, brief }];
   }
   if (snapshot.phase !== 'ready') return [{ level: 'caution', text: health.summary }];
   const notes = [
     ...describeLosses(scene),
     ...[slowText(scene), waitingText(scene)].flatMap((text) => (text === null ? [] : { text })),
-    ...(health.remarks ?? health.notes.map((text) => ({ text }))),
+    ...(health.noteDetails ?? health.notes.map((text) => ({ text }))),
   ];
   const more = notes.map((note): News => ({ ...note, level: 'caution' }));
   const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
@@ -83,12 +89,16 @@ function listShardFindings(scene: Scene): readonly News[] {
   const all = shards.map(({ findings }) => fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2));
   return all.flatMap((findings, shard) =>
     findings.flatMap((finding) => {
-      const { text, topic } = finding;
+      const { text, topic, brief = topic === 'diverged' ? text : undefined } = finding;
       const isCommon = all.every((others) => others.some((one) => one.text === text));
       if (isCommon && shard > 0) return [];
       const told = (topic === 'diverged' && shard === 0 ? divergedText(scene) : null) ?? safe(text, false);
       const prefix = isCommon ? '' : `shard ${shard}: `;
-      return { ...finding, text: prefix + told, brief: prefix + safe(abridge(finding), false) };
+      return {
+        ...finding,
+        text: prefix + told,
+        ...(brief !== undefined && { brief: prefix + safe(brief, false) }),
+      };
     }),
   );
 }

@@ -1,5 +1,5 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../control/errors/errors.ts';
+import { pollUntil } from '../control/poll.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 
 const firstPauseMs = 25;
@@ -23,15 +23,18 @@ export async function awaitLeader<T>(
   attempt: (state: Attempt) => Promise<T>,
 ): Promise<T> {
   const succession = cluster.kind.rules.leader?.succession;
-  for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+  let pauseMs = firstPauseMs;
+  const tryOnce = async (round: number): Promise<{ readonly result: T } | null> => {
+    pauseMs = Math.min(firstPauseMs * 2 ** (round - 1), longestPauseMs);
     try {
-      return await attempt({ end, isFirst: pauseMs === firstPauseMs });
+      return { result: await attempt({ end, isFirst: round === 1 }) };
     } catch (error) {
       if (!(error instanceof ReplabError) || succession?.errors.includes(error.code) !== true) throw error;
       if (performance.now() + pauseMs + shortestAttemptMs > end) throw error;
       if (!succession.isPossible(await cluster.recentSnapshot())) throw error;
       cluster.progress?.(succession.progress);
+      return null;
     }
-    await wait(pauseMs);
-  }
+  };
+  return (await pollUntil(tryOnce, { pauseMs: () => pauseMs, signal: cluster.signal }))!.result;
 }

@@ -23,6 +23,8 @@ export interface ClusterConnection {
   life(): string;
   /** See `ClusterRecord`. */
   readonly unnamedLife?: string | undefined;
+  /** It ends the requests and the waits of this connection. */
+  readonly signal?: AbortSignal | undefined;
   /**
    * Works like `ControlClient.request`. The signal of this connection ends the request, unless `options` has another
    * one.
@@ -83,6 +85,7 @@ export async function connectCluster(
     dir,
     attached,
     progress,
+    signal,
     timeoutMs: withinMs,
     unnamedLife,
     life() {

@@ -1,6 +1,7 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findBoundary } from '../../lib/sorted.ts';
+import { isOneOf } from '../../replication/events/event.ts';
 
 /** A `reset`, which begins a new life of the data. */
 export interface NewLife {
@@ -26,7 +27,7 @@ export function createAbsenceCheck(events: readonly ClusterEvent[]): (node: Node
     let own = byNode.get(id);
     if (own === undefined) {
       own = events.filter(({ name, node }) =>
-        node === id ? ['node-added', 'started'].includes(name) : ['up', 'reset', 'down'].includes(name),
+        node === id ? isOneOf(name, 'node-added', 'started') : isOneOf(name, 'up', 'reset', 'down'),
       );
       byNode.set(id, own);
     }

@@ -22,6 +22,7 @@ const briefs: readonly (readonly [RegExp, string])[] = [
   [/^(n\d+) has .* from before a failover.*/, 'changes of $1 may be lost'],
   [/^without fencing, the safety catch shuts (n\d+).*/, 'the safety catch may shut $1 down'],
   [/^(n\d+ (waits for a majority|stays out)).*/, '$1'],
+  [/([:;] |, (?!n\d)).*/, ''],
 ];
 
 function readNote(text: string): HealthNote {
@@ -34,7 +35,7 @@ export function addTopics(health: HealthView): HealthView {
   const { notes, shards } = health;
   return {
     ...health,
-    remarks: notes.map(readNote),
+    noteDetails: notes.map(readNote),
     shards: shards.map((shard) => ({
       ...shard,
       findings: shard.findings.map((one) => ({ ...one, ...readNote(one.text) })),

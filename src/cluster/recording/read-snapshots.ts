@@ -37,7 +37,7 @@ export function readRecordedSnapshots(files: readonly JournalFile[], gaps: strin
       `Snapshots begin at ${formatAxisTime(first.tMs)}, because older ones were deleted to save space.`,
     );
   return snapshots.map((one) =>
-    one.health.remarks === undefined ? { ...one, health: addTopics(one.health) } : one,
+    one.health.noteDetails === undefined ? { ...one, health: addTopics(one.health) } : one,
   );
 }
 
@@ -49,6 +49,7 @@ const snapshotOutline = v.object({
   links: list,
   faults: list,
   health: v.object({
+    level: v.picklist(['good', 'caution', 'bad']),
     notes: v.array(v.string()),
     shards: v.array(v.object({ findings: v.array(v.object({ text: v.string() })) })),
   }),

@@ -14,6 +14,7 @@ import { shardsOf } from '../../replication/shard.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import type { Proxy } from '../proxy/host.ts';
+import type { EventName } from '../../replication/events/event.ts';
 import { AddressRoutes } from './address-routes.ts';
 import type { Round } from './sampler.ts';
 import { judgeRound, type StatusDependencies } from './status.ts';
@@ -35,7 +36,7 @@ const settingNames = Object.keys(addressSettings) as readonly AddressSettingName
 const waitMs = 10_000;
 
 /** After these events writes go elsewhere, and clients should not wait for the next regular round. */
-const urgentEvents: readonly string[] = ['promoted', 'stepped-down', 'paused'];
+const urgentEvents: readonly EventName[] = ['promoted', 'stepped-down', 'paused'];
 
 /**
  * A cluster address and an address of the followers, for each shard and each place of clients. They get new routes

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
-import type { ClusterEvent, StoredEvent } from '../../model/event.ts';
-import type { EventFields, EventName } from '../../replication/events/event.ts';
+import { isStoredEvent, type ClusterEvent, type StoredEvent } from '../../model/event.ts';
+import type { EventFields, EventName, Exact } from '../../replication/events/event.ts';
 import { roundRecordingTime } from '../../node/process/recording/axis.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -9,7 +9,11 @@ export interface EventLog {
   /** The number of the newest event; 0 before the first. */
   readonly last: number;
   /** Returns the number of the new event. */
-  append<Name extends EventName>(node: NodeId | null, name: Name, fields: EventFields[Name]): number;
+  append<Name extends EventName, const Fields extends EventFields[Name]>(
+    node: NodeId | null,
+    name: Name,
+    fields: Exact<Name, Fields>,
+  ): number;
   /** The events with a number above `seq`, the oldest first. */
   after(seq: number): readonly StoredEvent[];
   /** Calls `listener` for each new event. The returned function ends that. */
@@ -82,8 +86,8 @@ function readLines(path: string): (StoredEvent & { readonly axisMs?: number })[]
 /** Null if the line is not a complete event, for example after a crash. */
 function parse(line: string): StoredEvent | null {
   if (!line.endsWith('}')) return null;
-  const event = tryOr(() => JSON.parse(line) as Partial<StoredEvent> | null, null);
-  return typeof event?.seq === 'number' ? (event as StoredEvent) : null;
+  const event = tryOr((): unknown => JSON.parse(line), null);
+  return isStoredEvent(event) ? event : null;
 }
 
 function endsInsideLine(path: string): boolean {

@@ -37,8 +37,8 @@ const levels = ['bad', 'caution', 'good'] as const;
  * process is down or does not answer, that is the only finding about its node.
  */
 export function judgeHealth(report: ClusterReport, around: Surroundings): HealthView {
-  const { facts, notes: remarks } = report;
-  const notes = remarks.map((one) => one.text);
+  const { facts, notes: noteDetails } = report;
+  const notes = noteDetails.map((one) => one.text);
   const told = describeCut(around, report);
   const cut: ReportedFinding | null = told && {
     kind: null,
@@ -51,9 +51,9 @@ export function judgeHealth(report: ClusterReport, around: Surroundings): Health
   const shards = report.shards.map((shard, i) => judgeShard(shard, i, around, cut));
   const [only] = shards;
   if (around.phase !== 'ready')
-    return { level: 'caution', summary: around.phase, facts, notes, remarks, shards };
+    return { level: 'caution', summary: around.phase, facts, notes, noteDetails, shards };
   const { level, summary } = shards.length === 1 ? only! : judgeTogether(report.summary, shards, cut);
-  return { level, summary, facts, notes, remarks, shards };
+  return { level, summary, facts, notes, noteDetails, shards };
 }
 
 /**
@@ -170,7 +170,8 @@ function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): rea
   if (first === undefined || full.length < writers.length) return [];
   const { id, text } = first;
   const next = encodeAdvice('heal', [id]);
-  return [{ level: 'bad', node: null, text: `writes are refused: ${id} (${text}) is in force`, next }];
+  const brief = 'writes are refused';
+  return [{ level: 'bad', node: null, text: `${brief}: ${id} (${text}) is in force`, brief, next }];
 }
 
 /** Says which nodes cannot reach each other because of the faults in force; null if there are none. */

@@ -1,7 +1,7 @@
 import type { NodeState } from '../../replication/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../servers/node-runner.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';
-import type { EventFields, EventName } from '../../replication/events/event.ts';
+import type { EventFields, EventName, Exact } from '../../replication/events/event.ts';
 import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
 import type { SerialQueue } from '../../lib/serial-queue.ts';
@@ -215,7 +215,10 @@ export class NodeLife {
   }
 
   /** Appends an event of this node, and returns its number. */
-  emit<Name extends EventName>(name: Name, fields: EventFields[Name]): number {
+  emit<Name extends EventName, const Fields extends EventFields[Name]>(
+    name: Name,
+    fields: Exact<Name, Fields>,
+  ): number {
     return this.#world.events.append(this.#id, name, fields);
   }
 }

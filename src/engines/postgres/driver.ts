@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { parseDuration } from '../../lib/duration.ts';
 import {
   isWrite,
@@ -33,6 +32,7 @@ import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } 
 import { finishOpening } from '../../cluster/servers/closing.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
+import { pollUntil } from '../../cluster/control/poll.ts';
 import { readPgData } from './stored-data.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
@@ -207,8 +207,7 @@ class PostgresDriver implements Driver {
   }
 
   async #hold(ms: number): Promise<void> {
-    const end = performance.now() + ms;
-    while (this.isOpen() && performance.now() < end) await wait(Math.min(50, end - performance.now()));
+    await pollUntil(() => !this.isOpen(), { pauseMs: 50, withinMs: ms });
   }
 
   async #listTables(): Promise<DriverOutcome> {

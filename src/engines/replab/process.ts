@@ -163,7 +163,7 @@ export class ReplabProcess implements NodeProcess {
       case 'halted':
         return this.#halts.settle(message.id, true);
       case 'trace':
-        for (const { name, fields } of message.events) this.#options.onEvent(name, fields);
+        for (const { name, fields } of message.events) this.#options.onEvent(name, fields as never);
         return;
       case 'shut-down':
         return this.#options.onShutDown(message);

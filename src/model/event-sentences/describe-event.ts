@@ -1,5 +1,5 @@
 import type { EventName } from '../../replication/events/event.ts';
-import type { ClusterEvent } from '../event.ts';
+import { formatFields, type ClusterEvent } from '../event.ts';
 import { clusterSentences } from './cluster.ts';
 import { faultSentences } from './faults.ts';
 import { leaderlessSentences } from './leaderless.ts';
@@ -15,7 +15,7 @@ const sentences: EventSentences<EventName> = {
   ...logSentences,
   ...multiLeaderSentences,
   ...leaderlessSentences,
-  unknown: (who, { event, text }) => `${who} reported ${event} ${text}`.trimEnd(),
+  unknown: (who, { event, ...fields }) => `${who} reported ${event} ${formatFields(fields)}`.trimEnd(),
 };
 
 function findWords({ name }: ClusterEvent): EventWords<ClusterEvent['fields']> {

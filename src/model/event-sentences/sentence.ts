@@ -22,7 +22,8 @@ export type EventSentences<Names extends EventName> = {
   readonly [Name in Names]: EventWords<EventFields[Name]> | EventWords<EventFields[Name]>['sentence'];
 };
 
-/** Like the next functions, it takes an absent field, because `sayIf` drops that part only after it is made. */
+// A sentence makes each of its parts before `sayIf` drops some. So the functions below accept absent fields.
+
 export function sayCount(number: number | null | undefined, noun: string): string {
   return count(number ?? 0, noun);
 }

@@ -1,9 +1,6 @@
 import type { NodeId } from '../node-id.ts';
 import type { eventFields, faultStartFields } from './event-fields.ts';
-import type { FieldsOf, FieldValue } from './field-types.ts';
-
-/** Fields by any name: those of an event that was not checked yet, or settings. */
-export type AnyFields = Readonly<Record<string, FieldValue>>;
+import type { AnyFields, FieldsOf } from './field-types.ts';
 
 type Table = typeof eventFields;
 
@@ -15,8 +12,8 @@ export type EventFields = {
   readonly [Name in keyof Table]: FieldsOf<Table[Name] & { readonly shard: 'number?' }> &
     (Name extends OpenName ? AnyFields : unknown);
 } & {
-  /** `readEvent` gives this name to an event that is not in the table, or does not fit its row. */
-  readonly unknown: { readonly event: string; readonly text: string; readonly shard?: never };
+  /** `readEvent` gives this name to an event that is not in the table, or does not fit its row. `event` is its own name. */
+  readonly unknown: AnyFields & { readonly event: string; readonly shard?: never };
 };
 
 export type EventName = keyof EventFields;
@@ -34,14 +31,28 @@ export type SeenEvent<Name extends EventName = EventName> = TraceEvent<Name> & {
   readonly node: NodeId | null;
 };
 
+type AllKeys<Fields> = Fields extends unknown ? keyof Fields : never;
+
+/** The fields that an emitter gives. The compiler would otherwise allow a misspelt one in a spread or a variable. */
+export type Exact<Name extends EventName, Fields> = Fields &
+  Readonly<Record<Exclude<AllKeys<Fields>, keyof EventFields[Name]>, never>>;
+
 /** Reports an event of one node. */
-export type EmitEvent = <Name extends EventName>(name: Name, fields: EventFields[Name]) => void;
+export type EmitEvent<Result = void> = <Name extends EventName, const Fields extends EventFields[Name]>(
+  name: Name,
+  fields: Exact<Name, Fields>,
+) => Result;
+
+/** Unlike `includes` on a list of texts, it lets the compiler check the names. */
+export function isOneOf(name: string, ...names: readonly EventName[]): boolean {
+  return (names as readonly string[]).includes(name);
+}
 
 /** A predicate for `filter` and `find` that keeps the types of the fields. */
 export function isNamed<const Name extends EventName>(
   ...names: readonly Name[]
 ): <Event extends TraceEvent>(event: Event) => event is Extract<Event, { readonly name: Name }> {
-  return (event): event is never => (names as readonly EventName[]).includes(event.name);
+  return (event): event is never => isOneOf(event.name, ...names);
 }
 
 /**

@@ -4,7 +4,10 @@
  */
 export type FieldTypes = Readonly<Record<string, string>>;
 
-export type FieldValue = string | number | boolean | null;
+type FieldValue = string | number | boolean | null;
+
+/** Fields by any name: those of an event that was not checked yet, or settings. */
+export type AnyFields = Readonly<Record<string, FieldValue>>;
 
 interface Scalars {
   string: string;
@@ -27,13 +30,18 @@ export type FieldsOf<Types> = {
   readonly [Name in keyof Types as Types[Name] extends `${string}?` ? Name : never]?: ValueOf<Types[Name]>;
 };
 
-/** Further fields are allowed, because a later release may add some. */
-export function fitsTypes(fields: Readonly<Record<string, unknown>>, types: FieldTypes): boolean {
-  return Object.entries(types).every(([name, type]) => {
-    const value = fields[name];
-    if (value === undefined) return type.endsWith('?');
-    const words = type.replace('?', '').split('|');
-    if (typeof value === 'string') return words.includes('string') || words.includes(value);
-    return words.includes(value === null ? 'null' : typeof value);
-  });
+function hasType(value: FieldValue | undefined, type: string): boolean {
+  const words = type.replace('?', '').split('|');
+  if (typeof value === 'string') return words.includes('string') || words.includes(value);
+  return words.includes(value === null ? 'null' : typeof value);
+}
+
+/**
+ * The fields without the optional ones that have a wrong type; null if a required one is wrong or missing. Further fields
+ * stay, because a later release may add some.
+ */
+export function fitFields(fields: AnyFields, types: FieldTypes): AnyFields | null {
+  const wrong = Object.keys(types).filter((name) => !hasType(fields[name], types[name]!));
+  if (wrong.some((name) => !types[name]!.endsWith('?'))) return null;
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !wrong.includes(name)));
 }

@@ -86,13 +86,15 @@ function findRefusals(
   const names = refusing.length >= all ? 'every node' : someOf(refusing.map(({ id }) => id));
   const verb = refusing.length > 1 && refusing.length < all ? 'refuse' : 'refuses';
   const reach = `${most === refusing[0]!.fewest ? '' : 'at most '}${most} of ${n} replicas can be reached`;
-  const text = `${names} ${verb} ${operations.what}${n === all ? '' : ' of some keys'}: ${reach}, and ${operations.why}`;
+  const brief = `${names} ${verb} ${operations.what}${n === all ? '' : ' of some keys'}`;
+  const text = `${brief}: ${reach}, and ${operations.why}`;
   return [
     {
       level: refusing.length === answered.length ? 'bad' : 'caution',
       node: null,
       text,
       topic: 'refusal',
+      brief,
       next: null,
     },
   ];

@@ -1,12 +1,10 @@
 import type { History } from '../history/operation.ts';
-
-const stops = ['killed', 'stopped', 'exited', 'paused'];
-const starts = ['started', 'resumed'];
+import { isOneOf } from '../../replication/events/event.ts';
 
 /** Whether a node runs after an event with this name. Null: the event does not change that. */
 export function isRunningAfter(event: string): boolean | null {
-  if (stops.includes(event)) return false;
-  return starts.includes(event) ? true : null;
+  if (isOneOf(event, 'killed', 'stopped', 'exited', 'paused')) return false;
+  return isOneOf(event, 'started', 'resumed') ? true : null;
 }
 
 /** An added node has a record of its log. A missing record proves nothing, so only an event takes a node away. */

@@ -9,8 +9,11 @@ import { halved, noLeader, told, twoLeaders } from './story.ts';
 
 function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot {
   const facts = snapshot as unknown as LossFacts;
-  const remarks = listLossNotes({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
-  return { ...snapshot, health: { ...snapshot.health, notes: remarks.map(({ text }) => text), remarks } };
+  const noteDetails = listLossNotes({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
+  return {
+    ...snapshot,
+    health: { ...snapshot.health, notes: noteDetails.map(({ text }) => text), noteDetails },
+  };
 }
 
 test.for([

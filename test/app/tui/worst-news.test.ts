@@ -20,7 +20,7 @@ const judgeFollower = (status: SingleLeaderStatus): News =>
 
 /** A recording of an earlier release has only the text. */
 function readOld({ level, text }: News): News {
-  return { level, ...addTopics({ ...sample().health, notes: [text] }).remarks![0]! };
+  return { level, ...addTopics({ ...sample().health, notes: [text] }).noteDetails![0]! };
 }
 
 function noteLoss(lost: object): News {
@@ -74,6 +74,11 @@ test.for([
 ] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
   expect(fitFindings([finding], 0, ' ')).toBe(brief);
   expect(fitFindings([readOld(finding)], 0, ' ')).toBe(brief);
+});
+
+test('a finding without a short form is cut, and the others are counted', () => {
+  const long = asNote({ text: 'in eu, us and asia the disks are nearly full' });
+  expect(fitFindings([long, long], 34, ' · ')).toBe('in eu, us and asia the … · +1 more');
 });
 
 test('lost writes come first, then a split brain, no leader, and different data', () => {

@@ -129,6 +129,7 @@ describe('findings', () => {
         kind: null,
         node: null,
         text: 'writes are refused: f2 (disk n1 full) is in force',
+        brief: 'writes are refused',
         next: 'heal f2',
       },
       {

@@ -5,6 +5,7 @@ import { findRun, openRun } from './find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
+import { restoreEvent } from '../../../model/event.ts';
 
 /** Times are shown with two decimals, so a time that the user copies can be this far from the true one. */
 const roundingMs = 10;
@@ -57,7 +58,9 @@ function listFrom(
 ): Watched[] {
   const timeOf = (one: Watched): number => ('event' in one ? one.event : one.snapshot).tMs;
   return [
-    ...events.filter(({ tMs }) => tMs >= eventsFromMs && tMs <= toMs).map((event) => ({ event })),
+    ...events
+      .filter(({ tMs }) => tMs >= eventsFromMs && tMs <= toMs)
+      .map((event) => ({ event: restoreEvent(event) })),
     ...snapshots
       .slice(countUntil(snapshots, startMs) - 1, countUntil(snapshots, toMs))
       .map((snapshot) => ({ snapshot })),

@@ -8,6 +8,7 @@ import { RecordedObserver } from '../../observe/recorded-observer.ts';
 import { advance, mostEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
 import { endsProcess } from '../../../model/node-states.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 
 export interface Moment {
   readonly tMs: number;
@@ -87,7 +88,7 @@ function findMark(event: ClusterEvent): readonly TimelineMark[] {
   if (isFaultStart(event) || endsProcess(event) || name === 'paused' || name === 'trap-fired')
     return [{ tMs, kind: 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
-  return ['healed', 'expired', 'resumed'].includes(name) ? [{ tMs, kind: 'repair' }] : [];
+  return isOneOf(name, 'healed', 'expired', 'resumed') ? [{ tMs, kind: 'repair' }] : [];
 }
 
 /** Leaves out the counters of traffic, because heartbeats change these in an idle cluster too. */

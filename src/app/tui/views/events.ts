@@ -1,11 +1,12 @@
 import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
-import { faultKinds, outlineFault } from '../../../faults/faults.ts';
+import { outlineFault } from '../../../faults/faults.ts';
 import { eventRows, rowText } from '../event-rows.ts';
 import type { Line, Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type ViewBody, type View } from '../view.ts';
 import { endsProcess } from '../../../model/node-states.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 
 /**
  * The events, newest last, with a column for the state of each node. The column is blank until an event shows the
@@ -71,10 +72,11 @@ export function isNamedIn(faultText: string, id: string): boolean {
   return outlineFault(faultText).groups.flat().includes(id);
 }
 
-function signOf({ name }: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
+function signOf(event: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
+  const { name } = event;
   if (name === 'promoted' || name === 'ready') return ['good', glyphs.leader];
-  if (endsProcess({ name })) return ['bad', glyphs.down];
-  if ([...Object.keys(faultKinds), 'trap-fired', 'discarded', 'stepped-down'].includes(name))
+  if (endsProcess(event)) return ['bad', glyphs.down];
+  if (isFaultStart(event) || isOneOf(name, 'trap-fired', 'discarded', 'stepped-down'))
     return ['bad', glyphs.cut];
   if (name === 'suspected' || name === 'unread-traffic') return ['caution', glyphs.unknown];
   if (name === 'paused') return ['caution', glyphs.paused];

@@ -99,9 +99,13 @@ async function readServer(
   try {
     return await askServer(cluster, view, use, patience);
   } catch (error) {
-    if (error instanceof ReplabError) return explainUnread(error);
+    if (error instanceof ReplabError && !isInterruption(error)) return explainUnread(error);
     throw error;
   }
+}
+
+function isInterruption({ code }: ReplabError): boolean {
+  return code === 'interrupted' || code === 'terminated';
 }
 
 /** Without the old values of a log, a node that lacks entries may have diverged too. */

@@ -51,7 +51,7 @@ export const programErrors = {
     exitCodes.inconclusive,
     'It is not decided whether the traps have fired at the right commits.',
     (f) => `Commits may have passed unseen, because ${f.reason}.`,
-    "Please report this, together with the supervisor's log.",
+    "Tell whoever gave you replab, and send the supervisor's log.",
   ),
   'setup-failed': row<'exitCode'>(
     exitCodes.refused,

@@ -11,6 +11,7 @@ import { judgeServer } from '../../../replication/single-leader/servers/servers.
 import { readLeaderRecord } from './chosen-leader.ts';
 import { findServer, type LiveServer, type ServersLook } from './look.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 
 interface SeenLeader extends LiveServer {
   readonly disk: DiskId;
@@ -115,7 +116,7 @@ export class DropLedger {
     const hasOlderCommits = old.status.ancestors.some((end) => end.offset > offset);
     const hasLostCopy = this.#world.events
       .after(old.since)
-      .some(({ name, node }) => node !== old.id && ['wiped', 'disk-restored', 'node-removed'].includes(name));
+      .some(({ name, node }) => node !== old.id && isOneOf(name, 'wiped', 'disk-restored', 'node-removed'));
     const isSure = reader?.waitsForFollowers === true && !hasOlderCommits && !hasLostCopy;
     return isSure && holders.length < needed ? 'no' : 'perhaps';
   }

@@ -18,12 +18,13 @@ import { skipAtFollower } from './skip-transaction.ts';
 import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
+import type { EventName } from '../../../replication/events/event.ts';
 import { DropLedger } from './drop-ledger.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
 const followMs = 15_000;
 /** After these events the supervisor may have to act, and should not wait for the next regular round. */
-const urgentEvents: readonly string[] = ['killed', 'exited', 'stopped', 'healed', 'expired', 'resumed'];
+const urgentEvents: readonly EventName[] = ['killed', 'exited', 'stopped', 'healed', 'expired', 'resumed'];
 
 /** Operates the servers of a real engine with one leader, as Patroni or Orchestrator would. */
 export function createServerOperator(dependencies: OperatorDependencies): ClusterOperator {

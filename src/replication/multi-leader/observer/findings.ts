@@ -31,6 +31,7 @@ export function listRegionFindings(round: RegionRound): readonly ReportedFinding
       node: null,
       text: `diverged: ${diverged.difference}`,
       topic: 'diverged',
+      brief: 'diverged',
       next: encodeAdvice('diff'),
     });
   for (const { name, nodes, leader, offline } of regions) {

@@ -3,7 +3,7 @@ import { firstLayout, type Configuration } from '../../layout.ts';
 import type { NodeId } from '../../node-id.ts';
 import { Outbox } from '../../outbox.ts';
 import type { Boot } from '../../protocol.ts';
-import type { EventFields, EventName } from '../../events/event.ts';
+import type { EventFields, EventName, Exact } from '../../events/event.ts';
 import { SingleLeaderReplica } from '../../single-leader/replica/replica.ts';
 import type { Store } from '../../store.ts';
 import type { Change } from '../data/change.ts';
@@ -102,7 +102,10 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   }
 
   /** For events that a load can cause thousands of times. */
-  traceSome<Name extends EventName>(name: Name, fields: EventFields[Name]): void {
+  traceSome<Name extends EventName, const Fields extends EventFields[Name]>(
+    name: Name,
+    fields: Exact<Name, Fields>,
+  ): void {
     const last = this.#reported.get(name);
     const second =
       last !== undefined && this.now - last.sinceMs < 1000 ? last : { sinceMs: this.now, count: 0 };

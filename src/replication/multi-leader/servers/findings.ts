@@ -16,9 +16,10 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;
     // One conflict halts several nodes, and all findings share one line.
-    const text = `halted at a transaction from ${halted.node}${found.length === 0 ? `: ${halted.halt}` : ''}`;
+    const news = `halted at a transaction from ${halted.node}`;
+    const text = found.length === 0 ? `${news}: ${halted.halt}` : news;
     const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);
-    found.push({ level: 'bad', node: id, text, next, manualFix: halted.manualFix });
+    found.push({ level: 'bad', node: id, text, brief: `${id} ${news}`, next, manualFix: halted.manualFix });
   }
   if (contents === 'diverged')
     found.push({
@@ -26,6 +27,7 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
       node: null,
       text: `diverged: ${difference}`,
       topic: 'diverged',
+      brief: 'diverged',
       next: encodeAdvice('diff'),
     });
   found.push(...findBrokenPaths(round));

@@ -22,11 +22,11 @@ export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[
   const { leader, answered, silent } = seen;
   if (leader !== null) {
     const why = whyNotServing(leader.status);
-    const brief = !leader.status.established && { brief: `${leader.id} waits for a majority` };
+    const brief = `${leader.id} ${leader.status.established ? 'has no lease and acknowledges no writes' : 'waits for a majority'}`;
     const idle =
       why === null
         ? []
-        : [{ ...badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null), ...brief }];
+        : [{ ...badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null), brief }];
     return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
   }
   const heir = successorOf(answered.filter(({ status }) => !status.hasSubset && status.halt === null));
@@ -144,19 +144,17 @@ function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): re
     .filter(({ id, status }) => status.role === 'leader' && id !== leader.id)
     .toSorted((a, b) => compareEpochs(b.status.epoch, a.status.epoch));
   if (old.length === 0) return [];
-  const [names, newest] = [
-    `${old.length + 1} leaders: ${old.map(nameLeader).join(', ')}`,
-    nameLeader(leader),
-  ];
+  const several = { topic: 'several-leaders', brief: `${old.length + 1} leaders` } as const;
+  const [names, newest] = [`${several.brief}: ${old.map(nameLeader).join(', ')}`, nameLeader(leader)];
   if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off'))
     return [
       {
         ...badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null),
-        topic: 'several-leaders',
+        ...several,
       },
     ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
-  return [{ ...badFinding(text, fencingLine(leader)), topic: 'several-leaders', kind: 'needs-fencing' }];
+  return [{ ...badFinding(text, fencingLine(leader)), ...several, kind: 'needs-fencing' }];
 }
 
 /**
@@ -183,7 +181,7 @@ function badFinding(text: string, next: EncodedAdvice | null): ReportedFinding {
 }
 
 export function noLeaderFinding(reason: string, next: EncodedAdvice | null): ReportedFinding {
-  return { ...badFinding(`no leader: ${reason}`, next), topic: 'no-leader' };
+  return { ...badFinding(`no leader: ${reason}`, next), topic: 'no-leader', brief: 'no leader' };
 }
 
 const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;

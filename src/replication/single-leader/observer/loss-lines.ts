@@ -12,7 +12,7 @@ export interface LossFacts {
 }
 
 /** `258 acknowledged writes are lost, and 3 that may have been acknowledged`; null if no loss is known. */
-function lossText({ acknowledged, perhaps, complete, unseen }: LostView): string | null {
+function lossText({ acknowledged, perhaps, complete, unseen }: LostView): HealthNote | null {
   const known = acknowledged ?? 0;
   const maybe = perhaps ?? 0;
   if (known + maybe === 0) return null;
@@ -21,7 +21,8 @@ function lossText({ acknowledged, perhaps, complete, unseen }: LostView): string
     ...(maybe === 0 ? [] : [`${known === 0 ? count(maybe, 'write') : maybe} ${lostPerhaps(known, maybe)}`]),
   ];
   const more = unseen.length === 0 ? '' : `; there may be more on disk ${unseen.join(', ')}`;
-  return `${known === 0 || complete ? '' : 'at least '}${parts.join(', ')}${more}`;
+  const least = known === 0 || complete ? '' : 'at least ';
+  return { text: `${least}${parts.join(', ')}${more}`, topic: 'lost-writes', brief: least + parts[0]! };
 }
 
 function lostPerhaps(known: number, maybe: number): string {
@@ -38,9 +39,7 @@ export function listLossNotes(facts: LossFacts): readonly HealthNote[] {
   const told = lossText(facts.lost);
   const brief = 'acknowledged writes may be gone with a disk';
   const news: readonly HealthNote[] =
-    told === null
-      ? goneText(facts).map((text) => ({ text, topic: 'writes-at-risk', brief }))
-      : [{ text: told, topic: 'lost-writes' }];
+    told === null ? goneText(facts).map((text) => ({ text, topic: 'writes-at-risk', brief })) : [told];
   const details = told === null ? [] : [...heldText(facts), ...(facts.lost.complete ? [] : [moreSources])];
   return [...news, ...[...details, ...atRiskText(facts)].map((text) => ({ text }))];
 }

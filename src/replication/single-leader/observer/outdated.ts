@@ -38,6 +38,7 @@ export function findOutdated(
       level: standard.leads ? 'bad' : 'caution',
       node: standard.id,
       text: `${own}, but ${newest.id} has reached ${formatEpoch(newest.epoch)}`,
+      brief: `${standard.id} ${own}`,
       next: command === undefined ? null : encodeAdvice(command, [absent]),
       kind: 'outdated',
     },

@@ -2,10 +2,10 @@ import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { ClusterReport, HealthNote } from '../../observer.ts';
-import type { AnyFields } from '../../events/event.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';
+import type { AnyFields } from '../../events/field-types.ts';
 import type { FailoversView } from './view.ts';
 
 // Built-in nodes and database servers share these findings. The supervisor puts the node's name before those of a node.

@@ -213,18 +213,21 @@ function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readon
   const [newest, ...old] = leaders.map(({ id, epoch }) => `${id} (${epoch.text})`);
   if (newest === undefined) return [describeVacancy(seen)];
   if (old.length === 0) return [];
-  const topic = 'several-leaders';
-  const names = `${leaders.length} leaders: ${old.join(', ')}`;
+  const several = { topic: 'several-leaders', brief: `${leaders.length} leaders` } as const;
+  const names = `${several.brief}: ${old.join(', ')}`;
   if (seen.options['fencing'] !== 'off')
     return [
       finding('bad', null, {
         text: `${names} ${old.length === 1 ? 'has' : 'have'} not stepped down for ${newest}`,
-        topic,
+        ...several,
       }),
     ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
   return [
-    { ...finding('bad', null, { text, topic }, encodeAdvice('set', ['fencing=on'])), kind: 'needs-fencing' },
+    {
+      ...finding('bad', null, { text, ...several }, encodeAdvice('set', ['fencing=on'])),
+      kind: 'needs-fencing',
+    },
   ];
 }
 
@@ -252,8 +255,11 @@ function findOutdatedServer({
     ({ id, state }) => id === chosen && (state === 'killed' || state === 'stopped'),
   );
   if (found.length > 0 || !standard.status.leads || successor === undefined) return found;
-  const text = `still leads, but ${successor.id} has replaced it`;
-  return [{ ...finding('bad', standard.id, text, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
+  const note = {
+    text: `still leads, but ${successor.id} has replaced it`,
+    brief: `${standard.id} still leads`,
+  };
+  return [{ ...finding('bad', standard.id, note, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
 }
 
 function describeVacancy({ nodes, answered, lineage, options }: SeenServers): ReportedFinding {

@@ -16,7 +16,7 @@ import {
   type Promised,
   type RecordedLoad,
 } from '../promise.ts';
-import { peekFields } from '../../../replication/events/event.ts';
+import { peekFields, isOneOf, type EventName } from '../../../replication/events/event.ts';
 
 /** The facts that the promises depend on. A text is a clause that says why there is no promise; null: there is one. */
 interface Facts {
@@ -68,7 +68,7 @@ function listSettings({ setup, nodes, happened }: RecordedLoad): readonly Leader
 /** A write under any of the settings can meet a read under any other, so the weakest ones count. */
 function factsOf(load: RecordedLoad): Facts {
   const { setup, nodes, model, happened } = load;
-  const hasHappened = (name: string): boolean => happened.some((one) => one.name === name);
+  const hasHappened = (name: EventName): boolean => happened.some((one) => one.name === name);
   const all = listSettings(load);
   const settings = {
     ...all[0]!,
@@ -107,7 +107,7 @@ function factsOf(load: RecordedLoad): Facts {
   return {
     settings,
     guarantees: ofReads === null ? setup.guarantees : [],
-    isRepaired: hasHappened(finalRepair.name) && !wasReset,
+    isRepaired: happened.some(({ name }) => name === finalRepair.name) && !wasReset,
     misses: findReason(
       [true, ofReads],
       [!overlaps, `r + w is ${r + w}, so a read can miss all replicas that have a write`],
@@ -202,7 +202,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
 export const leaderlessPromises: ModePromises = {
   permanent: [],
   isEnding: (event) =>
-    ['reset', 'set', 'hints-expired', 'node-added', 'node-removed', 'layout'].includes(event.name) ||
+    isOneOf(event.name, 'reset', 'set', 'hints-expired', 'node-added', 'node-removed', 'layout') ||
     isRunningAfter(event.name) !== null ||
     diskLossBy(event) !== null,
   of(load) {

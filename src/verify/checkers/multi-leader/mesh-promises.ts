@@ -1,9 +1,10 @@
 import { diskLossBy } from '../../../replication/events/disk-loss.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, findReason, promised, type Promised, type RecordedLoad } from '../promise.ts';
+import type { EventName } from '../../../replication/events/event.ts';
 
 /** The events that can end a promise of a mesh, besides the loss of a disk. */
-export const meshEndingEvents: readonly string[] = ['reset', 'skipped', 'node-removed'];
+export const meshEndingEvents: readonly EventName[] = ['reset', 'skipped', 'node-removed'];
 
 const ofFinalState: readonly ClaimName[] = ['lost-writes', 'convergence'];
 const ofSession: readonly ClaimName[] = ['read-your-writes', 'monotonic-reads'];
@@ -13,7 +14,7 @@ export function judgeMeshClaim(
   { model, happened, sessionsStayed }: RecordedLoad,
   claim: ClaimName,
 ): Promised {
-  const has = (name: string): boolean => happened.some((one) => one.name === name);
+  const has = (name: EventName): boolean => happened.some((one) => one.name === name);
   const doubt = findReason(
     [
       ![...ofFinalState, ...ofSession].includes(claim),

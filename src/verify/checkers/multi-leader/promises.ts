@@ -11,6 +11,7 @@ import {
   type Promised,
   type RecordedLoad,
 } from '../promise.ts';
+import { isOneOf, type EventName } from '../../../replication/events/event.ts';
 import { judgeMeshClaim, meshEndingEvents } from './mesh-promises.ts';
 
 /** Each text is a clause that says why there is no promise; null: there is one. */
@@ -30,7 +31,7 @@ function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): D
   const { options, troubles } = setup;
   const policy = policyIn(options);
   const { order, followsCauses, showsAll } = rowOfPolicy(policy);
-  const has = (...names: string[]): boolean => happened.some(({ name }) => names.includes(name));
+  const has = (...names: EventName[]): boolean => happened.some(({ name }) => isOneOf(name, ...names));
   // Each element of a set is a key that is written once, and counters merge.
   const competes = model !== 'set' && model !== 'counter';
   const gone = findReason(
@@ -107,7 +108,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   staleness: () => allowed('leaders replicate asynchronously'),
 };
 
-const endingEvents = [
+const endingEvents: readonly EventName[] = [
   'reset',
   'promoted',
   'rewound',
@@ -119,7 +120,7 @@ const endingEvents = [
 /** The promises of multi-leader replication. They follow from the conflict policy, and from where sessions went. */
 export const multiLeaderPromises: ModePromises = {
   permanent: [],
-  isEnding: (event) => endingEvents.includes(event.name) || diskLossBy(event) !== null,
+  isEnding: (event) => isOneOf(event.name, ...endingEvents) || diskLossBy(event) !== null,
   of(load) {
     if (load.setup.engine !== undefined) return (claim) => judgeMeshClaim(load, claim);
     const doubts = findDoubts(load);

@@ -5,7 +5,7 @@ import type { FailoverSettings } from '../../../replication/single-leader/failov
 import { readSettings } from '../../../replication/single-leader/settings.ts';
 import { isRunningAfter } from '../node-events.ts';
 import type { HappenedEvent } from '../promise.ts';
-import { peekFields, type EventName } from '../../../replication/events/event.ts';
+import { peekFields, isOneOf, type EventName } from '../../../replication/events/event.ts';
 import type { FailoverCourse } from './failover-course.ts';
 
 /** The events that ended promises of a cluster with one leader for each shard, as clauses; null: there was none. */
@@ -24,7 +24,7 @@ export interface EndedPromises {
 
 const none: Copies = { count: 0, node: null };
 
-const otherEvents: readonly string[] = [
+const otherEvents: readonly EventName[] = [
   'promote',
   'failover-chosen',
   'members',
@@ -33,11 +33,11 @@ const otherEvents: readonly string[] = [
   'sync-degraded',
   'designated',
   'reset',
-] satisfies EventName[];
+];
 
 export function canEndPromises(event: HappenedEvent): boolean {
   return (
-    otherEvents.includes(event.name) || isRunningAfter(event.name) !== null || diskLossBy(event) !== null
+    isOneOf(event.name, ...otherEvents) || isRunningAfter(event.name) !== null || diskLossBy(event) !== null
   );
 }
 
