@@ -16,13 +16,16 @@ function rethrow(error: unknown): never {
   throw error;
 }
 
-function apply(method: () => unknown, self: unknown, args: readonly unknown[]): unknown {
-  try {
-    const result: unknown = Reflect.apply(method, self, args);
-    return result instanceof Promise ? result.catch(rethrow) : result;
-  } catch (error) {
-    return rethrow(error);
-  }
+/** A `Proxy` would be shorter, but `await using` refuses one as the method that disposes. */
+function wrap(method: (...args: unknown[]) => unknown): typeof method {
+  return function (this: unknown, ...args) {
+    try {
+      const result = method.apply(this, args);
+      return result instanceof Promise ? result.catch(rethrow) : result;
+    } catch (error) {
+      return rethrow(error);
+    }
+  };
 }
 
 /** Changes the methods of the object, so that they map the stacks of the errors that they throw. */
@@ -30,7 +33,7 @@ export function withSourceStacks<Methods extends object>(object: Methods): Metho
   for (const name of Reflect.ownKeys(object)) {
     const method: unknown = Object.getOwnPropertyDescriptor(object, name)?.value;
     if (typeof method === 'function' && name !== 'constructor')
-      Reflect.set(object, name, new Proxy(method, { apply }));
+      Reflect.set(object, name, wrap(method as Parameters<typeof wrap>[0]));
   }
   return object;
 }
