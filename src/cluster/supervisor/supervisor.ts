@@ -167,11 +167,11 @@ export class Supervisor implements Life {
     this.#lost = this.claim.record.lost();
     if (this.#lost === null) return null;
     console.error(this.#lost.message);
-    // The facts of an error can name a shard, but those of this error do not.
+    // An event names its shard by a number or not at all, but the facts of an error allow more.
     this.#cluster.events.append(
       null,
       'state-lost',
-      this.#lost.facts as ReplabError['facts'] & { shard?: never },
+      this.#lost.facts as ReplabError['facts'] & { shard?: number },
     );
     // The data are kept, because the directory may only have been renamed.
     this.down(true, () => {}).catch((error: unknown) => console.error(error));
