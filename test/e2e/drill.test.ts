@@ -53,7 +53,8 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
       expect(exit).toBe(0);
     });
 
-    test.concurrent.for([
+    // Five drills at once can stall a query beyond the server's timeout of 1 s, before any fault.
+    test.for([
       ['crashes', 'restart', /crashed: the server ended with exit 1\n +\| .*terminat/],
       ['never-reconnects', 'crash', /never recovered: probes still fail after 6s\n +\| .*not queryable/],
       [
