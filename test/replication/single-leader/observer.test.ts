@@ -192,6 +192,7 @@ describe('without a leader', () => {
         node: null,
         text: 'no leader: writes are refused',
         topic: 'no-leader',
+        brief: 'no leader',
         next: 'promote n2',
       },
     ];
@@ -252,7 +253,13 @@ describe('what earlier rounds showed', () => {
     const { cluster, facts, notes } = observer.report(after, 1000);
     expect(cluster['lost']).toMatchObject({ acknowledged: 4, upTo: ['1@n1/9'] });
     expect(facts).toMatchObject({ epoch: '2@n2', lost: '4' });
-    expect(notes).toEqual([{ text: '4 acknowledged writes are lost', topic: 'lost-writes' }]);
+    expect(notes).toEqual([
+      {
+        text: '4 acknowledged writes are lost',
+        topic: 'lost-writes',
+        brief: '4 acknowledged writes are lost',
+      },
+    ]);
     observer.forget();
     note(observer, after);
     expect(observer.report(after, 1000)).toMatchObject({
