@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import { build, type BuildOptions, type Metafile } from 'esbuild';
 import { commands } from '../../src/app/commands/commands.ts';
 import type { ChunkPlace } from './loader.ts';
+import { refuseSideEffects } from './side-effects.ts';
 import { joinMaps } from './source-map.ts';
 import { hasTopLevelAwait, toFunction, writeLoad, type ChunkFacts } from './to-function.ts';
 
@@ -95,6 +96,7 @@ export async function splitIntoChunks(
   const functions = await Promise.all(
     modules.map(([name, code]) => toFunction(name, { code, map: texts.get(`${name}.map`)! }, factsOf)),
   );
+  await Promise.all(modules.map(([, code]) => refuseSideEffects(code, Object.values(entryPoints))));
   const chunks = functions.map(({ code }) => code);
   const { text, places } = joinChunks(chunks, (index) => Object.keys(outputs.get(names[index]!)!.inputs));
   const file = `${prefix}-${createHash('sha256')

@@ -8,7 +8,7 @@
  */
 import { createRequire } from 'node:module';
 import { isModuleNamespaceObject } from 'node:util/types';
-import { transform } from 'esbuild';
+import { transform, transformSync } from 'esbuild';
 import { tryOr } from '../../src/lib/try-or.ts';
 import { refuseChangingExports } from './constant-exports.ts';
 import { deferredPrefix } from './deferred.ts';
@@ -61,8 +61,8 @@ export async function toFunction(
   const imports: string[] = [];
   for (const [statement, whole, list = '', from = ''] of text.matchAll(importStatement)) {
     const names = readNames(list);
-    const isStar = statement.startsWith('import *');
-    if (whole !== undefined && !isStar ? !isOwnDefault(from) : readsMissingDefault(text, from, whole, names))
+    const isDefault = whole !== undefined && !statement.startsWith('import *');
+    if (isDefault ? !isOwnDefault(from) : mayReadMissingDefault(text, from, whole, names))
       throw new Error(`A chunk would get a wrong default export from ${from}. Import its names.`);
     const lazy = nameLazyModule(from, factsOf);
     if (lazy !== null) {
@@ -122,16 +122,17 @@ function isOwnDefault(from: string): boolean {
 }
 
 /** Only chunks are sure to have the default export as a property. */
-function readsMissingDefault(
+function mayReadMissingDefault(
   text: string,
   from: string,
   whole: string | undefined,
   names: readonly Renamed[],
 ): boolean {
   if (isChunk(from)) return false;
-  return whole === undefined
-    ? names.some(([theirs]) => theirs === 'default')
-    : text.includes(`${whole}.default`);
+  if (whole === undefined) return names.some(([theirs]) => theirs === 'default');
+  // Code that takes the namespace as a whole could read any of its properties.
+  const { code } = transformSync(text.replaceAll(importStatement, ''), { define: { [whole]: mark } });
+  return new RegExp(`${mark}(?!\\.(?!default\\b))`).test(code);
 }
 
 function isChunk(from: string): boolean {

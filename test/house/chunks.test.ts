@@ -55,6 +55,8 @@ test.for([
   ['import marked from "marked";', 'wrong default'],
   ['import { default as pg } from "pg";', 'wrong default'],
   ['import * as fs from "node:fs";\nfs.default.rm();', 'wrong default'],
+  ['import * as fs from "node:fs";\nvar { default: own } = fs;', 'wrong default'],
+  ['import * as pg from "pg";\nvar own = pg[name];', 'wrong default'],
   ['var a = 1;\nexport {\n  a as "b c"\n};', 'no ASCII identifier'],
   ['__reExport(all, os);', 'export *'],
   ['import.meta.main;', 'import.meta.main'],
@@ -69,8 +71,8 @@ describe('the build of a program with a lazy import', () => {
     const dir = tempDir();
     mkdirSync(join(dir, 'node_modules/shared'), { recursive: true });
     writeFileSync(join(dir, 'node_modules/shared/index.js'), shared);
-    const use = `import { n, raise } from 'shared'; raise(); console.log(n);`;
-    writeFileSync(join(dir, 'main.ts'), `${use} import('./lazy.ts');`);
+    const use = `import { n, raise } from 'shared'; export const use = () => [raise(), n];`;
+    writeFileSync(join(dir, 'main.ts'), `${use} console.log(use()); import('./lazy.ts');`);
     writeFileSync(join(dir, 'lazy.ts'), `${use} ${lazy}`);
     const plugins = [withCommonCore([], [])];
     const options = {
@@ -98,6 +100,25 @@ describe('the build of a program with a lazy import', () => {
     'if (globalThis.a) { var n = 0; } export { n }; export function raise() { n++; }',
   ])('refuses an export that changes: %s', async (shared) => {
     await expect(split(shared)).rejects.toThrow(/The export n of .* may change/);
+  });
+
+  test.for([
+    'console.log("first");',
+    'globalThis.runs += 1;',
+    'if (!globalThis.ready) throw new Error();',
+    'await globalThis.ready;',
+    '{ globalThis.a(); }',
+    '[globalThis.a] = [1];',
+    '(globalThis.a ?? globalThis.b)();',
+  ])('refuses a statement that could run at another time, or twice: %s', async (statement) => {
+    await expect(split(`${sound} ${statement}`)).rejects.toThrow('shared/index.js runs a statement');
+    await expect(split(sound, statement)).rejects.toThrow('lazy.ts runs a statement');
+  });
+
+  test('takes no line of a text for a statement', async () => {
+    const lazy = 'export const text = `${use()}\n// main.ts\nrun();\n`;';
+    expect((await split(sound, lazy)).chunks).toHaveLength(3);
+    await expect(split(sound, `${lazy} use();`)).rejects.toThrow('lazy.ts runs a statement');
   });
 
   test('refuses eval, which could change any export', async () => {
