@@ -38,6 +38,7 @@ export class ClientPort {
   readonly #memory: ClientMemory;
   #connectionIds = 0;
   #stopping = false;
+  readonly #drained = Promise.withResolvers<void>();
 
   constructor(options: ClientPortOptions) {
     this.#options = options;
@@ -80,8 +81,13 @@ export class ClientPort {
     for (const connection of this.#connections) connection.end();
   }
 
-  /** Closes at once the connections that are still open after `stop`. */
-  destroy(): void {
+  /** Follows `stop`. Clients get up to this long to read their last replies and to close their connections. */
+  async close(withinMs: number): Promise<void> {
+    if (this.#connections.size > 0) {
+      const timer = setTimeout(this.#drained.resolve, withinMs);
+      await this.#drained.promise;
+      clearTimeout(timer);
+    }
     for (const server of this.#servers) server.close();
     for (const connection of this.#connections) connection.destroy();
   }
@@ -105,6 +111,7 @@ export class ClientPort {
       onClose: (closed) => {
         this.#connections.leave(closed);
         this.#resumeRequests(closed);
+        if (this.#stopping && this.#connections.size === 0) this.#drained.resolve();
       },
     });
     if (!this.#connections.join(connection)) connection.refuse(mostClients);

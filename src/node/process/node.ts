@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { createRng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
 import type { OperatorCommand, ShutDownOrder } from '../../replication/protocol.ts';
@@ -148,7 +147,7 @@ export class RunningNode {
   /** Answers the open requests, gives clients time to read the replies, and closes the disk. */
   async stop(): Promise<void> {
     this.#stopParts();
-    await this.#closeClients();
+    await this.#clients.close(lastReplyMs);
     for (const store of this.#parts.stores) store.close();
   }
 
@@ -159,7 +158,7 @@ export class RunningNode {
   halt(): void {
     this.#stopParts();
     for (const store of this.#parts.stores) store.abandon();
-    void this.#closeClients();
+    void this.#clients.close(lastReplyMs);
   }
 
   #stopParts(): void {
@@ -169,12 +168,6 @@ export class RunningNode {
     this.#transport.close();
     this.#recorder?.close();
     this.#clients.stop();
-  }
-
-  async #closeClients(): Promise<void> {
-    const endMs = performance.now() + lastReplyMs;
-    while (this.#clients.connections > 0 && performance.now() < endMs) await wait(5);
-    this.#clients.destroy();
   }
 
   /** Another shard is first each time, because the throttle may let only one request pass. */
