@@ -144,13 +144,14 @@ export class QueryHolder {
     forMs: number,
   ): Promise<boolean> {
     const { prober, cluster, server } = this.#parts;
-    for (const endMs = prober.nowMs + forMs; ; await prober.wait(pauseMs)) {
+    const tryProbe = async (): Promise<'done' | 'stuck' | null> => {
       const probe = await prober.single(0);
       const look = async (): Promise<boolean> => isDone(await cluster.viewGate(), probe);
       await prober.until(() => probe.exit !== null || server.exit !== null || look(), this.#waitMs);
-      if (await look()) return true;
-      if (probe.exit === null || server.exit !== null || prober.nowMs > endMs) return false;
-    }
+      if (await look()) return 'done';
+      return probe.exit === null || server.exit !== null ? 'stuck' : null;
+    };
+    return (await prober.until(tryProbe, forMs, pauseMs)) === 'done';
   }
 
   #showWait(what: string, beganMs: number): void {

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { parseContext } from '../../../replication/context.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
@@ -9,6 +8,7 @@ import { openReplabConnection } from '../../../engines/replab/connection.ts';
 import { isDone, type OkAnswer, type NodeConnection } from '../../../cluster/client/node-connection.ts';
 import type { WriteWatch } from '../../../cluster/client/load-rules.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 
 /** The questions are extra work for the nodes, so only some writes are followed. */
 const sampleEveryMs = 100;
@@ -23,8 +23,7 @@ export class ReplicaProbe implements WriteWatch {
   /** Null: the node did not have the write at the end. */
   readonly #times = new Map<NodeId, (number | null)[]>();
   readonly #open = new Set<Promise<unknown>>();
-  readonly #ended = Promise.withResolvers<void>();
-  #hasEnded = false;
+  readonly #ended = new AbortController();
   #sampledAtMs = -Infinity;
 
   constructor(snapshot: () => Promise<Snapshot>) {
@@ -44,8 +43,7 @@ export class ReplicaProbe implements WriteWatch {
   }
 
   async end(): Promise<readonly ReplicaVisibility[]> {
-    this.#hasEnded = true;
-    this.#ended.resolve();
+    this.#ended.abort();
     await Promise.all(this.#open);
     for (const connection of this.#connections.values()) connection.close();
     return Array.from(this.#times, ([node, times]) => {
@@ -70,13 +68,14 @@ export class ReplicaProbe implements WriteWatch {
   }
 
   async #measure(has: () => Promise<boolean>, atMs: number): Promise<number | null> {
-    for (;;) {
-      const isLast = this.#hasEnded;
-      if (await has()) return performance.now() - atMs;
-      if (isLast) return null;
-      const pauseMs = Math.max(2, (performance.now() - atMs) * pauseShare);
-      await Promise.race([wait(pauseMs, null, { ref: false }), this.#ended.promise]);
-    }
+    const { signal } = this.#ended;
+    const pauseMs = (): number => Math.max(2, (performance.now() - atMs) * pauseShare);
+    // The end of the load interrupts a pause, and one last question follows.
+    const isSeen = await pollUntil(has, { pauseMs, signal }).catch((error: unknown) => {
+      if (error !== signal.reason) throw error;
+      return has();
+    });
+    return isSeen ? performance.now() - atMs : null;
   }
 
   async #has(node: NodeId, key: string, dot: Dot): Promise<boolean> {
