@@ -75,6 +75,7 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
       'put z 1',
       'undo',
       'status',
+      'hints',
       'reset',
       'set sync=1',
       'cut n1:n2',
@@ -95,7 +96,8 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
     });
     expect(stdout).not.toContain('secret');
     expect(stdout).toContain('3 of 4 commands used');
-    // `cut` suggests `heal`, which the student must be able to type.
+    // The error of `hints` suggests command lines, which must fit the student's prompt.
+    expect(stdout).toContain('`replab up --mode leaderless`');
     expect(stdout.match(/\S+ -c lab-/g)).toEqual(['watch -c lab-', 'watch -c lab-']);
     expect(exit).toBe(10);
     expect(kept(own)).toEqual([]);

@@ -59,7 +59,12 @@ export function withCommand(text: string, called: string): string {
   );
 }
 
-/** Does the same for a command line, or for several that pipes join. */
+/** Leaves the option for this cluster out of the command lines in a text. */
+export function withoutCluster(text: string, cluster: string): string {
+  return text.replaceAll(/`replab [^`]*`/g, (line) => line.replace(` -c ${cluster}`, ''));
+}
+
+/** Does the same as `withCommand` for a command line, or for several that pipes join. */
 export function typedAs(line: string, called: string): string {
   return line.replaceAll(/(?<=^|\| |\$\(|`)replab /g, () => (called === '' ? '' : `${called} `));
 }

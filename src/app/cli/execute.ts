@@ -96,6 +96,7 @@ class Line {
       ...(errorColumns === undefined ? {} : { errorColumns }),
       ...(drained === undefined ? {} : { drained }),
       brief,
+      promptCluster: host.promptCluster,
       out,
       err,
     };
@@ -133,7 +134,7 @@ class Line {
 
   /** The start of suggested command lines: see `called-as.ts`. */
   private called(): string {
-    return this.host.calledAs?.() ?? 'replab';
+    return (this.host.promptCluster === undefined ? this.host.calledAs?.() : null) ?? 'replab';
   }
 
   async run(name: CommandName, typed: readonly string[]): Promise<number> {

@@ -1,7 +1,7 @@
 import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
 import { briefStyle, plain, type Style } from '../../lib/style.ts';
 import { describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
-import { withCommand } from './called-as.ts';
+import { withCommand, withoutCluster } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
 import type { Chance } from '../../lib/chance.ts';
@@ -21,6 +21,8 @@ export interface OutputStreams {
   errorColumns?(): number | undefined;
   /** The start of suggested command lines: see `called-as.ts`. `replab` if absent. */
   calledAs?(where?: 'in another terminal'): string;
+  /** As in `Elsewhere`. */
+  readonly promptCluster?: string | undefined;
   /** Gets each result and error a second time, in the style `briefStyle`. */
   readonly brief?: Pick<OutputStreams, 'out' | 'err'> | undefined;
 }
@@ -94,7 +96,8 @@ export async function printStream(
 }
 
 /** Changes the command lines in backquotes to the form that the user types. */
-function adaptCommands(text: string, { calledAs }: Output): string {
+function adaptCommands(text: string, { calledAs, promptCluster }: Output): string {
+  if (promptCluster !== undefined) return withoutCluster(text, promptCluster);
   return calledAs === undefined || !text.includes('`replab ') ? text : withCommand(text, calledAs());
 }
 

@@ -166,6 +166,8 @@ export interface Elsewhere {
   readonly root: string;
   readonly last: object | null;
   readonly bound: boolean;
+  /** The cluster of a prompt at which a student types. Suggested command lines then fit that prompt, and not a shell. */
+  readonly promptCluster?: string;
 }
 
 /** The exit code of a command line, and the output that it would have printed. */

@@ -69,18 +69,10 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
   };
 }
 
-/**
- * Shortens each path in the folder of a run to its last three parts. A line that has only a label and such a path is
- * left out, because it says nothing else.
- */
+/** Shortens each path in the folder of a run to its last three parts. */
 export function hideFolder(text: string, dir: string): string {
-  const lines = text.split('\n').flatMap((line) => {
-    const [before = '', ...rests] = line.split(dir);
-    if (rests.length === 0) return [line];
-    if (/^\s*\S*\s*$/.test(before) && /^\S*$/.test(rests.join(' '))) return [];
-    return [[before, ...rests.map((rest) => rest.replace(/^\S*(?=(?:\/[^\s/]+){3})/, ''))].join('…')];
-  });
-  return lines.join('\n');
+  const [before, ...rests] = text.split(dir);
+  return [before, ...rests.map((rest) => rest.replace(/^\S*(?=(?:\/[^\s/]+){3})/, ''))].join('…');
 }
 
 function write(dir: string, name: string, text: string): void {

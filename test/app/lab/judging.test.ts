@@ -94,10 +94,7 @@ test.for([true, false])('a check advises `wait` only if pauses reach the goal: %
   const settings = scriptGoal(() => waiting.shift()!);
   const talk = openTalk(['put x 1']);
   const text = await print(
-    new TaskSession(
-      { lab, task, talk, settings, called: 'replab', calledElsewhere: 'replab', keep() {} },
-      [],
-    ).solve(),
+    new TaskSession({ lab, task, talk, settings, calledElsewhere: 'replab', keep() {} }, []).solve(),
   );
   expect(text).toContain('WRONG');
   expect(text.includes('add a `wait`')).toBe(helps);

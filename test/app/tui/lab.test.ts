@@ -345,9 +345,9 @@ test('the screen cuts off no part of a command, of JSON or of code', () => {
   }
 });
 
-test('output keeps a row with a path in the folder of the run, but not a line that has only the path', () => {
-  const said = 'up\n  state  /a run/replab/c\nn1  4096  /a run/replab/c/n1/disk-1/pages.db';
-  expect(hideFolder(said, '/a run')).toBe('up\nn1  4096  …/n1/disk-1/pages.db');
+test('output shortens each path in the folder of the run', () => {
+  const said = 'log: /a run/replab/c\nn1  4096  /a run/replab/c/n1/disk-1/pages.db';
+  expect(hideFolder(said, '/a run')).toBe('log: …/replab/c\nn1  4096  …/n1/disk-1/pages.db');
 });
 
 test('a question without commands has a page for its answer, and none for an explanation', async () => {

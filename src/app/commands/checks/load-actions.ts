@@ -50,7 +50,7 @@ export function stopLoad(context: Context, asked: string | null): Promise<Docume
     return {
       kind: 'document',
       json: { ...document, changed, event },
-      text: (style) => loadText(cluster.kind, document, style),
+      text: (style) => loadText(cluster.kind, document, style, context.bound),
       next: afterLoad(cluster, document),
     };
   });

@@ -14,7 +14,8 @@ const limitTexts = {
   operations: 'the load ended because it reached the limit of a million operations',
 };
 
-export function loadText({ rules }: ClientKind, report: LoadReport, style: Style): string {
+/** `isBound`: the cluster ends with this process, and its history with it. So the path would be of no use. */
+export function loadText({ rules }: ClientKind, report: LoadReport, style: Style, isBound: boolean): string {
   const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
   const bad = [
     ...(refused > 0 ? [style.caution(`${refused} refused`)] : []),
@@ -47,7 +48,7 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
       ? [style.caution(`  ${count(report.notBegun, 'operation')} did not start: all clients were busy`)]
       : []),
     ...(thin ? [style.caution('thin: the number of acknowledged operations is below --min')] : []),
-    style.dim(`history ${report.history}`),
+    ...(isBound ? [] : [style.dim(`history ${report.history}`)]),
   ].join('\n');
 }
 

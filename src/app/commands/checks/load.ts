@@ -92,7 +92,7 @@ async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentRes
     return {
       kind: 'document',
       json: { ...document, event },
-      text: (style) => loadText(cluster.kind, document, style),
+      text: (style) => loadText(cluster.kind, document, style, context.bound),
       next: afterLoad(cluster, document),
     };
   });

@@ -16,7 +16,7 @@ export function practiseTasks(
   aid: LabAid,
   onGoOn: () => void,
 ): CommandResult {
-  const { called, calledElsewhere } = aid;
+  const { calledElsewhere } = aid;
   const { root, signal } = settings;
   async function* items(): Talking {
     const typed = aid.typed('> ');
@@ -24,7 +24,7 @@ export function practiseTasks(
       const talk = new Talk(aid, typed, signal);
       const solved = lab.tasks.map(() => false);
       for (const [i, task] of lab.tasks.entries()) {
-        const options = { lab, task, talk, settings, called, calledElsewhere };
+        const options = { lab, task, talk, settings, calledElsewhere };
         yield* new TaskSession(
           { ...options, keep: ({ verdict }) => (solved[i] = verdict === 'right') },
           [],

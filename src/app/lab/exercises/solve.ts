@@ -67,8 +67,8 @@ export async function solveLab(
     for (const [i, task] of lab.tasks.entries()) {
       const { commands, verdict } = answers.tasks[i]!;
       if (talk.isOver || verdict === 'right') continue;
-      const { called, calledElsewhere } = aid;
-      const options = { lab, task, talk, settings: seeded(), called, calledElsewhere };
+      const { calledElsewhere } = aid;
+      const options = { lab, task, talk, settings: seeded(), calledElsewhere };
       yield* new TaskSession(
         { ...options, keep: (answer) => keep({ tasks: answers.tasks.with(i, answer) }) },
         commands,

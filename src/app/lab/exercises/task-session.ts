@@ -26,7 +26,6 @@ export interface TaskSessionOptions {
   readonly task: LabTask;
   readonly talk: Talk;
   readonly settings: LabPlayerSettings;
-  readonly called: string;
   readonly calledElsewhere: string;
   /** Called after each change, so that an interruption loses nothing. */
   keep(answer: AnswerFile['tasks'][number]): void;
@@ -104,15 +103,11 @@ export class TaskSession {
   }
 
   async *#runCommand(command: CommandLine): Talking<LabStep> {
-    const { talk, settings, called } = this.#options;
-    const run = this.#run!;
-    const step = yield* talk.during('running', run.command(command));
+    const { talk, settings } = this.#options;
+    const step = yield* talk.during('running', this.#run!.command(command));
     settings.signal.throwIfAborted();
     if (isRefusedStep(step)) this.#refused.add(step.text);
-    // A student must be able to type the commands that an error suggests.
-    yield talk.output(
-      step.said.replaceAll(` -c ${run.runDir.cluster}`, '').replaceAll(`${called} `, 'replab '),
-    );
+    yield talk.output(step.said);
     return step;
   }
 
@@ -126,7 +121,10 @@ export class TaskSession {
   async *#restart(): Talking {
     const { lab, task, talk, settings, calledElsewhere } = this.#options;
     await this.#run?.close(false);
-    const run = openTaskRun(lab, settings);
+    const run: LabRun = openTaskRun(lab, {
+      ...settings,
+      invoke: (words, where) => settings.invoke(words, { ...where, promptCluster: run.runDir.cluster }),
+    });
     this.#run = run;
     this.#refused.clear();
     const failed = yield* talk.during(
