@@ -49,10 +49,16 @@ describe('route', () => {
     ['pages', /^# Reports /],
     ['labs', /^# Write a lab /],
     ['redis-server', /^# Redis or Valkey as the engine$/m],
-    ['redis', /^# Redis or Valkey as the engine$[^]*redis-clients/m],
-    ['log-kinds', /sql-tables[^]*^## Statements$/m],
   ] as const)('help %s has the content that a release had there', ([name, content]) => {
     expect(route(['help', name])).toMatchObject({ topic: { text: expect.stringMatching(content) } });
+  });
+
+  test.for([
+    ['redis', 'redis-clients'],
+    ['log-kinds', 'sql-tables'],
+  ] as const)('help %s leads to %s, which has taken over its content or a part of it', ([name, heir]) => {
+    const text = expect.stringContaining(`](${heir}.md`);
+    expect(route(['help', name])).toMatchObject({ topic: { name, text } });
   });
 
   test.for([
