@@ -12,12 +12,16 @@ const request = 'curl -fsS 127.0.0.1:${PORT:?}';
 export async function drillCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
   if (await lacksPostgres()) return [];
   // The last two scenarios apply only to a server that reads at a follower.
-  const time = (jobs: string): Promise<number> =>
-    timeOrders(bench, ['drill', '--serve', `READERS=1 ${server}`, '--jobs', jobs], `${request} -d item=book`);
-  const rounds = await repeat(runs, async () => ({ one: await time('1'), four: await time('4') }));
+  const time = (...words: readonly string[]): Promise<number> =>
+    timeOrders(bench, [...words, '--serve', `READERS=1 ${server}`], `${request} -d item=book`);
+  const rounds = await repeat(runs, async () => ({
+    run: await time('run'),
+    one: await time('drill', '--jobs', '1'),
+    four: await time('drill', '--jobs', '4'),
+  }));
   const one = seriesOf('a passing `drill` of 7 scenarios', rounds, 'one');
   return [
-    { ...one, unit: 'ms' },
+    { ...one, unit: 'ms', beside: [seriesOf('a `run` without faults', rounds, 'run')] },
     {
       ...seriesOf('the same with `--jobs 4`', rounds, 'four'),
       unit: 'ms',

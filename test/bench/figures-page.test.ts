@@ -52,10 +52,11 @@ test('the README gets the headlines if it has the marks', () => {
   expect(fillReadme('# plain\n', run)).toBe('# plain\n');
 });
 
-test('there is no page with a missing part, value or mark', () => {
+test('there is no page with a missing part, peer, value or mark', () => {
   const withHop = (hop: readonly Figure[]): PageRun => ({ setting, figures: { ...run.figures, hop } });
   const unmeasured: Figure = { name: 'a', unit: 'ms', values: [1], beside: [{ name: 'b', values: [] }] };
   expect(() => fillPage(page, withHop([]))).toThrow('hop has no figures');
+  expect(() => fillPage(page, withHop([{ ...unmeasured, beside: [] }]))).toThrow('no peer for "a"');
   expect(() => fillPage(page, withHop([unmeasured]))).toThrow('no valid values for "b"');
   expect(() => fillPage(page.replace('proxy:end', ''), run)).toThrow('lacks the marks of: proxy');
 });

@@ -39,10 +39,12 @@ export const pageParts = Object.values(tables).flatMap((table) =>
   Object.entries(table),
 ) as readonly (readonly [PartName, number])[];
 
-/** Throws unless each figure for the page, and each of its peers, has a median above zero. */
+/** Throws unless each figure for the page has a peer, and all have a median above zero. */
 export function requireFigures(part: PartName, figures: readonly Figure[] = []): readonly Figure[] {
   const shown = figures.filter(({ isDetail }) => isDetail !== true);
   if (shown.length === 0) throw new Error(`The part ${part} has no figures.`);
+  const alone = shown.find(({ beside = [] }) => beside.length === 0);
+  if (alone !== undefined) throw new Error(`The part ${part} has no peer for "${alone.name}".`);
   for (const figure of shown)
     for (const { name, values } of [figure, ...(figure.beside ?? [])])
       if (!values.every(Number.isFinite) || !(median(values) > 0))

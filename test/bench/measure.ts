@@ -52,3 +52,27 @@ export async function runProcess(
   const { stdout } = await execa(file, args, { env, extendEnv: false, stdin: 'ignore' });
   return stdout;
 }
+
+export const gnuTime = '/usr/bin/time';
+
+export interface ProcessCost {
+  readonly ms: number;
+  /** The peak of the process, or of its largest child. */
+  readonly mb: number;
+  readonly exit: number | undefined;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a whole process to its end under GNU time, whatever its exit code is. */
+export async function measureProcess(
+  file: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<ProcessCost> {
+  const { ms, value } = await timed(() =>
+    execa(gnuTime, ['-f', '%M', file, ...args], { env, extendEnv: false, stdin: 'ignore', reject: false }),
+  );
+  const { exitCode: exit, stdout, stderr } = value;
+  return { ms, mb: (Number(stderr.split('\n').at(-1)) * 1024) / 1e6, exit, stdout, stderr };
+}

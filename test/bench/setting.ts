@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { databases } from '../../src/engines/engines.ts';
 import { root } from '../support/root.ts';
-import { gnuTime } from './check.ts';
+import { gnuTime } from './measure.ts';
 import { hasStreamModule } from './peers.ts';
 
 /** The conditions of a run. Figures belong on one page only if all of these are equal. */
@@ -34,7 +34,7 @@ export async function readSetting(): Promise<Setting> {
     if (found === null) missing.push(engine.title);
     else peers.push(`${engine.title} ${found.version}`);
     if (found !== null && engine.name === 'postgres')
-      for (const tool of ['psql', 'pgbench', 'pg_ctl', 'pg_basebackup'])
+      for (const tool of ['psql', 'pgbench', 'pg_ctl', 'pg_basebackup', 'pg_dump'])
         await ask(join(dirname(found.server), tool));
   }
   peers.push(`nginx ${await ask('nginx', '-v')}`, `HAProxy ${await ask('haproxy', '-v')}`);

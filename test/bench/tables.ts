@@ -21,12 +21,11 @@ export function formatSpreads(figures: readonly Figure[]): string {
   return formatRows([heads, ['---', '---:', '---:', '---:', '---:'], ...rows]);
 }
 
-/** For users: a row for each peer of each figure. A table without peers has only two columns. */
+/** For users: a row for each peer of each figure. */
 export function formatComparisons(figures: readonly Figure[]): string {
   const rows = figures.flatMap((figure) => {
     const { name, values, unit, beside = [] } = figure;
     const own = [name, formatMedian(values, unit)];
-    if (beside.length === 0) return [[...own, '', '', '']];
     return beside.map((peer, at) => [
       ...(at === 0 ? own : ['', '']),
       peer.name,
@@ -35,15 +34,12 @@ export function formatComparisons(figures: readonly Figure[]): string {
     ]);
   });
   const heads = ['what', 'result', 'beside', 'its result', 'ratio'];
-  const columns = figures.some(({ beside = [] }) => beside.length > 0) ? heads.length : 2;
-  return formatRows(
-    [heads, ['---', '---:', '---', '---:', '---:'], ...rows].map((cells) => cells.slice(0, columns)),
-  );
+  return formatRows([heads, ['---', '---:', '---', '---:', '---:'], ...rows]);
 }
 
 export function formatListItem({ name, values, unit, beside = [] }: Figure): string {
   const peers = beside.map((peer) => `${peer.name}: ${formatMedian(peer.values, unit)}`);
-  return `- ${name}: **${formatMedian(values, unit)}**${peers.length === 0 ? '' : ` (${peers.join('; ')})`}`;
+  return `- ${name}: **${formatMedian(values, unit)}** (${peers.join('; ')})`;
 }
 
 function formatRows(rows: readonly (readonly string[])[]): string {
