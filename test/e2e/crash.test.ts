@@ -80,9 +80,9 @@ test('a bug in the library names its source line, and the hook for stacks stays 
     const { prepareStackTrace } = Error;
     const { Cluster } = await import('./bin/library.mjs');
     Promise.withResolvers = () => { throw new TypeError('planted'); };
-    await Cluster.up().catch(({ stack }) => console.log(Error.prepareStackTrace === prepareStackTrace, stack));`;
+    await Cluster.up().catch(({ stack }) => console.log(Error.prepareStackTrace === prepareStackTrace, Cluster.up.name, stack));`;
   const args = ['--input-type=module', '--eval', script];
   const { stdout } = await execa(process.execPath, args, { cwd: root, env: shell().env });
-  expect(stdout).toMatch(/^true TypeError: planted/);
+  expect(stdout).toMatch(/^true up TypeError: planted/);
   expect(codeNamedIn(stdout)).toContain('withResolvers');
 });

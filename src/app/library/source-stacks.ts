@@ -18,14 +18,15 @@ function rethrow(error: unknown): never {
 
 /** A `Proxy` would be shorter, but `await using` refuses one as the method that disposes. */
 function wrap(method: (...args: unknown[]) => unknown): typeof method {
-  return function (this: unknown, ...args) {
+  function wrapped(this: unknown, ...args: unknown[]): unknown {
     try {
       const result = method.apply(this, args);
       return result instanceof Promise ? result.catch(rethrow) : result;
     } catch (error) {
       return rethrow(error);
     }
-  };
+  }
+  return Object.defineProperties(wrapped, { name: { value: method.name }, length: { value: method.length } });
 }
 
 /** Changes the methods of the object, so that they map the stacks of the errors that they throw. */
