@@ -1,7 +1,7 @@
 import { unreachable } from '../../lib/assert.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
 import { errorOfFailure, type Exchange } from './node-connection.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import { describeLimit, type ErrorFacts, type OnlyFacts, type RequestFact } from '../control/errors/facts.ts';
@@ -52,7 +52,9 @@ function pickServerError({ serverError }: { readonly serverError?: string }) {
 }
 
 /** Why a node could not be read, as a clause. */
-export function explainUnread({ code, facts, message }: ReplabError): string {
+export function explainUnread(error: ReplabError): string {
+  const { code, facts, message } = error;
+  if (hasErrorCode(error, 'node-silent') && error.facts.state === 'paused') return 'it is paused';
   if (code === 'node-silent' && facts.isSlow === true)
     return 'the read did not end in time; `--timeout` allows more';
   const isAway = code === 'node-down' || code === 'node-silent';

@@ -1,6 +1,7 @@
 import { allDataName, type DataChoice, type Dataset, type StoredData } from '../../model/dataset.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
+import { explainUnread } from './exchange-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
 import { waitFor } from './wait-for.ts';
@@ -35,12 +36,14 @@ export async function readDataset(
     : { ...data, readAtMs };
 }
 
-/** A program may kill or pause the leader itself. */
+/** Turns the loss of a node into the reason for unread data, because a program may kill or pause the leader itself. */
 async function readOrExplain(read: () => Promise<StoredData | string>): Promise<StoredData | string> {
   try {
     return await read();
   } catch (error) {
     if (hasErrorCode(error, 'no-leader')) return 'the cluster has no leader';
+    if (hasErrorCode(error, 'node-down', 'node-silent'))
+      return `${error.facts.node} cannot be read: ${explainUnread(error)}`;
     throw error;
   }
 }

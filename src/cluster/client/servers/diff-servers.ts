@@ -115,7 +115,7 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
   // A leader does not show a commit that waits for followers, although its log has it.
   const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
   const hasDiverged = hasCommonLog
-    ? logs === 'forked' || isSameLog
+    ? logs === 'forked' || isSameLog || haveOtherChecksums(best, one)
     : snapshot.divergence.state === 'diverged' && best.view.behind === 0 && one.view.behind === 0;
   const state = hasDiverged ? 'diverged' : 'behind';
   const { tables, doubt, ...found } = compareContents(best, one);
@@ -128,7 +128,12 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
       `no data differ, but it leads beside ${best.view.id}, and replab cannot compare their logs`,
     );
   // The checksums of the servers cover more than replab reads, such as whether a key of Redis expires.
-  if (isEqual && one !== best && snapshot.divergence.state === 'diverged' && digestOf(one) !== digestOf(best))
+  if (
+    isEqual &&
+    one !== best &&
+    snapshot.divergence.state === 'diverged' &&
+    digestOf(one).value !== digestOf(best).value
+  )
     return unknown('its checksum differs, in something that `diff` does not show');
   return {
     node: one.view.id,
@@ -143,7 +148,19 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
   };
 }
 
-function digestOf({ view }: ServerRead): string {
-  const { digest = null } = view as { readonly digest?: string | { readonly value: string } | null };
-  return typeof digest === 'string' ? digest : (digest?.value ?? '');
+/** The supervisor has seen other data at one place in the log. That holds even if pings move the log during each read. */
+function haveOtherChecksums(best: ServerRead, one: ServerRead): boolean {
+  const [a, b] = [digestOf(best), digestOf(one)];
+  return a.at !== undefined && a.at === b.at && a.value !== b.value;
+}
+
+interface Checksum {
+  readonly value: string;
+  /** Only servers with a common log name a place. */
+  readonly at?: string;
+}
+
+function digestOf({ view }: ServerRead): Checksum {
+  const { digest = null } = view as { readonly digest?: string | Checksum | null };
+  return typeof digest === 'string' ? { value: digest } : (digest ?? { value: '' });
 }

@@ -14,6 +14,8 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { formatServerAddress, hideLogin } from '../../servers/attached/attachment.ts';
 import type { Patience } from '../engine-access.ts';
+import { pollUntil } from '../../control/poll.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 
 /** A caller without a `--timeout`, such as a load, gets its default. */
 export function findPatience({ timeoutMs = 30_000 }: ClusterConnection): Patience {
@@ -109,10 +111,25 @@ export async function askDirectly<T>(
   const facts = { cluster: cluster.name, node: id, state };
   if (state === 'paused') throw new ReplabError('node-silent', facts);
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const limits = { ...patience, loginMs: patience.withinMs * loginShare };
-  const done = await tryDriver(engine, cluster, { node: id, address: address.direct, ...limits }, use);
+  const over = new AbortController();
+  const signal = AbortSignal.any([over.signal, ...(patience.signal ? [patience.signal] : [])]);
+  const limits = { withinMs: patience.withinMs, loginMs: patience.withinMs * loginShare, signal };
+  // A server that is paused during a long read must not use up the time for the others.
+  const pause = awaitPause(cluster, id, signal).finally(() => over.abort());
+  const target = { node: id, address: address.direct, ...limits };
+  const done = await tryDriver(engine, cluster, target, use).finally(() => over.abort());
   if ('answer' in done) return done.answer;
-  throw new ReplabError(done.code, { ...facts, ...done.facts });
+  throw new ReplabError(done.code, { ...facts, ...((await pause) ? { state: 'paused' } : done.facts) });
+}
+
+/** Resolves with false when the signal aborts. Most reads end before the first question to the supervisor. */
+function awaitPause(cluster: ClusterConnection, node: NodeId, signal: AbortSignal): Promise<boolean> {
+  const isPaused = async (round: number): Promise<boolean> => {
+    const snapshot =
+      round === 1 ? null : await cluster.request('snapshot', { fresh: false }, { signal }).catch(() => null);
+    return snapshot?.nodes.find(({ id }) => id === node)?.state === 'paused';
+  };
+  return pollUntil(isPaused, { pauseMs: 1000, signal }).catch(() => false);
 }
 
 /** `askDirectly` for the rules of a mode on servers, which do not know their engine. */

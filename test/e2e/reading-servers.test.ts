@@ -1,0 +1,79 @@
+import { join } from 'node:path';
+import { Redis } from 'ioredis';
+import { describe, expect, test } from 'vitest';
+import { diffShard } from '../../src/cluster/client/diff-cluster.ts';
+import { readDataset } from '../../src/cluster/client/read-dataset.ts';
+import { openCluster } from '../../src/modes/open-cluster.ts';
+import { atEnd, until } from '../support/until.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { cluster } from './replab.ts';
+
+/** Longer than a test may take, so no read ends by its deadline. */
+const patience = { withinMs: 600_000 };
+
+/** Three servers of Redis, of which n3 has another value. */
+async function openDiverged() {
+  const replab = await cluster('--engine', 'redis');
+  await replab.ok('put', 'k', 'good');
+  await replab.ok('wait', 'caught-up');
+  const n3 = new Redis(new URL((await replab.json<{ readonly url: string }>('url', 'n3')).url).href);
+  await n3.config('SET', 'replica-read-only', 'no');
+  await n3.set('k', 'bad');
+  n3.disconnect();
+  const open = await openCluster({ name: null, root: join(replab.env['XDG_STATE_HOME']!, 'replab') });
+  atEnd(() => open.close());
+  await until(
+    'the checksums to differ',
+    async () => (await open.freshSnapshot()).divergence.state === 'diverged',
+  );
+  return { replab, open, snapshot: await open.freshSnapshot() };
+}
+
+type Open = Awaited<ReturnType<typeof openCluster>>;
+type AskDriver = NonNullable<Open['kind']['access']['askDriver']>;
+type Driver = Parameters<Parameters<AskDriver>[2]>[0];
+
+/** The same connection, but `disturb` runs between the login at a server and its read. */
+function disturbed(open: Open, disturb: (node: string, driver: Driver) => Promise<Driver | void>): Open {
+  const { access } = open.kind;
+  const askDriver: AskDriver = (connection, view, use, limits) =>
+    access.askDriver!(
+      connection,
+      view,
+      async (driver) => use((await disturb(view.id, driver)) ?? driver),
+      limits,
+    );
+  return { ...open, kind: { ...open.kind, access: { ...access, askDriver } } };
+}
+
+describe.skipIf(!(await isEngineInstalled('redis')))('a read of a server', { timeout: 120_000 }, () => {
+  test('shows a divergence although a ping moves the log meanwhile', async () => {
+    const { open, snapshot } = await openDiverged();
+    const slow = disturbed(open, async (_, driver) => {
+      const first = await driver.locate();
+      await until('a ping', async () => (await driver.locate()).point!.offset > first.point!.offset);
+      return {
+        locate: () => Promise.resolve(first),
+        readContents: driver.readContents.bind(driver),
+      } as Driver;
+    });
+    const { nodes } = await diffShard(slow, snapshot, 0, patience);
+    expect(nodes.map(({ state }) => state)).toEqual(['equal', 'equal', 'diverged']);
+  });
+
+  test('ends when the server is paused or killed, and blames no other', async () => {
+    const { replab, open, snapshot } = await openDiverged();
+    const hitting = (action: string, victim: string) =>
+      disturbed(open, async (node) => {
+        if (node === victim) await replab.ok(action, node);
+      });
+    expect((await diffShard(hitting('pause', 'n2'), snapshot, 0, patience)).nodes).toMatchObject([
+      { state: 'equal' },
+      { state: 'unknown', reason: 'it is paused' },
+      { state: 'diverged' },
+    ]);
+    expect((await readDataset(hitting('kill', 'n1'), patience)).unread).toMatchObject([
+      { reason: expect.stringMatching(/^n1 cannot be read: /) },
+    ]);
+  });
+});
