@@ -4,7 +4,10 @@
  */
 import { transform } from 'esbuild';
 
-/** The statements of these modules only complete their own objects, or must merely run before the code that imports them. */
+/**
+ * The time at which these modules run cannot matter: only the code that imports them relies on their statements. A module of
+ * CommonJS is one large statement, so it must be here too. An entry can be the start of several paths.
+ */
 const harmless: readonly string[] = [
   'src/app/library/cluster.ts',
   ...[
@@ -13,23 +16,35 @@ const harmless: readonly string[] = [
     'chalk/source/index.js',
     'chalk/source/vendor/supports-color/index.js',
     'cli-cursor/index.js',
+    'escape-string-regexp/',
     'execa/lib/return/final-error.js',
     'get-stream/source/index.js',
     'ink/build/components/',
     'ink/build/devtools',
     'ink/build/reconciler.js',
+    'jsonata/',
     'lib0/encoding.js',
     'lib0/environment.js',
     'lib0/storage.js',
     'lib0/string.js',
-    'signal-exit/dist/mjs/signals.js',
+    'mimic-fn/',
+    'onetime/',
+    'pg-connection-string/',
+    'react-reconciler/',
+    'react/',
+    'scheduler/',
+    'signal-exit/',
     'slice-ansi/tokenize-ansi.js',
+    'stack-utils/',
     'wrap-ansi/index.js',
+    'yaml/',
     'yjs/dist/yjs.mjs',
   ].map((path) => `node_modules/${path}`),
 ];
 
 const moduleMark = 'BEGIN_MODULE';
+/** esbuild hides the code of CommonJS behind this start of a declaration. */
+const commonJs = /^var [\w$]+ = (?=__commonJS\()/gm;
 /**
  * The first line of a statement that declares nothing. esbuild indents the other lines, or begins them with a closing bracket.
  * Its `__export` only fills a namespace.
@@ -45,7 +60,7 @@ export async function refuseSideEffects(text: string, entries: readonly string[]
     legalComments: 'none',
   });
   let module = '';
-  for (const [statement] of code.matchAll(statementStart)) {
+  for (const [statement] of code.replaceAll(commonJs, '').matchAll(statementStart)) {
     if (statement.startsWith(moduleMark)) module = statement.split('"')[1]!;
     else if (!entries.includes(module) && !harmless.some((path) => module.includes(path)))
       throw new Error(

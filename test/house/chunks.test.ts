@@ -58,6 +58,7 @@ test.for([
   ['import * as fs from "node:fs";\nvar { default: own } = fs;', 'wrong default'],
   ['import * as pg from "pg";\nvar own = pg[name];', 'wrong default'],
   ['var a = 1;\nexport {\n  a as "b c"\n};', 'no ASCII identifier'],
+  ['import(\n  /* why */\n  "./lazy.js"\n);', 'comment inside'],
   ['__reExport(all, os);', 'export *'],
   ['import.meta.main;', 'import.meta.main'],
   ['var $loader = 1;', '$loader'],
@@ -113,6 +114,10 @@ describe('the build of a program with a lazy import', () => {
   ])('refuses a statement that could run at another time, or twice: %s', async (statement) => {
     await expect(split(`${sound} ${statement}`)).rejects.toThrow('shared/index.js runs a statement');
     await expect(split(sound, statement)).rejects.toThrow('lazy.ts runs a statement');
+  });
+
+  test('refuses CommonJS, whose statements are hidden in a function', async () => {
+    await expect(split('exports.n = 0; exports.raise = () => {};')).rejects.toThrow('shared/index.js runs a');
   });
 
   test('takes no line of a text for a statement', async () => {
