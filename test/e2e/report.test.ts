@@ -55,6 +55,18 @@ describe('report', () => {
     expect(only!.contradictions.join()).not.toContain('lost-writes');
   });
 
+  test('a typed read that misses the writes of a load has the same name on the slide as in the picture', async () => {
+    const { ok, say } = await cluster('--nodes', '2');
+    const file = join(tempDir(), 'run.svg');
+    await ok('isolate', 'n2');
+    await ok('load', ...'register --ops 20 --keys 1 --clients 1 --rate max --settle 100ms'.split(' '));
+    await ok('get', 'l1/k0', '--as', 'alice');
+    await say(['get', 'l1/k0', '--as', 'alice', '--read', 'n2']);
+    expect((await say(['watch', '--once'])).stdout).toContain('Back in time: alice');
+    await ok('report', '-o', file);
+    expect(readFileSync(file, 'utf8')).toContain('Back in time: Alice');
+  });
+
   test('the writes of other clients are no contradiction, their loss is named, and no password is', async () => {
     const { ok, json, say } = await cluster('--nodes', '2');
     const file = join(tempDir(), 'run.html');

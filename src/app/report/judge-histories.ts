@@ -6,6 +6,7 @@ import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
 import { deadline } from '../../verify/checkers/checker.ts';
 import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { findStaleReadsOfLoadKeys } from './typed-after-load.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
 import { findLifeOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
@@ -56,6 +57,8 @@ export async function judgeRecorded(
   const stale = isChecked
     ? findStaleReads({ ...own.history, operations }, ({ line }) => losses.has(line), outOfTime)
     : null;
+  const ofLoadKeys =
+    name === manualHistory ? findStaleReadsOfLoadKeys(recorded, histories, keys, outOfTime) : [];
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields.id === name);
   return {
@@ -64,7 +67,10 @@ export async function judgeRecorded(
     losses,
     conflicts,
     byLine,
-    stale: stale && new Map(stale.map((one) => [one.read.line, one])),
+    stale:
+      stale === null && ofLoadKeys.length === 0
+        ? null
+        : new Map([...(stale ?? []), ...ofLoadKeys].map((one) => [one.read.line, one])),
     isWhole,
     notes: [
       ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
