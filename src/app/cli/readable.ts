@@ -13,10 +13,19 @@ export function readable(markdown: string, width: number, colour: boolean): stri
     .join('\n');
 }
 
+/** A terminal shows only the text of a link. So a link to another page gets the command that prints that page. */
+function nameLinkedTopics(markdown: string): string {
+  return markdown.replaceAll(
+    /\[([^\]]+)\]\(([a-z-]+)\.md(?:#[^)]*)?\)/g,
+    (link, text: string, topic: string) =>
+      text.includes(`help ${topic}`) ? link : `${link} (\`replab help ${topic}\`)`,
+  );
+}
+
 /** Begins the command lines of a page, in its text and in its blocks of code, with `called`. */
 export function pageTypedAs(markdown: string, called: string): string {
   const blocks = Lexer.lex(markdown).map(({ type, raw }) => {
-    if (type !== 'code') return withCommand(raw, called);
+    if (type !== 'code') return withCommand(nameLinkedTopics(raw), called);
     // Four backquotes enclose a Markdown file, which stays as it is.
     return raw.startsWith('````') ? raw : raw.replaceAll(/.+/g, (line) => typedAs(line, called));
   });

@@ -132,3 +132,10 @@ test('a Markdown file in a page, and the names of its blocks, stay as they are',
   const page = '````\n```replab goal\nexpect x\n```\n````\nWrite a `replab goal` block.';
   expect(pageTypedAs(page, 'npx replab')).toBe(page);
 });
+
+test('a link to another page names the command that prints it, but only once', () => {
+  const kept = '[`replab help traps`](traps.md), [below](#limits), [a lab](../labs/a.md)';
+  expect(pageTypedAs(`[tables](sql-tables.md#limits), ${kept}`, 'replab')).toBe(
+    `[tables](sql-tables.md#limits) (\`replab help sql-tables\`), ${kept}`,
+  );
+});
