@@ -13,6 +13,7 @@ export function listFinalNodes(
   { logs = [], happened = [] }: History,
 ): readonly string[] {
   const nodes = new Set([...first, ...logs.map(({ node }) => node)]);
-  for (const { name, node } of happened) if (name === 'node-removed' && node !== null) nodes.delete(node);
+  for (const { name, node } of happened)
+    if (isOneOf(name, 'node-removed') && node !== null) nodes.delete(node);
   return [...nodes];
 }

@@ -48,21 +48,21 @@ function courseOf({ setup, happened }: RecordedLoad): Course {
     if (diskLossBy(event) !== null || peekFields(event, 'node-removed')?.forced === true) lostDisks.add(node);
     const runs = isRunningAfter(name);
     if (runs === false) down.add(node);
-    if (runs === true || name === 'node-removed') down.delete(node);
+    if (runs === true || isOneOf(name, 'node-removed')) down.delete(node);
   }
-  return { lostDisks, down, wasReset: happened.some(({ name }) => name === 'reset') };
+  return { lostDisks, down, wasReset: happened.some(({ name }) => isOneOf(name, 'reset')) };
 }
 
 /** The settings at the start, and after each change. */
 function listSettings({ setup, nodes, happened }: RecordedLoad): readonly LeaderlessSettings[] {
   const options: Record<string, string> = {};
-  return [setup.options, ...happened.flatMap(({ name, fields }) => (name === 'set' ? [fields] : []))].map(
-    (changes) => {
-      for (const [name, value] of Object.entries(changes))
-        if (typeof value === 'string') options[name] = value;
-      return leaderlessSettings(options, nodes);
-    },
-  );
+  return [
+    setup.options,
+    ...happened.flatMap(({ name, fields }) => (isOneOf(name, 'set') ? [fields] : [])),
+  ].map((changes) => {
+    for (const [name, value] of Object.entries(changes)) if (typeof value === 'string') options[name] = value;
+    return leaderlessSettings(options, nodes);
+  });
 }
 
 /** A write under any of the settings can meet a read under any other, so the weakest ones count. */

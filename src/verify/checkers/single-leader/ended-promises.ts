@@ -97,18 +97,18 @@ class Replay {
     const { name, node, fields } = event;
     const { sync, ack } = fields;
     const [order, choice] = [peekFields(event, 'promote'), peekFields(event, 'failover-chosen')];
-    if (name === 'reset') this.#recordLoss('the cluster began anew');
-    if (name === 'sync-degraded') this.#copies = none;
+    if (isOneOf(name, 'reset')) this.#recordLoss('the cluster began anew');
+    if (isOneOf(name, 'sync-degraded')) this.#copies = none;
     // Later writes may be on another follower than earlier ones.
-    if (name === 'designated') this.#weaken({ count: 1, node: null });
-    if (name === 'set' && typeof sync === 'string') this.#weaken(this.#requiredCopies(sync));
-    if (name === 'set' && ack !== undefined) this.#isApplied &&= ack === 'applied';
+    if (isOneOf(name, 'designated')) this.#weaken({ count: 1, node: null });
+    if (isOneOf(name, 'set') && typeof sync === 'string') this.#weaken(this.#requiredCopies(sync));
+    if (isOneOf(name, 'set') && ack !== undefined) this.#isApplied &&= ack === 'applied';
     if (node === null) return;
     const runs = isRunningAfter(name);
     if (runs === false) this.#down.add(node);
     if (runs === true) this.#down.delete(node);
     // The removed disk may have held the only copy beside that of the leader.
-    if (name === 'node-removed') this.#lostDisks.add(node);
+    if (isOneOf(name, 'node-removed')) this.#lostDisks.add(node);
     const loss = diskLossBy(event);
     if (loss === 'unsynced') this.#recordLoss(`the disk of ${node} forgot writes that it had not synced`);
     else if (loss !== null) {

@@ -6,7 +6,7 @@ import {
   type SingleLeaderSettings,
 } from '../../../replication/single-leader/settings.ts';
 import type { ClusterSetup, Happening } from '../../history/setup.ts';
-import { peekFields } from '../../../replication/events/event.ts';
+import { peekFields, isOneOf } from '../../../replication/events/event.ts';
 
 type Failover = SingleLeaderSettings['failover'];
 
@@ -30,7 +30,7 @@ export class FailoverCourse {
     for (const event of happened) {
       const { name, fields } = event;
       const { change, node } = peekFields(event, 'members') ?? {};
-      if (name === 'set') {
+      if (isOneOf(name, 'set')) {
         Object.assign(texts, textsIn(fields));
         this.#settings.push(readSettings(texts));
       } else if (typeof node === 'string') {

@@ -1,6 +1,7 @@
 import type { ClusterSetup, Happening } from '../../history/setup.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, promised, type ModePromises, type Promised } from '../promise.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 import { canEndPromises, endedPromisesOf, type EndedPromises } from './ended-promises.ts';
 import { FailoverCourse } from './failover-course.ts';
 
@@ -164,7 +165,7 @@ function doubtEnginePromises(
   happened: readonly Happening[],
 ): string | null {
   if (engine === undefined) return null;
-  const event = happened.find(({ name }) => name !== 'set');
+  const event = happened.find(({ name }) => !isOneOf(name, 'set'));
   if (event !== undefined)
     return `replab does not know what ${engine} promises after the event ${event.name}`;
   return writers[0]?.length === 1 && down.length === 0
