@@ -88,7 +88,6 @@ export class ClientPort {
       await this.#drained.promise;
       clearTimeout(timer);
     }
-    for (const server of this.#servers) server.close();
     for (const connection of this.#connections) connection.destroy();
   }
 

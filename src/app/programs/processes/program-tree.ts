@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readProcessTable, type ProcessRow } from '../../../cluster/control/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 import { guardGroup, type GuardedGroup } from './group-guard.ts';
 
 /**
@@ -71,11 +72,9 @@ export class ProgramTree {
     signalAll([...stopped], 'SIGKILL');
   }
 
-  async #waitUntilGone(withinMs: number): Promise<boolean> {
-    for (const end = performance.now() + withinMs; performance.now() < end;) {
-      if ((await this.#look(lookMs.ending)).length === 0) return true;
-    }
-    return false;
+  /** Each look waits for the next shared table, so the poll needs no pause of its own. */
+  #waitUntilGone(withinMs: number): Promise<boolean> {
+    return pollUntil(async () => (await this.#look(lookMs.ending)).length === 0, { pauseMs: 0, withinMs });
   }
 
   async #look(delayMs = 0): Promise<readonly number[]> {

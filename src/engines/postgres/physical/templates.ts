@@ -3,6 +3,7 @@ import type { InPlaceReset } from '../../../cluster/servers/baseline-control.ts'
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { quotePgText, type PgConnection, type PgLine } from '../connection.ts';
 import { listPgHomeStatements, pgNodeRole } from '../data-dir.ts';
+import { pollUntil } from '../../../cluster/control/poll.ts';
 
 const templatePrefix = 'replab_baseline_';
 const isTemplate = `starts_with(datname, '${templatePrefix}')`;
@@ -144,8 +145,7 @@ async function lockOut(admin: PgConnection, names: readonly string[], more = '')
   );
   const endAll = `select pg_terminate_backend(pid), pg_sleep(0.001) from pg_stat_activity
     where datname = any (array[${names.map((name) => quotePgText(name)).join()}]::name[])`;
-  const endMs = performance.now() + 5000;
-  for (let left = 1; left > 0 && performance.now() < endMs;) left = (await admin.query(endAll)).length;
+  await pollUntil(async () => (await admin.query(endAll)).length === 0, { pauseMs: 0, withinMs: 5000 });
 }
 
 /** With FILE_COPY, each standby copies its own files. The default of version 15 sends every page through the WAL. */

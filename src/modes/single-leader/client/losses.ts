@@ -25,6 +25,7 @@ export async function lossesSince(cluster: ClusterConnection, whole: Snapshot): 
   const snapshot = await pollUntil(async () => withLeaders(await cluster.freshSnapshot(), 'log'), {
     pauseMs: growingPause(20),
     withinMs: patienceMs,
+    signal: cluster.signal,
     isDone: (seen) => !isGivingUp(seen),
   });
   const { lost } = snapshot;
