@@ -28,11 +28,13 @@ function editDistance(a: string, b: string): number {
   return rows[a.length]![b.length]!;
 }
 
+const guessStart = ' Did you mean ';
+
 export function didYouMean(meant: string | null): string {
-  return meant === null ? '' : ` Did you mean ${meant}?`;
+  return meant === null ? '' : `${guessStart}${meant}?`;
 }
 
 /** True for a message that ends with the text of `didYouMean`. */
 export function endsWithGuess(message: string): boolean {
-  return / Did you mean .+\?$/s.test(message);
+  return message.includes(guessStart) && message.endsWith('?');
 }

@@ -125,7 +125,10 @@ function locateError(error: ReplabError, path: string, used: readonly FileEntry[
     : new ReplabError(error.code, { ...error.given, origin: `${path}, line ${entry.line}` });
 }
 
-/** The entry whose flag a message names first; else the one whose value it names last, such as a path or a mode. */
+/**
+ * The entry whose flag a message names first; else the one whose value it names last, such as a path or a mode. It looks only
+ * for the user's own words, so the code that refuses a value may word its message freely, and need not know about the file.
+ */
 function findBlamed(used: readonly FileEntry[], message: string): FileEntry | undefined {
   const [, flag] = /--([a-z-]+)/.exec(message) ?? [];
   const find = ({ value }: FileEntry): number => message.indexOf(value.split('=')[0]!);

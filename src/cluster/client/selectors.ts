@@ -2,7 +2,7 @@ import { ofShard, shardCount } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Chance } from '../../lib/chance.ts';
-import { closestWord } from '../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
 
@@ -114,7 +114,7 @@ function selectOne(word: string, snapshot: Snapshot, options: SelectOptions): re
     const meant = parts.every((part) => ids.includes(part))
       ? parts.join(',')
       : (closestWord(word, [...ids, ...selectorNames]) ?? closestWord(`@${word}`, selectorNames));
-    const guess = meant === null ? '' : ` Did you mean ${meant}?`;
+    const guess = didYouMean(meant);
     throw new ReplabError('usage', {
       message: `${JSON.stringify(word)} is neither a node (${ids.join(', ')}) nor a selector (${[...selectorNames, '@region:NAME'].join(', ')}).${guess}`,
     });

@@ -26,8 +26,11 @@ type Note = readonly [
   bundled?: readonly Note[],
 ];
 
+/** Recordings store these words, and `explainNote` knows a note by them. So they belong to the format, and cannot change. */
 const noValue = 'no value';
 const tombstone = 'deleted';
+const readRepair = 'read repair';
+const beforeHome = 'for ';
 
 export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
@@ -37,10 +40,10 @@ function takeNote(given: Message, from: NodeId): Note {
   switch (message.class) {
     case 'store':
       return message.for === 'read-repair'
-        ? [message.id, 'read repair', noteRows([[message.key, message.versions]])]
+        ? [message.id, readRepair, noteRows([[message.key, message.versions]])]
         : [message.id, '', noteOwnWrite(message.key, message.versions, from)];
     case 'hint':
-      return [message.id, `for ${message.home}`, noteOwnWrite(message.key, message.versions, from)];
+      return [message.id, beforeHome + message.home, noteOwnWrite(message.key, message.versions, from)];
     case 'handoff':
       return [message.id, '', noteRows(message.rows)];
     case 'stored':
@@ -97,10 +100,10 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
 }
 
 function findGist(messageClass: MessageClass, words: string, what: string): MessageGist | null {
-  if (messageClass === 'hint') return { kind: 'hint', what, home: words.replace('for ', '') };
+  if (messageClass === 'hint') return { kind: 'hint', what, home: words.slice(beforeHome.length) };
   if (messageClass === 'handoff') return { kind: 'hinted handoff', what };
   if (messageClass === 'repaired') return { kind: 'anti-entropy', what };
-  return words === 'read repair' ? { kind: words, what } : null;
+  return words === readRepair ? { kind: words, what } : null;
 }
 
 /** The message has all versions of the key, but its reason is the last version that the sender has made. */

@@ -3,6 +3,8 @@ import { smallestWitness } from './smallest.ts';
 import type { Subject } from './subject.ts';
 import { nounFor } from './words.ts';
 
+const tooShort = 'the history is too short';
+
 /** The reason why a claim is not about such a history; null if it is. */
 export function reasonNotApplicable(
   checker: Checker,
@@ -49,11 +51,16 @@ export function judgeHistory(
   return {
     ...unknown(
       finding.seen === 0
-        ? `the history is too short: it has no ${of}`
-        : `the history is too short: it has ${finding.seen} ${nounFor(finding.seen, of)}, and this claim needs at least ${count}`,
+        ? `${tooShort}: it has no ${of}`
+        : `${tooShort}: it has ${finding.seen} ${nounFor(finding.seen, of)}, and this claim needs at least ${count}`,
     ),
     ...figures,
   };
+}
+
+/** True if the history has too few operations that test the claim. */
+export function isTooShort({ reason }: { readonly reason: string | null }): boolean {
+  return reason?.startsWith(tooShort) === true;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { closestWord } from '../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
 
@@ -55,7 +55,7 @@ export class IgnoreList {
       .filter(({ given }) => !this.#matched.has(given))
       .map(({ given }) => {
         const meant = closestWord(given, [...this.#known]);
-        const advice = meant === null ? '' : ` Did you mean ${meant}?`;
+        const advice = didYouMean(meant);
         return escapeControls(`--ignore ${given} matches no table, column or key.${advice}`);
       });
   }

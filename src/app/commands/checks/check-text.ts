@@ -14,6 +14,7 @@ import { listVisibility } from './visibility-text.ts';
 import { countCells, padCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { fold } from '../../../lib/fold.ts';
+import { isTooShort } from '../../../verify/checkers/judge.ts';
 import { describeFigures, describeHeld, explainVerdict } from './claim-words.ts';
 
 const paints = {
@@ -63,7 +64,7 @@ export function checkText(report: CheckReport, style: Style, columns?: number, i
 
 /** A few single commands test few claims. A row for each of the others would hide those. */
 function findUntested(claims: readonly CheckedClaim[]): readonly CheckedClaim[] {
-  const untested = claims.filter(({ reason }) => reason?.startsWith('the history is too short'));
+  const untested = claims.filter(isTooShort);
   return untested.length > 2 ? untested : [];
 }
 

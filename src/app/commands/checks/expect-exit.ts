@@ -7,6 +7,7 @@ import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
 import { withCompletion, required, UsageError, verbatim } from '../params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 
 export const expectExitCommand = defineCommand({
   name: 'expect-exit',
@@ -31,7 +32,7 @@ export const expectExitCommand = defineCommand({
   unwindMs: 17_000,
   async run(context, { args: { codes, words: line } }) {
     const pasted = /^-+$/.test(retypePasted(line[0] ?? '')) ? describePasted(line[0]!) : null;
-    if (pasted !== null) throw usageError('expect-exit', `${pasted} Did you mean --?`);
+    if (pasted !== null) throw usageError('expect-exit', pasted + didYouMean('--'));
     const command = line[0] === '--' ? line.slice(1) : line;
     const { depth } = commandLimits;
     if (command.filter((word) => word.toLowerCase() === 'expect-exit').length >= depth)

@@ -17,6 +17,7 @@ import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import type { ProgramCommand } from '../shared/program-commands.ts';
 import { withCluster } from '../shared/with-cluster.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 import { buildProgramEnv } from './program-env.ts';
 import { refuseProgramInLab } from './setup-command.ts';
 import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
@@ -63,7 +64,7 @@ async function checkProgram(
     if (labNames(ownLabs()).includes(program))
       throw usageError(
         command,
-        `${program} is a lab, and no program. Did you mean \`replab lab run ${program}\`?`,
+        `${program} is a lab, and no program.${didYouMean(`\`replab lab run ${program}\``)}`,
       );
     throw error;
   }

@@ -14,6 +14,7 @@ import { writeLevel } from '../shared/replica-options.ts';
 import { readInput } from '../shared/input.ts';
 import { withCompletion, mayBeEmpty, optional, text } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 
 export const putCommand = defineCommand({
   name: 'put',
@@ -87,7 +88,7 @@ async function valueFor(
   if (file !== null) return valueOfBytes(await readInput(context, file, inputLimits.value), file);
   if (word === null) {
     const [, name, given] = /^([^=]+)=(.+)$/.exec(key) ?? [];
-    const meant = name === undefined ? '' : ` Did you mean put ${quoteWord(name)} ${quoteWord(given!)}?`;
+    const meant = name === undefined ? '' : didYouMean(`put ${quoteWord(name)} ${quoteWord(given!)}`);
     throw usageError(
       'put',
       `The value is missing: add VALUE, or --file PATH, or - for standard input.${meant}`,

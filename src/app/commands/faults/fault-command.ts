@@ -8,7 +8,7 @@ import type { ClusterSpec } from '../../../model/spec.ts';
 import { faultKinds, parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
-import { closestWord } from '../../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
 import {
@@ -147,7 +147,7 @@ export function understandFault(
   const given = [kind, typed, ...words.slice(1)] as const;
   const meant =
     closestWord(`@${typed}`, selectorNames) ?? meantWord(kind, words, nodes, regionNames(regions));
-  const detail = meant === null ? fault : `${fault.replace(/\.$/, '')}. Did you mean ${meant}?`;
+  const detail = meant === null ? fault : `${fault.replace(/\.$/, '')}.${didYouMean(meant)}`;
   throw new ReplabError('bad-fault', { text: given.join(' '), fault: given, detail, cluster: cluster.name });
 }
 

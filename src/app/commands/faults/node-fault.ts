@@ -5,6 +5,7 @@ import type { NodeFaultName } from '../../../faults/fault.ts';
 import { parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
 import type { Context, DocumentResult } from '../command.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 import { injectFault, type AskedFault } from './fault-command.ts';
 
 interface NodeFault extends Pick<AskedFault, 'does' | 'forMs'> {
@@ -26,7 +27,7 @@ export function injectOnNode(
     if (typeof fault === 'string') {
       const given = [kind, node, ...words] as const;
       const meant = meantWord(kind, [id, ...words], cluster.spec.nodes);
-      const detail = meant === null ? fault : `${fault}. Did you mean ${meant}?`;
+      const detail = meant === null ? fault : `${fault}.${didYouMean(meant)}`;
       throw new ReplabError('bad-fault', {
         text: given.join(' '),
         fault: given,

@@ -16,7 +16,7 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 import { findMode } from '../../../replication/modes.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
-import { closestWord } from '../../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { addressSettings, isAddressSetting } from '../../../model/address.ts';
 
@@ -141,7 +141,7 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
     isAddressSetting(name) || known.some((option) => option.name === name)
       ? `${name}=${value}`
       : `put ${quoteWord(name)} ${quoteWord(value)}`;
-  const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
+  const message = `${JSON.stringify(name)} does not have the form NAME=VALUE.${didYouMean(meant)}`;
   throw usageError('set', message);
 }
 

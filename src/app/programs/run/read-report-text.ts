@@ -5,6 +5,7 @@ import { count, joinWithAnd } from '../../../lib/text.ts';
 import { cutOutMiddle, type ReadGroup } from '../../../model/read-report.ts';
 import { shortenLists } from '../../../model/trap-words.ts';
 import type { Style } from '../../../lib/style.ts';
+import { usesPgCursor } from '../../../wire/postgres/reads/repeatable.ts';
 import type { ReviewedReads } from './accept-reads.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
@@ -119,7 +120,7 @@ function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[]
       readsWhileLate === 0 &&
       report.uncommitted.length === 0 &&
       'No replica was late during a read, so this proves little. Add `--lag 1s`.',
-    unjudged.some(({ detail }) => detail.includes('through a cursor')) &&
+    unjudged.some(({ detail }) => detail.includes(usesPgCursor)) &&
       "replab can judge a read only without a cursor. For Django's .iterator(), set DISABLE_SERVER_SIDE_CURSORS in the replica's entry of DATABASES.",
     first !== undefined && 'The usual fix is to read at the leader after a write.',
     first !== undefined &&
