@@ -55,7 +55,9 @@ async function measureDiffs(bench: Bench, name: string, pgDump: string): Promise
   const where = ['-c', name, '--timeout', '5m'];
   const env = { ...bench.env };
   for (const node of ['n1', 'n2', 'n3'])
-    env[node] = (JSON.parse(await bench.replab('url', node, ...where)) as { readonly url: string }).url;
+    env[node] = (
+      JSON.parse(await bench.replab('url', node, '--direct', ...where)) as { readonly url: string }
+    ).url;
   const measure = async (title: string, expected: string, changed: number): Promise<readonly Figure[]> => {
     const ours = await measureReplab(bench, ['diff', '--json', ...where], expected);
     const byHand = await measureProcess('bash', ['-c', compareDumps, pgDump, env['XDG_STATE_HOME']!], env);
