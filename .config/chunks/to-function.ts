@@ -140,7 +140,7 @@ function isChunk(from: string): boolean {
 }
 
 function refuseChangedText(code: string): void {
-  if (/\$loader\.import\(\s*"\.\//.test(code))
+  if (/\$loader\.import\)\(\s*"\.\//.test(code))
     throw new Error('A comment inside `import()` hides its chunk. Move the comment.');
   // esbuild continues a long string on the next line.
   const joined = code.replaceAll('\\\n', '');
