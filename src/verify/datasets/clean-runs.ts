@@ -1,7 +1,7 @@
 import { escapeControls } from '../../lib/controls.ts';
 import { compareText } from '../../lib/text.ts';
 import type { CommitList, TrapEffect } from '../../model/commit.ts';
-import type { DataChoice, Dataset } from '../../model/dataset.ts';
+import { allDataName, type DataChoice, type Dataset } from '../../model/dataset.ts';
 import {
   alternatePlaces,
   describeDifference,
@@ -82,7 +82,8 @@ export class CleanRuns {
     this.#changes = new CleanChanges(changes);
     this.doubts = [
       ...this.#describeUnread(unread),
-      ...Array.from(this.#masks.unsteady, (family) => {
+      // Beside a run whose data are unread, everything would look unsteady.
+      ...Array.from(unread.some(isAllData) ? [] : this.#masks.unsteady, (family) => {
         const name = escapeControls(family.replaceAll(/<\w+>/g, '*'));
         return `The size of ${name} differs between the clean runs, so replab cannot compare it. --ignore '${name}' accepts that.`;
       }),
@@ -92,6 +93,7 @@ export class CleanRuns {
 
   /** A comparison may add to this. */
   get leftOut(): readonly LeftOut[] {
+    if (this.#unread.some(isAllData)) return [];
     return [
       ...Array.from(this.#masks.leftOut, ([name, reason]) => ({ name, reason })),
       ...this.#ignore.listMatched().map((name) => ({ name, reason: 'ignored' as const })),
@@ -114,7 +116,10 @@ export class CleanRuns {
 
   /** `tookMs`: the time from the start of the program until its data were read. */
   compare(data: Dataset, effect: TrapEffect, commits?: CommitList, tookMs = 0): Comparison {
-    const unknown = this.#reportUnread(data.unread.filter(({ name }) => !this.#unreadNames.has(name)));
+    const unknown = this.#reportUnread([
+      ...this.#unread.filter(isAllData),
+      ...data.unread.filter(({ name }) => !this.#unreadNames.has(name)),
+    ]);
     if (unknown !== null) return unknown;
     const items = this.#list(data);
     const counted = commits && weighCommits(this.#commits, commits);
@@ -214,13 +219,18 @@ export class CleanRuns {
   }
 
   #describeUnread(unread: Dataset['unread']): readonly string[] {
-    const wanted = unread.filter(({ name }) => !this.#ignore.covers(name, true));
+    const wanted = unread.filter((one) => isAllData(one) || !this.#ignore.covers(one.name, true));
     return [
       ...new Set(
         wanted.map(({ name, reason }) => escapeControls(`replab could not read ${name}: ${reason}.`)),
       ),
     ];
   }
+}
+
+/** Nothing could be read, as after the loss of the leader. No pattern of `ignore` means that. */
+function isAllData({ name }: Dataset['unread'][number]): boolean {
+  return name === allDataName;
 }
 
 function isNewTime(difference: DataDifference, written: ReadonlySet<string>): boolean {

@@ -450,3 +450,18 @@ test('says when equal data prove nothing', () => {
     'The size of q differs',
   );
 });
+
+test('a run whose data are all unread decides nothing, whatever is ignored', () => {
+  const lost = { ...data(), unread: [{ name: 'the data', reason: 'n1 is gone' }] };
+  const [full, sentence] = [data(list('q', 'a')), 'replab could not read the data: n1 is gone.'];
+  const ignore = ['*data'];
+  expect(tell(learn(full, { ignore }), lost, 'lose-reply')).toBe(`unknown | ${sentence}`);
+  for (const clean of [
+    learn(lost, { ignore }),
+    learn(full, { second: lost }),
+    learn(full, { start: lost }),
+  ]) {
+    expect([clean.doubts, clean.leftOut]).toEqual([[sentence], []]);
+    for (const end of [lost, full]) expect(tell(clean, end, 'lose-reply')).toBe(`unknown | ${sentence}`);
+  }
+});
