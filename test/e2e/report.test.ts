@@ -56,13 +56,16 @@ describe('report', () => {
   });
 
   test('a typed read that misses the writes of a load has the same name on the slide as in the picture', async () => {
-    const { ok, say } = await cluster('--nodes', '2');
+    const { ok, say, run } = await cluster('--nodes', '2');
     const file = join(tempDir(), 'run.svg');
     await ok('isolate', 'n2');
-    await ok('load', ...'register --ops 20 --keys 1 --clients 1 --rate max --settle 100ms'.split(' '));
+    await ok(
+      'load',
+      ...'register --ops 20 --keys 1 --clients 1 --rate max --settle 100ms --seed 1'.split(' '),
+    );
     await ok('get', 'l1/k0', '--as', 'alice');
     await say(['get', 'l1/k0', '--as', 'alice', '--read', 'n2']);
-    expect((await say(['watch', '--once'])).stdout).toContain('Back in time: alice');
+    expect((await run(['watch', '--once'])).stdout).toContain('Back in time: alice');
     await ok('report', '-o', file);
     expect(readFileSync(file, 'utf8')).toContain('Back in time: Alice');
   });

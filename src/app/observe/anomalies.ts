@@ -1,6 +1,6 @@
 import { tryOr } from '../../lib/try-or.ts';
 import { comparePositions, parsePosition } from '../../replication/position.ts';
-import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { findStaleReads, mayBeMissed, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';
 import { listHomeCopies, type Observation, type SeenOperation } from './observation.ts';
@@ -51,7 +51,7 @@ function listStaleReads(
   seen: Observation,
 ): readonly StaleRead<SeenOperation>[] {
   const keys = new Set(all.flatMap(({ load, key }) => (load === null && key !== null ? key : [])));
-  const judged = all.filter(({ load, f, key }) => load === null || (f !== 'read' && keys.has(key!)));
+  const judged = all.filter(({ load, f, key }) => load === null || (mayBeMissed(f) && keys.has(key!)));
   const known = Object.entries(seen.snapshot.options).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
   );

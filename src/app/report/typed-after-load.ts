@@ -2,7 +2,12 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { OutOfTime } from '../../verify/checkers/checker.ts';
-import { findStaleReads, hasApplied, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import {
+  findStaleReads,
+  countEntriesAhead,
+  mayBeMissed,
+  type StaleRead,
+} from '../../verify/checkers/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 
 /** Judges the typed reads of those `keys` that a load has written. */
@@ -17,7 +22,7 @@ export function findStaleReadsOfLoadKeys(
     .filter((one) => one !== typed && one.history.header.life === header.life)
     .flatMap(({ history, beganMs }) =>
       history.operations
-        .filter(({ key, f }) => f !== 'read' && keys.includes(key!))
+        .filter(({ key, f }) => mayBeMissed(f) && keys.includes(key!))
         .map((write) => asEarlier(write, beganMs - typed.beganMs)),
     );
   const written = new Set(ofLoads.map(({ key }) => key));
@@ -36,16 +41,23 @@ export function findStaleReadsOfLoadKeys(
   }));
   const history = { header, operations, keyed: false };
   const found = tryOr(() => findStaleReads(history, undefined, outOfTime), null) ?? [];
-  // If a node has applied the missed write, a client without a history has changed the key too.
-  const changed = new Set(found.flatMap(({ read, missed }) => (hasApplied(read, missed) ? [read.key] : [])));
   return found
-    .filter(({ read }) => read.f === 'read' && written.has(read.key) && !changed.has(read.key))
+    .filter((one) => one.read.f === 'read' && written.has(one.read.key) && isSurelyBehind(one))
     .map(({ kind, read, missed, before }) => ({
       kind,
       read: originals[read.id]!,
       missed: originals[missed.id]!,
       ...(before && { before: originals[before.id]! }),
     }));
+}
+
+/**
+ * A write that is lost, or that a client without a history has deleted, is missing at a node that is not behind. The positions
+ * in the log tell these apart. Without them, only a read that returns an older value is sure.
+ */
+function isSurelyBehind({ read, missed }: StaleRead): boolean {
+  if (read.readAt === undefined) return read.output !== null;
+  return (countEntriesAhead(read, missed) ?? 0) < 0;
 }
 
 /** The write of a load, on the clock of the typed commands. It has no line among them, and precedes each read that misses it. */

@@ -160,8 +160,18 @@ export function showsWrite(read: Operation, { key, input }: Operation): boolean 
 
 /** True if the node that answered a read is known to have applied the write. */
 export function hasApplied(read: Operation, write: Operation): boolean {
+  return (countEntriesAhead(read, write) ?? -1) >= 0;
+}
+
+/** How far the node that answered a read was past the write. Null unless both have a position in one epoch. */
+export function countEntriesAhead(read: Operation, write: Operation): number | null {
   const [readAt, writeAt] = [read.readAt, write.at?.replace(/^\d+=/, '')].map((at) =>
     parsePosition(at ?? ''),
   );
-  return !!readAt && !!writeAt && sameEpoch(readAt.epoch, writeAt.epoch) && readAt.index >= writeAt.index;
+  return readAt && writeAt && sameEpoch(readAt.epoch, writeAt.epoch) ? readAt.index - writeAt.index : null;
+}
+
+/** True if a typed read can miss this operation of a load. An addition to a set writes another key than its history names. */
+export function mayBeMissed(f: string): boolean {
+  return f !== 'read' && f !== 'add';
 }
