@@ -6,7 +6,7 @@ import { transform } from 'esbuild';
 
 /**
  * The time at which these modules run cannot matter: only the code that imports them relies on their statements. A module of
- * CommonJS is one large statement, so it must be here too. An entry can be the start of several paths.
+ * CommonJS is one large statement, so it must be here too. An item covers each path that begins with it.
  */
 const harmless: readonly string[] = [
   'src/app/library/cluster.ts',
