@@ -63,7 +63,7 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
     };
     for (const path of globSync(join(checkout, 'src/**/*.ts'))) {
       if (
-        /schema:|', fields: |new ReplabError|(trace|traceSome|emit|note|#event|events\.append)\(/.test(
+        /schema:|', fields: |new ReplabError|(trace|emit|note|#event|events\.append)\(/.test(
           readFileSync(path, 'utf8'),
         )
       )
@@ -75,8 +75,7 @@ export function readDeclaredJson(checkout: string): InterfaceRecord {
   });
 }
 
-const emitsEvent =
-  /^(note\('|[\w.#?!]*(\btrace(Some)?|\bemit|#event|\bevents\.append|\bnode\.note)(\?\.)?\()/;
+const emitsEvent = /^(note\('|[\w.#?!]*(\btrace|\bemit|#event|\bevents\.append|\bnode\.note)(\?\.)?\()/;
 const isEventLiteral = /^\{ name: '[\w-]+', fields: /;
 
 /** Only replab reads the record of a cluster, and migrations may change it. */

@@ -3,7 +3,7 @@ import { firstLayout, type Configuration } from '../../layout.ts';
 import type { NodeId } from '../../node-id.ts';
 import { Outbox } from '../../outbox.ts';
 import type { Boot } from '../../protocol.ts';
-import type { EventFields, EventName, Exact } from '../../events/event.ts';
+import type { EmitEvent, EventName } from '../../events/event.ts';
 import { SingleLeaderReplica } from '../../single-leader/replica/replica.ts';
 import type { Store } from '../../store.ts';
 import type { Change } from '../data/change.ts';
@@ -26,6 +26,12 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   /** Replicates the log within the region, and decides which node leads it. It gets no requests of clients. */
   readonly inRegion: SingleLeaderReplica;
   readonly traffic = { ...noTraffic };
+  /** For events that a load can cause thousands of times. */
+  readonly rateLimited: { readonly trace: EmitEvent } = {
+    trace: (name, fields) => {
+      if (this.#countEvent(name) <= eventsPerSecond) this.trace(name, fields);
+    },
+  };
   settings!: MultiLeaderSettings;
   now = 0;
   wall = 0;
@@ -101,15 +107,12 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     this.send(to, { class: 'changes', place: sequence, changes });
   }
 
-  /** For events that a load can cause thousands of times. */
-  traceSome<Name extends EventName, const Fields extends EventFields[Name]>(
-    name: Name,
-    fields: Exact<Name, Fields>,
-  ): void {
+  /** The number of events with this name in the current second, including this one. */
+  #countEvent(name: EventName): number {
     const last = this.#reported.get(name);
     const second =
       last !== undefined && this.now - last.sinceMs < 1000 ? last : { sinceMs: this.now, count: 0 };
     this.#reported.set(name, second);
-    if ((second.count += 1) <= eventsPerSecond) this.trace(name, fields);
+    return (second.count += 1);
   }
 }

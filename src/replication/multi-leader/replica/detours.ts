@@ -74,6 +74,6 @@ export class Detours {
     this.end((one) => one === origin);
     helper.origins = [...helper.origins, origin];
     helper.askAgain();
-    this.#core.traceSome('rerouted', { origin: formatActor(origin), via: helper.node });
+    this.#core.rateLimited.trace('rerouted', { origin: formatActor(origin), via: helper.node });
   }
 }

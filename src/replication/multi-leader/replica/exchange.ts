@@ -196,7 +196,7 @@ export class LeaderExchange {
     const looping: Change[] = [];
     for (const { path, ...change } of changes) {
       if (path.length >= hopLimit)
-        this.#core.traceSome('hop-limit', { change: formatDot(change.version), hops: path.length });
+        this.#core.rateLimited.trace('hop-limit', { change: formatDot(change.version), hops: path.length });
       else if (path.includes(next.actor)) looping.push({ ...change, path: [...path, this.ledger.actor] });
     }
     if (looping.length > 0) this.#core.sendChanges(next.node, null, looping);

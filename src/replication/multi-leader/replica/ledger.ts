@@ -181,7 +181,7 @@ export class Ledger {
     if (stamp <= this.#totals.stamp) return;
     const aheadMs = Math.round(stamp / 1000 - this.#core.wall);
     if (origin === this.actor || aheadMs <= this.#core.settings.maxSkewMs) this.#totals.stamp = stamp;
-    else this.#core.traceSome('stamp-ignored', { origin: formatActor(origin), aheadMs });
+    else this.#core.rateLimited.trace('stamp-ignored', { origin: formatActor(origin), aheadMs });
   }
 
   #write(key: string, before: StoredKey, changed: StoredKey): StoredKey {
@@ -223,7 +223,7 @@ export class Ledger {
     this.#entry.set(`${rowNames.conflict}${this.#totals.conflicts % keptConflicts}`, JSON.stringify(record));
     this.#totals.conflicts += 1;
     const { timeOf } = rowOfPolicy(this.#core.settings.policy);
-    this.#core.traceSome('conflict', {
+    this.#core.rateLimited.trace('conflict', {
       key: cutEventKey(key),
       versions: record.versions.map(formatDot).join(' '),
       resolution: record.resolution,
@@ -259,6 +259,6 @@ function computeValue(core: MultiLeaderCore, key: string, stored: StoredKey): Ha
   if (answer.isPostponed) return answer;
   traffic.handlerCalls += 1;
   if (answer.error !== undefined)
-    core.traceSome('handler-failed', { key: key.slice(0, 100), error: answer.error });
+    core.rateLimited.trace('handler-failed', { key: key.slice(0, 100), error: answer.error });
   return answer;
 }

@@ -52,7 +52,7 @@ export class Salvage {
     this.#offered = { last: changes.at(-1)!.version, atMs: now };
     if (exchange === null) this.#core.sendChanges(leader, null, changes);
     else for (const change of changes) exchange.delivery.take(change, false);
-    this.#core.traceSome('salvaged', { changes: changes.length, to: leader });
+    this.#core.rateLimited.trace('salvaged', { changes: changes.length, to: leader });
   }
 
   #listDeliverable(): readonly Change[] {
