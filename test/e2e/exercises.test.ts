@@ -227,3 +227,12 @@ test('an answer that reaches the goal only without pauses is not called right', 
     { commands: ['skew n1 --offset 1s --for 150ms'], verdict: expect.stringMatching(/^(unknown|wrong)$/) },
   ]);
 }, 120_000);
+
+test('a load in a lab does not name its history, which goes away with the lab', async () => {
+  const dir = tempDir();
+  writeFileSync(join(dir, 'typed'), 'a\nload register --ops 20 --rate max\nquit\n');
+  const words = ['lab', 'solve', 'behind', '--dir', labs, '--from', join(dir, 'typed')];
+  const { stdout } = await shell().say([...words, '--student', 'Cy', '--out', join(dir, 'out.json')]);
+  expect(stdout).toContain('l1: register');
+  expect(stdout).not.toContain('l1.ndjson');
+});

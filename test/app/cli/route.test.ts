@@ -54,12 +54,15 @@ describe('route', () => {
   });
 
   test.for([
-    ['redis', 'redis-clients'],
-    ['log-kinds', 'sql-tables'],
-  ] as const)('help %s leads to %s, which has taken over its content or a part of it', ([name, heir]) => {
-    const text = expect.stringContaining(`](${heir}.md`);
-    expect(route(['help', name])).toMatchObject({ topic: { name, text } });
-  });
+    ['redis', /^# Redis or Valkey as the engine$[^]*\]\(redis-clients\.md/m],
+    ['log-kinds', /\]\(sql-tables\.md[^]*^## Statements$/m],
+  ] as const)(
+    'help %s links to the page that has taken over its content or a part of it',
+    ([name, content]) => {
+      const text = expect.stringMatching(content);
+      expect(route(['help', name])).toMatchObject({ topic: { name, text } });
+    },
+  );
 
   test.for([
     ['sttus', /no command "sttus". Did you mean status\?/],
