@@ -48,13 +48,21 @@ export function drawLabList(labs: readonly ListedLab[], layout: ListLayout): str
   if (!hasParts || rows === null || whole.length + rowsBelow <= rows) return whole.join('\n');
   const open = labs.filter(({ part }) => part === null || part === next?.part);
   const some = drawLabRows(open, next, layout, shortenLabTitle);
-  const short = [...drawParts(some.lines).flat(), `${sum} --all lists the labs of every part.`];
+  const drawn = drawParts(some.lines);
+  // The parts before the reader's are all done, so they share one heading if the rows are scarce.
+  const at = parts.findIndex((members) => members.some((one) => one === next));
+  const before = at < 2 || drawn.flat().length + rowsBelow < rows ? [] : parts.slice(0, at);
+  const short = [
+    ...(before.length === 0 ? [] : [style.bold(drawPartHeading(before.flat(), 'Earlier parts'))]),
+    ...drawn.slice(before.length).flat(),
+    `${sum} --all lists the labs of every part.`,
+  ];
   const hasHead = open.length > 0 && short.length + rowsBelow < rows;
   return [...(hasHead ? [some.head] : []), ...short].join('\n');
 }
 
-function drawPartHeading(members: readonly ListedLab[]): string {
-  const { part, number } = members[0]!;
+function drawPartHeading(members: readonly ListedLab[], part = members[0]!.part): string {
+  const { number } = members[0]!;
   const range = number === null ? '' : `labs ${number}-${members.at(-1)!.number}, `;
   const done = members.filter((one) => one.done).length;
   return `${part ?? 'In this folder'} (${range}${done === members.length ? 'all' : done} done)`;

@@ -35,7 +35,7 @@ export function reportStanding(
     ...(next === null ? [] : [next.title]),
     ...(tour.next === null
       ? []
-      : ['', `The tour shows the main ideas in ${tourLabs.length} labs, in less than an hour.`]),
+      : ['', `The tour shows the main ideas in ${tourLabs.length} labs, in about an hour.`]),
   ];
   return {
     kind: 'document',

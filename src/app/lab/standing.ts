@@ -66,7 +66,16 @@ export function describeCoursePlace(place: CoursePlace | null, called: string): 
   const here = `This was ${numberInTrack(track, number)} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
   if (next !== null)
     return [here, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
-  return track === 'tour' ? [here, `The whole course: ${called} lab next`] : [here];
+  return track === 'tour' ? [here, ...describeAfterTour(called)] : [here];
+}
+
+/** What a reader can do after the last stop of the tour. */
+export function describeAfterTour(called: string): readonly string[] {
+  return [
+    `Break a cluster yourself: ${called} up && ${called} watch`,
+    `Solve an exercise: ${called} lab run exercise-single-leader`,
+    `Take the whole course: ${called} lab next`,
+  ];
 }
 
 /** The labs of the course that the reader has finished, on any engine. */

@@ -3,7 +3,10 @@ interface CoursePart {
   readonly labs: readonly string[];
 }
 
-/** The order of the labs that come with replab. It follows the chapter, except where a lab needs another one first. */
+/**
+ * The order of the labs that come with replab. It follows the chapter, except where a lab needs another one first. A lab's
+ * number works as its name, so a new lab goes to the end.
+ */
 export const courseParts: readonly CoursePart[] = [
   {
     title: 'Leaders and followers',
@@ -77,19 +80,24 @@ export const courseParts: readonly CoursePart[] = [
   },
   { title: 'Concurrent writes', labs: ['concurrent-lww', 'happens-before', 'version-vectors', 'tombstones'] },
   { title: 'Beyond the chapter', labs: ['consensus', 'clock-skew', 'chaos', 'lost-reply', 'lost-request'] },
+  { title: 'Limits of replication', labs: ['mistaken-delete', 'slow-node', 'unique-names'] },
+  { title: 'The tasks of the tour', labs: ['try-single-leader', 'try-multi-leader', 'try-leaderless'] },
 ];
 
 export const courseLabs: readonly string[] = courseParts.flatMap(({ labs }) => labs);
 
-/** The main ideas of the chapter, in less than an hour. */
+/** The main ideas of the chapter, and a task in each mode, in about an hour. */
 export const tourLabs: readonly string[] = [
   'leader-follower',
   'failover-lost-writes',
   'split-brain',
   'read-your-writes',
+  'try-single-leader',
   'convergence-lww',
+  'try-multi-leader',
   'read-repair',
   'quorums',
+  'try-leaderless',
   'happens-before',
 ];
 

@@ -7,7 +7,12 @@ import { plain } from '../../../src/lib/style.ts';
 import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
 import { drawLabList } from '../../../src/app/lab/list-table.ts';
-import { findCoursePlace, findDoneLabs, findStanding } from '../../../src/app/lab/standing.ts';
+import {
+  describeCoursePlace,
+  findCoursePlace,
+  findDoneLabs,
+  findStanding,
+} from '../../../src/app/lab/standing.ts';
 import {
   areOnlyTasksLeft,
   markLabDone,
@@ -52,6 +57,11 @@ const needs: Readonly<Record<string, readonly string[]>> = {
   consensus: ['split-brain'],
   'clock-skew': ['split-brain'],
   'lost-request': ['lost-reply'],
+  'slow-node': ['sync-async', 'quorums'],
+  'unique-names': ['conflict-avoidance', 'convergence-merge'],
+  'try-single-leader': ['failover-lost-writes'],
+  'try-multi-leader': ['convergence-lww'],
+  'try-leaderless': ['read-repair'],
 };
 
 test('no lab comes before one that it needs', () => {
@@ -64,15 +74,25 @@ test('no lab comes before one that it needs', () => {
   }
 });
 
-test('the tour shows all three modes in less than an hour', () => {
-  const tour = labs.filter(({ name }) => tourLabs.includes(name));
-  expect(tour.map(({ name }) => name)).toEqual(tourLabs);
-  expect(new Set(tour.map(({ front }) => front.modes[0])).size).toBe(3);
-  expect(tour.reduce((sum, { front }) => sum + front.minutes, 0)).toBeLessThan(60);
+test('the tour has a short task in each mode, and takes about an hour', () => {
+  const tour = tourLabs.map((name) => openLab(null, name));
+  const modesWithTask = tour.flatMap(({ front, tasks }) => tasks.map(() => front.modes[0]));
+  expect(modesWithTask).toEqual(['single-leader', 'multi-leader', 'leaderless']);
+  expect(tour.reduce((sum, { front }) => sum + front.minutes, 0)).toBeLessThanOrEqual(65);
+});
+
+test('the end of the tour names `watch`, an exercise and the course', () => {
+  const root = tempDir();
+  for (const name of tourLabs) markLabDone(root, openLab(null, name));
+  const place = findCoursePlace(root, openLab(null, tourLabs.at(-1)!), true);
+  const text = describeCoursePlace(place, 'replab').join('\n');
+  expect(text).toMatch(/replab watch\n.*replab lab run .*\n.*replab lab next$/);
+  expect(openLab(null, /lab run (\S+)/.exec(text)![1]!).tasks).not.toEqual([]);
 });
 
 test('a number names a lab', () => {
   expect(openLab(null, '3').name).toBe(courseLabs[2]);
+  expect(openLab(null, '59').name).toBe('lost-request');
   for (const number of [0, courseLabs.length + 1])
     expect(() => openLab(null, String(number))).toThrow(/no lab/);
 });
@@ -118,7 +138,13 @@ test.for(courseParts)('in the part $title, the list and its advice fit 80×24', 
   const text = drawLabList(listed, { columns: 80, rows: 24, hasParts: true, style: plain });
   expect(text.split('\n').length).toBeLessThanOrEqual(21);
   expect(text).not.toMatch(/.{81}/);
-  for (const word of [...part.labs, ...courseParts.map(({ title }) => title)]) expect(text).toContain(word);
+  const open = courseParts.slice(courseParts.indexOf(part));
+  for (const word of [...part.labs, ...open.map(({ title }) => title)]) expect(text).toContain(word);
+  // The headings account for every lab, also where earlier parts share one.
+  const sizes = [...text.matchAll(/\(labs (\d+)-(\d+),/g)].map(
+    ([, from, to]) => Number(to) - Number(from) + 1,
+  );
+  expect(sizes.reduce((sum, size) => sum + size)).toBe(labs.length);
 });
 
 test('a bare `replab` offers the tour until the reader finishes it or chooses the course', () => {
@@ -128,7 +154,7 @@ test('a bare `replab` offers the tour until the reader finishes it or chooses th
     return readWelcome(() => root, { style: plain, width: 80, called: 'replab' });
   };
   markLabDone(root, labs[0]!);
-  expect(welcomeAfter(true)).toContain(`lab next --tour  go on with stop 2 of 8, ${tourLabs[1]}`);
+  expect(welcomeAfter(true)).toContain(`lab next --tour  go on with stop 2 of 11, ${tourLabs[1]}`);
   expect(welcomeAfter(false)).toContain('go on with lab 2 of');
   for (const name of tourLabs) markLabDone(root, openLab(null, name));
   expect(welcomeAfter(true)).toContain('go on with lab 2 of');

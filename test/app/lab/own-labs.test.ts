@@ -21,10 +21,11 @@ describe.for(labNames(ownLabs()))('%s', (name) => {
     }
   });
 
-  test('says where in real systems one meets it', () => {
-    const headings = lab.sections.map(({ heading }) => heading);
-    expect(headings).toEqual(expect.arrayContaining(['Predict', 'Explain', 'In real systems']));
-  });
+  if (lab.tasks.length === 0 || blocksOf(lab).length > 0)
+    test('says where in real systems one meets it', () => {
+      const headings = lab.sections.map(({ heading }) => heading);
+      expect(headings).toEqual(expect.arrayContaining(['Predict', 'Explain', 'In real systems']));
+    });
 
   test('begins in a mode whose labs a test runs', () => {
     const file = `test/e2e/own-labs/${lab.front.modes[0]}.test.ts`;

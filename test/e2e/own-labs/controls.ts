@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
+import { blocksOf } from '../../../src/app/lab/lab.ts';
 import { plainAnswerLines } from '../../../src/app/lab/plain-command.ts';
 import { planLab } from '../../../src/app/lab/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
@@ -57,7 +58,9 @@ export function testControls(names: readonly string[]): void {
       expect(findIdleOutputMarks(ran.labs[0]!)).toEqual([]);
     });
 
-    test('does not without its fix', () => expectFailureWithoutFix(name));
+    // A lab that is only a task has no fix. Its run proves that an empty answer is wrong.
+    if (blocksOf(openLab(ownLabs(), name)).length > 0)
+      test('does not without its fix', () => expectFailureWithoutFix(name));
   });
 }
 

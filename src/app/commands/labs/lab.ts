@@ -25,7 +25,7 @@ const labOptions = {
     text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
   ),
   coverage: flag('list: show which lab explains which topic of the chapter on replication'),
-  tour: flag('status, next, list: only the short tour, which takes less than an hour'),
+  tour: flag('status, next, list: only the short tour, which takes about an hour'),
   all: flag('run: run all labs; list: list all labs, even if they do not fit the terminal'),
   repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
   jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),

@@ -1,6 +1,7 @@
+import { foldLine } from '../../../lib/fold.ts';
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
-import { numberInTrack, type CoursePlace } from '../../lab/standing.ts';
+import { describeAfterTour, numberInTrack, type CoursePlace } from '../../lab/standing.ts';
 import { plainCommandText } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
@@ -130,6 +131,11 @@ export function endPage(model: LabModel): readonly Line[] {
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
     place === null ? [] : placeLines(model, place),
     prose(model, describeFollowing(model)),
+    place?.track === 'tour' && place.next === null
+      ? describeAfterTour(model.called)
+          .flatMap((line) => foldLine(line, widthOfPage(model)))
+          .map((line) => indented([safe(line, model.ascii)]))
+      : [],
   );
 }
 
