@@ -24,10 +24,8 @@ test('Enter leads from the screen of an exercise to its task, and from there to 
     if (terminal.isAlternate()) terminal.type(text.includes('Answer with a letter') ? 'b' : '\r');
     return text;
   };
-  await expect.poll(readOn, { timeout: 60_000, interval: 100 }).toContain('To watch from another terminal');
+  await expect.poll(readOn, { timeout: 60_000, interval: 100 }).toContain('0 of 4 commands');
   terminal.type('done\r');
-  await terminal.shows('Press Enter to open it');
-  terminal.type('\r');
   await terminal.shows(`lab ${at + 2} of`);
   terminal.type('q');
   await expectEnd(watching, 0, `You left the lab ${courseLabs[at + 1]}`);

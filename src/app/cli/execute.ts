@@ -276,6 +276,7 @@ class Line {
       output,
       signal,
       showLab: host.showLab,
+      showTasks: host.findTaskScreen?.(signal) ?? null,
       print: (one) => this.print(one, signal),
     });
   }

@@ -1,17 +1,22 @@
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts';
+import type { TaskScreen } from '../lab/aid.ts';
 import { openLab } from '../lab/catalogue.ts';
+import { listQuestions } from '../lab/exercises/questions.ts';
+import { blocksOf } from '../lab/lab.ts';
 import { openLabTasks, runLabAction } from '../lab/labs.ts';
 import { findCoursePlace, findStanding } from '../lab/standing.ts';
 import { areOnlyTasksLeft, saveTourChoice } from '../lab/progress.ts';
 import type { Host } from './host.ts';
 import { labAid } from './lab-aid.ts';
 import type { Output } from './output.ts';
+import { isForReader } from './show-lab.ts';
 
 interface LabOutlets {
   readonly output: Output;
   readonly signal: AbortSignal;
   readonly showLab: Host['showLab'];
+  readonly showTasks: TaskScreen | null;
   print(result: CommandResult): Promise<number>;
 }
 
@@ -22,7 +27,9 @@ interface LabOutlets {
 export async function followCourse({ context, asked }: LabRequest, outlets: LabOutlets): Promise<number> {
   const { output, signal, showLab } = outlets;
   const { root } = context;
-  const aid = labAid(context.signal, output);
+  const plainAid = labAid(context.signal, output);
+  const showTasks = output.json || !plainAid.isInteractive ? null : outlets.showTasks;
+  const aid = { ...plainAid, showTasks };
   const printLines = async (one: LabAsked): Promise<number> =>
     await outlets.print(await runLabAction(one, context, aid));
   if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
@@ -39,7 +46,11 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
   while (current !== null) {
     const wishes = { afterScreen: false, afterTasks: false };
     const name = current.names[0]!;
-    if (current === asked || !areOnlyTasksLeft(root, openLab(null, name))) {
+    const opensTasks =
+      current === asked
+        ? showTasks !== null && isForReader(asked) && asked.report === null && hasOnlyTasks(asked.dir, name)
+        : hasOnlyTasks(null, name) || areOnlyTasksLeft(root, openLab(null, name));
+    if (!opensTasks) {
       const request = { kind: 'lab', context, asked: current } as const;
       const shown = await showLab(request, output, signal, () => (wishes.afterScreen = true));
       // Without a screen, as under a screen reader, the course goes on in lines.
@@ -49,11 +60,20 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
     }
     const lab = openLab(current.dir, name);
     if (lab.tasks.length > 0) {
-      await outlets.print(await openLabTasks(current, context, aid, () => (wishes.afterTasks = true)));
+      const onGoOn = (): void => void (wishes.afterTasks = true);
+      const ended = await outlets.print(
+        await openLabTasks(current, context, { aid, isTour: asked.tour, onGoOn }),
+      );
+      exit ||= ended;
       if (!wishes.afterTasks) break;
     }
     signal.throwIfAborted();
     current = askFor(findCoursePlace(root, lab, asked.tour)?.next ?? null);
   }
   return exit;
+}
+
+function hasOnlyTasks(dir: string | null, name: string): boolean {
+  const lab = openLab(dir, name);
+  return lab.tasks.length > 0 && blocksOf(lab).length + listQuestions(lab).length === 0;
 }

@@ -6,6 +6,7 @@ import type {
   ShellResult,
   PrintedError,
 } from '../commands/command.ts';
+import type { TaskScreen } from '../lab/aid.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output, OutputStreams } from './output.ts';
 import type { ParsedCommand } from './parse.ts';
@@ -34,6 +35,8 @@ export interface Host extends OutputStreams {
     signal: AbortSignal,
     onGoOn: () => void,
   ) => Promise<number | null>;
+  /** The screen of tasks; null if they have to be asked in lines. */
+  readonly findTaskScreen?: (signal: AbortSignal) => TaskScreen | null;
   /** Runs lines from a terminal or standard input; null inside another shell or command. */
   readonly shell: ((asked: ShellResult, inherited: Globals, output: Output) => Promise<number>) | null;
   /** Commands that never end are refused, because no user is there to interrupt them. */

@@ -8,7 +8,7 @@ import type { Host } from './host.ts';
 import { printError, wantsColour } from './output.ts';
 import { createProgress } from './progress.ts';
 import { show } from './show.ts';
-import { showLab } from './show-lab.ts';
+import { findTaskScreen, showLab } from './show-lab.ts';
 import { catchInterrupts } from './run.ts';
 import { fstatSync, writeSync } from 'node:fs';
 import { escapeInLines } from '../../lib/controls.ts';
@@ -92,6 +92,7 @@ async function executeLine(): Promise<number> {
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),
     showLab: (result, output, signal, onGoOn) =>
       showLab(result, { output, signal, onGoOn, onOpen: (close) => (closeScreen = close) }),
+    findTaskScreen: (signal) => findTaskScreen({ signal, onOpen: (close) => (closeScreen = close) }),
     shell: async (asked, inherited, output) => {
       const { runShell } = await import('./shell/shell.ts');
       return runShell(asked, { host: { ...host, inherited }, output, interrupts });

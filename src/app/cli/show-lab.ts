@@ -1,4 +1,5 @@
-import type { LabRequest } from '../commands/command.ts';
+import type { LabAsked, LabRequest } from '../commands/command.ts';
+import type { TaskScreen } from '../lab/aid.ts';
 import { canShow, type ShowOptions } from './show.ts';
 
 /**
@@ -7,11 +8,23 @@ import { canShow, type ShowOptions } from './show.ts';
  */
 export async function showLab(request: LabRequest, options: ShowOptions): Promise<number | null> {
   const { env } = process;
-  const { asked } = request;
-  const { action, names, all, ci, tap, junit, repeat, withoutFix } = asked;
-  const isThrough = all || names.length !== 1 || ci || tap || junit !== null || repeat > 1 || withoutFix;
-  if (action !== 'run' || isThrough || asked.engines.length > 1 || env['CI'] === 'true' || !canShow(env))
-    return null;
+  if (!isForReader(request.asked) || env['CI'] === 'true' || !canShow(env)) return null;
   env['NODE_ENV'] = 'production';
   return await (await import('./lab-on-screen.ts')).runLabOnScreen(request, options);
+}
+
+/** The command line asks for one lab, and for nothing that only a run without a reader gives. */
+export function isForReader({ action, names, all, ci, tap, junit, repeat, withoutFix, engines }: LabAsked): boolean {
+  const isThrough = all || names.length !== 1 || ci || tap || junit !== null || repeat > 1 || withoutFix;
+  return action === 'run' && !isThrough && engines.length <= 1;
+}
+
+/** Null if tasks have to be asked in lines. */
+export function findTaskScreen(options: Pick<ShowOptions, 'signal' | 'onOpen'>): TaskScreen | null {
+  const { env } = process;
+  if (!canShow(env)) return null;
+  return async (...tasks) => {
+    env['NODE_ENV'] = 'production';
+    return await (await import('./tasks-on-screen.ts')).runTasksOnScreen(tasks, options);
+  };
 }

@@ -1,5 +1,6 @@
 import type { Observation } from '../observe/observation.ts';
 import type { LineFault } from './check-lines.ts';
+import type { TaskWork } from './exercises/task-work.ts';
 
 /** The lines that a user types. */
 export interface TypedLines {
@@ -9,6 +10,18 @@ export interface TypedLines {
   next(): Promise<string | null>;
   close(): void;
 }
+
+/** The words with which the screen of tasks says where the learner is, and what comes after the last task. */
+export interface TaskSurroundings {
+  readonly place: string | null;
+  readonly following: string;
+}
+
+/** `go-on`: the learner is through. `leave` and `interrupt`: the learner has typed `quit` or Ctrl-C. */
+export type PromptEnding = 'go-on' | 'leave' | 'interrupt';
+
+/** Shows tasks one after the other, and closes their work. */
+export type TaskScreen = (works: readonly TaskWork[], around: TaskSurroundings) => Promise<PromptEnding>;
 
 /** The parts that labs get from the process they run in. */
 export interface LabAid {
@@ -35,6 +48,8 @@ export interface LabAid {
   readonly width: number;
   /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */
   readable(markdown: string): string;
+  /** Absent or null where tasks are asked in lines. */
+  readonly showTasks?: TaskScreen | null;
   /** The picture of a cluster as text. Absent where a picture is of no use, as for a screen reader. */
   readonly draw?: ((now: Observation, before?: Observation) => Promise<string>) | undefined;
 }

@@ -15,7 +15,7 @@ import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
 import { LabPlayer, type LabSettingsOf } from './lab-player.ts';
 import { runGradeAction } from './exercises/grade.ts';
-import { practiseTasks } from './exercises/practice.ts';
+import { practiseTasks, type PracticeOptions } from './exercises/practice.ts';
 import { solveLab } from './exercises/solve.ts';
 import { junitOf } from './junit.ts';
 import { labelOfLab, type Lab, type LabHead } from './lab.ts';
@@ -171,11 +171,11 @@ export async function openLabPlayer(
 export async function openLabTasks(
   asked: LabAsked,
   context: Context,
-  aid: LabAid,
-  onGoOn: () => void,
+  options: PracticeOptions,
 ): Promise<CommandResult> {
+  const { aid } = options;
   const lab = await prepareOne(asked, context, aid);
-  return practiseTasks(lab, exerciseSettings(asked, context, aid)(), aid, onGoOn);
+  return practiseTasks(lab, exerciseSettings(asked, context, aid)(), options);
 }
 
 function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSettingsOf {

@@ -13,15 +13,17 @@ export interface StepMarks {
   readonly isTextOnly: boolean;
   /** The texts after `output:`. The step shows only lines that contain one of them. */
   readonly output?: readonly string[];
+  /** The text after `miss:`. In the goal of a task, it says what is true if the command does not pass. */
+  readonly miss?: string;
 }
 
-const markedLine = /^(point|set-up|check|show|output):(?:\s+|$)(.*)$/;
+const markedLine = /^(point|set-up|check|show|output|miss):(?:\s+|$)(.*)$/;
 
 /** Why a comment line that looks like a mark does not work as one; null if it works, or is plain prose. */
 export function findMarkFlaw(line: string, hasCommand: boolean): string | null {
   const [, name, text = ''] = markedLine.exec(line) ?? [];
   if (name === undefined) {
-    const meant = /^(point|set[- _]?up|check|show|output) ?:/i.exec(line)?.[1]?.toLowerCase();
+    const meant = /^(point|set[- _]?up|check|show|output|miss) ?:/i.exec(line)?.[1]?.toLowerCase();
     if (meant === undefined) return null;
     return `this comment is only text. As a mark, it begins with "# ${meant.startsWith('set') ? 'set-up' : meant}: ".`;
   }
@@ -44,7 +46,7 @@ export function readComments(lines: readonly string[]): {
     if (name !== 'show' && name !== 'output') open = name;
   }
   const sentence = joinTexts(texts.get('sentence'), texts.get('set-up'));
-  const [point, keys, output] = ['point', 'show', 'output'].map((name) => texts.get(name));
+  const [point, keys, output, miss] = ['point', 'show', 'output', 'miss'].map((name) => texts.get(name));
   const comment = joinTexts(joinTexts(sentence, texts.get('check')), point) || null;
   if ([...texts.keys()].every((name) => name === 'sentence')) return { comment };
   const marks: StepMarks = {
@@ -54,6 +56,7 @@ export function readComments(lines: readonly string[]): {
     isTextOnly: keys === 'nothing',
     ...(keys === undefined || keys === 'nothing' ? {} : { keys: splitList(dropCommas(keys)) }),
     ...(output === undefined ? {} : { output: splitList(output) }),
+    ...(miss === undefined ? {} : { miss }),
   };
   return { comment, marks };
 }

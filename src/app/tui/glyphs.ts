@@ -12,6 +12,8 @@ export interface Glyphs {
   readonly warn: string;
   readonly ok: string;
   readonly cut: string;
+  /** A part of a goal that is met. */
+  readonly tick: string;
   /** The point of a lab. */
   readonly point: string;
   readonly lane: string;
@@ -58,6 +60,7 @@ export const unicodeGlyphs: Glyphs = {
   warn: '▲',
   ok: '●',
   cut: '✕',
+  tick: '✓',
   point: '◆',
   lane: '│',
   laneDown: '┆',
@@ -101,6 +104,7 @@ export const asciiGlyphs: Glyphs = {
   warn: '!',
   ok: '+',
   cut: 'x',
+  tick: '+',
   point: '#',
   lane: '|',
   laneDown: ':',

@@ -6,8 +6,7 @@ import { clusterDir, stateRoot } from '../../../cluster/control/state-dir.ts';
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** Finds the cluster that a command line names. Reads only files. */
-export function knownOf(words: readonly string[], env: Env): Known {
-  const root = stateRoot(env);
+export function knownOf(words: readonly string[], env: Env, root: string = stateRoot(env)): Known {
   return {
     root,
     cluster() {

@@ -129,6 +129,13 @@ export function readAnswerLine(typed: string): AnswerLine {
   return why === null ? { kind: 'acts', command } : refuse(withPasted(why, text));
 }
 
+/** Whether a line that begins with these words can run in a task with these limits. */
+export function beginsAnswerLine(words: readonly string[], limits: TaskLimits): boolean {
+  if (words[0] === 'help' || findWordFault(words, looking) === null) return true;
+  const command = { line: 1, text: '', words, negated: false, comment: null };
+  return findWordFault(words, acting) === null && findBrokenLimit([command], limits) === null;
+}
+
 function refuse(why: string): AnswerLine {
   return { kind: 'refused', why };
 }

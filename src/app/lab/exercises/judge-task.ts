@@ -9,6 +9,7 @@ import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
 import { type RunDir, hideFolder } from '../run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
+import { describeMiss, labelGoalCommand } from './goal-parts.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
 import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -30,6 +31,12 @@ export interface JudgedTask extends JudgedAnswer {
   readonly step: LabStep | null;
   /** In a wrong answer: its first command that ended with an error. */
   readonly refused?: string;
+  /** If the goal was missed: what is true instead, or null. */
+  readonly miss?: string | null;
+  /** If the goal was missed: `why` for a screen, in sentences. Scripts and grades get `why`, which quotes expressions. */
+  readonly inWords?: string;
+  /** From the student's check: what may make a wrong answer right. */
+  readonly advice?: string;
 }
 
 /** If this process stands still for so long, timeouts in the cluster may have fired without a fault. */
@@ -67,7 +74,7 @@ export async function judgeTask(attempt: TaskAttempt, settings: LabPlayerSetting
 }
 
 /** A run for a task. It has none of the lab's own commands, which may give their cluster a name. */
-export function openTaskRun(lab: Lab, settings: LabPlayerSettings): LabRun {
+function openTaskRun(lab: Lab, settings: LabPlayerSettings): LabRun {
   return new LabRun({ ...lab, sections: [] }, settings);
 }
 
@@ -76,9 +83,11 @@ export async function runUntilFailure(
   run: LabRun,
   commands: readonly CommandLine[],
   signal: AbortSignal,
+  onCommand?: (next: CommandLine) => void,
 ): Promise<LabStep | null> {
   for (const command of commands) {
     signal.throwIfAborted();
+    onCommand?.(command);
     const step = await run.command(command);
     if (step.verdict !== 'passed') return step;
   }
@@ -141,10 +150,22 @@ async function runAttempt(
   const missed = await runUntilFailure(run, attempt.task.goal, signal);
   if (missed === null) return { verdict: 'right', why: null, step: null };
   const judged = judgeMiss(missed, run.runDir);
+  if (judged.verdict !== 'wrong') return judged;
+  const command = attempt.task.goal.find(({ line }) => line === missed.line)!;
+  const miss = await describeMiss(run, command, missed);
+  const inWords = command.marks?.miss
+    ? miss!
+    : `Not true yet: ${labelGoalCommand(command)} ${miss ?? ''}`.trim();
   const refused = answered.find(isRefusedStep);
-  if (refused === undefined || judged.verdict !== 'wrong') return judged;
-  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused, run.runDir)}`;
-  return { ...judged, why, refused: refused.text };
+  if (refused === undefined) return { ...judged, miss, inWords };
+  const more = ` The command \`${refused.text}\` failed: ${describeCause(refused, run.runDir)}`;
+  return {
+    ...judged,
+    why: `${judged.why}${more}`,
+    miss,
+    inWords: `${inWords}${more}`,
+    refused: refused.text,
+  };
 }
 
 /** Returns the steps if all commands ran. A command that the cluster refuses does not end an answer, because a student may want that. */
@@ -192,6 +213,14 @@ interface Ending {
   readonly document?: Ending | null;
 }
 
+/** A command of a goal did not pass, and neither the machine nor an unknown value is the cause. */
+export function isKnownMiss({ verdict, document }: LabStep): boolean {
+  const ending: Ending | null = document;
+  const inner = ending?.document ?? null;
+  const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
+  return verdict === 'failed' && !isUndecided && !isMachineFailure(ending) && !isMachineFailure(inner);
+}
+
 function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   const ending: Ending | null = step.document;
   const inner = ending?.document ?? null;
@@ -199,9 +228,7 @@ function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
     return cannotTell(describeFailure(step, runDir), step);
   const wanted = step.comment ?? `\`${step.text}\` succeeds.`;
   if (step.verdict === 'mistake') return cannotTell(`Line ${step.line} of the lab has a mistake.`, step);
-  const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
-  if (step.verdict !== 'failed' || isUndecided)
-    return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
+  if (!isKnownMiss(step)) return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
   return {
     verdict: 'wrong',
     why: `Not true yet: ${/[.!?]"?$/.test(wanted) ? wanted : `${wanted}.`}${describeSeen(step, runDir)}`,
@@ -228,7 +255,7 @@ function describeEnding(step: LabStep, runDir: RunDir): string {
   return shortenToCells(last.map((line) => line.trim().replace(/\.$/, '')).join('; '), 200);
 }
 
-function isMachineFailure(document: Ending | null): boolean {
+export function isMachineFailure(document: Ending | null): boolean {
   const exits: readonly unknown[] = [exitCodes.internal, exitCodes.leftovers, exitCodes.notInstalled];
   return exits.includes(document?.exit) || machineErrors.some((code) => code === document?.error?.code);
 }

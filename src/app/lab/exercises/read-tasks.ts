@@ -51,10 +51,12 @@ const labels = ['replab', 'replab goal', 'replab solution', 'replab wrong', 'yam
 function readTask(file: string, engine: string, { heading, line, parts }: Section): Omit<LabTask, 'hints'> {
   const texts: string[] = [];
   const fences: Fence[] = [];
+  const leads: string[] = [];
   for (const part of parts) {
     if (part.kind !== 'text') continue;
     const fence = readFence(file, part);
     if (fence !== null) fences.push(fence);
+    if (fences.length === 0) leads.push(part.markdown);
     if (fence === null) texts.push(part.markdown);
     else if (fence.label === 'replab') texts.push(`\`\`\`\n${fence.text}\n\`\`\``);
   }
@@ -77,7 +79,8 @@ function readTask(file: string, engine: string, { heading, line, parts }: Sectio
     })),
   );
   const text = [...texts, describeTaskLimits(limits)].join('\n\n');
-  return { title: heading!.replace(taskHeading, ''), line, text, setUp, goal, limits, examples };
+  const brief = (leads.length > 0 ? leads : texts).join('\n\n');
+  return { title: heading!.replace(taskHeading, ''), line, text, brief, setUp, goal, limits, examples };
 }
 
 /** Null: the part is text for the student. */

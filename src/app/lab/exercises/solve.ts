@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
@@ -8,7 +9,7 @@ import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { table } from '../../commands/shared/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
-import type { LabAid, TypedLines } from '../aid.ts';
+import type { LabAid, PromptEnding, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
 import { markLabDone } from '../progress.ts';
@@ -27,6 +28,7 @@ import { askQuestions, listQuestions } from './questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
 import { answerWords } from './task.ts';
 import { TaskSession } from './task-session.ts';
+import { TaskWork, type TaskWorkOptions } from './task-work.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 /** Asks the questions and tasks of a lab, and writes the file that the student hands in. Throws ReplabError. */
@@ -45,13 +47,13 @@ export async function solveLab(
   const earlier = readEarlierAnswers(path, empty);
   const script = asked.from === null ? null : await readScript(context, asked.from);
   let answers = empty;
-  let isThrough = false;
+  let ending: PromptEnding | null = null;
   const keep = (changed: Partial<AnswerFile>): void => {
     answers = { ...answers, ...changed };
     writeAnswerFile(path, answers);
   };
   const seeded: LabSettingsOf = (signal) => ({ ...settingsOf(signal), seed: answers.seed });
-  async function* talkThrough(typed: TypedLines): Talking {
+  async function* talkThrough(typed: TypedLines): Talking<PromptEnding> {
     const talk = new Talk(aid, typed, context.signal);
     // The lines of a script answer everything in order, so a script always begins at the start.
     if (typed.isTerminal && earlier !== null) {
@@ -64,35 +66,55 @@ export async function solveLab(
     yield* askQuestions(lab, answers.questions, talk, seeded, (i, answer) =>
       keep({ questions: answers.questions.with(i, answer) }),
     );
-    for (const [i, task] of lab.tasks.entries()) {
+    const open = lab.tasks.flatMap((task, i): OpenTask[] => {
       const { commands, verdict } = answers.tasks[i]!;
-      if (talk.isOver || verdict === 'right') continue;
-      const { calledElsewhere } = aid;
-      const options = { lab, task, talk, settings: seeded(), calledElsewhere };
-      yield* new TaskSession(
-        { ...options, keep: (answer) => keep({ tasks: answers.tasks.with(i, answer) }) },
-        commands,
-      ).solve();
-    }
-    isThrough = !talk.isOver;
-    if (isThrough) await warnOfUnreadAnswers(typed, aid);
+      const keepTask: OpenTask['keep'] = (answer) => keep({ tasks: answers.tasks.with(i, answer) });
+      return verdict === 'right' ? [] : [{ lab, task, settings: seeded(), keep: keepTask, commands }];
+    });
+    return yield* askTasks(open, talk, typed, aid);
   }
   async function* items(): Talking {
     const typed = script ?? aid.typed('> ');
     try {
-      yield* talkThrough(typed);
+      ending = yield* talkThrough(typed);
     } finally {
       typed.close();
-      if (context.signal.aborted && answers !== empty)
+      if ((context.signal.aborted || ending === 'interrupt') && answers !== empty)
         yield { json: null, text: () => `\nYour answers so far are in ${path}` };
     }
+    if (ending === 'interrupt') return;
     yield sumUpAnswers(lab, answers, answers === empty ? null : path);
-    if (isThrough || findAnswersExit(answers) === exitCodes.ok) {
+    if (ending === 'go-on' || findAnswersExit(answers) === exitCodes.ok) {
       markLabDone(context.root, lab);
       yield tellLabFinished(context.root, lab, aid);
     }
   }
-  return { kind: 'stream', items: items(), exit: () => findAnswersExit(answers) };
+  return {
+    kind: 'stream',
+    items: items(),
+    exit: () => (ending === 'interrupt' ? exitCodes.interrupted : findAnswersExit(answers)),
+  };
+}
+
+/** A task without a right answer, and the commands of an earlier session. */
+type OpenTask = TaskWorkOptions & { readonly commands: readonly string[] };
+
+async function* askTasks(tasks: readonly OpenTask[], talk: Talk, typed: TypedLines, aid: LabAid): Talking<PromptEnding> {
+  const { showTasks, calledElsewhere } = aid;
+  if (showTasks && typed.isTerminal && tasks.length > 0) {
+    yield* talk.pauseAfterVerdict();
+    if (talk.isOver) return 'leave';
+    typed.close();
+    // Node.js stops reading the terminal a tick later. A screen that opened before that would get no keys.
+    await nextTurn();
+    const works = tasks.map((one) => new TaskWork(one, one.commands));
+    return await showTasks(works, { place: null, following: 'finish' });
+  }
+  for (const one of tasks)
+    if (!talk.isOver) yield* new TaskSession({ ...one, talk, calledElsewhere }, one.commands).solve();
+  if (talk.isOver) return 'leave';
+  await warnOfUnreadAnswers(typed, aid);
+  return 'go-on';
 }
 
 function nameAnswerFile(lab: Lab, student: string): string {

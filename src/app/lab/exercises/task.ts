@@ -7,6 +7,8 @@ export interface LabTask {
   readonly line: number;
   /** Markdown for the student: the author's text, the set-up and the limits. */
   readonly text: string;
+  /** The author's text before the first block. A screen keeps it in view. */
+  readonly brief: string;
   /** Begins with `up`. */
   readonly setUp: readonly CommandLine[];
   /** These commands run after those of the student. The goal is reached if all of them pass. */
@@ -55,6 +57,14 @@ export const answerWords = {
   unknown: 'cannot tell',
   missing: 'not answered',
 } as const satisfies Record<AnswerVerdict, string>;
+
+export const taskWordsHelp = [
+  'Type commands of replab, such as `status` or `help isolate`. These words have a meaning too:',
+  '',
+  '- `check` judges your commands, and `done` also goes on to the next task.',
+  '- `list` lists your commands, `undo` takes back the last one, and `again` all of them.',
+  '- `hint` gives a hint, `task` shows the task again, and `quit` leaves.',
+].join('\n');
 
 export function describeTaskLimits({ allow, forbid, commands, ms }: TaskLimits): string {
   const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');

@@ -1,8 +1,7 @@
 import type { LabStep } from '../../lab/lab-run.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import { safe, type Line, type Paint, type Span } from '../line.ts';
-import { indented, widthOfPage } from './layout.ts';
-import type { LabModel } from './model.ts';
+import { indented, widthOfPage, type PageSetting } from './layout.ts';
 import { paragraph } from './prose.ts';
 import { wrapWhole } from './wrap-whole.ts';
 
@@ -10,7 +9,7 @@ import { wrapWhole } from './wrap-whole.ts';
 const mostParts = 8;
 
 /** A command as the lab's file has it, with all of its output. */
-export function ranLines(model: LabModel, step: LabStep): readonly Line[] {
+export function ranLines(model: PageSetting, step: LabStep): readonly Line[] {
   const mark: Span = step.verdict === 'passed' ? ['dim', '$'] : ['bad', model.glyphs.cut];
   return [
     ...(step.comment === null ? [] : sentenceLines(model, step.comment, ['dim', '#'], 'dim')),
@@ -19,7 +18,7 @@ export function ranLines(model: LabModel, step: LabStep): readonly Line[] {
   ];
 }
 
-export function outputLines(model: LabModel, { said, verdict, busy }: LabStep): readonly Line[] {
+export function outputLines(model: PageSetting, { said, verdict, busy }: LabStep): readonly Line[] {
   const lines = said.split('\n').filter((line) => line.trim() !== '');
   return [
     ...lines.flatMap((line) => foldOutput(model, line, verdict === 'passed' ? undefined : 'bad')),
@@ -28,13 +27,17 @@ export function outputLines(model: LabModel, { said, verdict, busy }: LabStep): 
 }
 
 /** Output gets the whole width of the terminal, because a table is hard to read once it is folded. */
-export function foldOutput({ ascii, glyphs, size }: LabModel, line: string, paint?: Paint): readonly Line[] {
+export function foldOutput(
+  { ascii, glyphs, size }: PageSetting,
+  line: string,
+  paint?: Paint,
+): readonly Line[] {
   const parts = wrapWhole(safe(line, ascii), Math.max(16, size.columns - 3));
   const kept = parts.length > mostParts ? [...parts.slice(0, mostParts - 1), `  ${glyphs.more}`] : parts;
   return kept.map((part) => indented(['  ', paint === undefined ? part : [paint, part]]));
 }
 
-export function sentenceLines(model: LabModel, text: string, mark: Span, paint?: Paint): readonly Line[] {
+export function sentenceLines(model: PageSetting, text: string, mark: Span, paint?: Paint): readonly Line[] {
   const lines = paragraph(text, widthOfPage(model) - 2, model.ascii);
   return lines.map((line, i) => {
     const painted =
@@ -47,7 +50,7 @@ export function sentenceLines(model: LabModel, text: string, mark: Span, paint?:
 
 /** A command as users can type it, with a mark before it. */
 export function commandLines(
-  model: LabModel,
+  model: PageSetting,
   text: string,
   paint?: Paint,
   mark: Span = ' ',

@@ -1,16 +1,19 @@
 import { blankOut } from '../../lab/placeholders.ts';
 import { dependsOnRun, type ProseItem } from '../../lab/step-screen.ts';
-import type { Line, Paint } from '../line.ts';
+import { widthOfLine, type Line, type Paint, type Span } from '../line.ts';
 import type { LabModel } from './model.ts';
 import { proseLines } from './prose.ts';
 
 const margin = 1;
 
-export function widthOfPage({ size }: LabModel): number {
+/** The facts that the pages of labs and of tasks need to lay out text. */
+export type PageSetting = Pick<LabModel, 'size' | 'ascii' | 'glyphs'>;
+
+export function widthOfPage({ size }: PageSetting): number {
   return Math.max(20, Math.min(size.columns - 2 * margin, 100));
 }
 
-export function prose(model: LabModel, markdown: string): readonly Line[] {
+export function prose(model: PageSetting, markdown: string): readonly Line[] {
   return proseLines(markdown, widthOfPage(model), model.ascii).map(indented);
 }
 
@@ -20,6 +23,21 @@ export function indented(line: Line): Line {
 
 export function title(text: string, paint: Paint = 'bold'): Line {
   return indented([[paint, text]]);
+}
+
+/** A rule across the screen, with a label near each end. */
+export function labelRule({ glyphs, size }: PageSetting, left: Line, right: Line): Line {
+  const rule = (cells: number): Span => ['dim', glyphs.rule.repeat(Math.max(0, cells))];
+  return [rule(2), ...left, rule(size.columns - 4 - widthOfLine([...left, ...right])), ...right, rule(2)];
+}
+
+export function drawBar({ glyphs }: PageSetting, done: number, total: number): Line {
+  const cells = 24;
+  const full = Math.ceil((cells * done) / Math.max(1, total));
+  return [
+    ['bold', glyphs.played.repeat(full)],
+    ['dim', glyphs.dot.repeat(cells - full)],
+  ];
 }
 
 /** A text of the lab. Its placeholders have their values once the chapter has run. */

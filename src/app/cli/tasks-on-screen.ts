@@ -1,0 +1,14 @@
+import type { TaskScreen } from '../lab/aid.ts';
+import { openTaskScreen } from '../tui/task/screen.ts';
+import { completeLine } from './complete/complete-line.ts';
+import { wantsColour } from './output.ts';
+import type { ShowOptions } from './show.ts';
+
+export function runTasksOnScreen(
+  [works, words]: Parameters<TaskScreen>,
+  { signal, onOpen }: Pick<ShowOptions, 'signal' | 'onOpen'>,
+): ReturnType<TaskScreen> {
+  const { stdin, stdout, env } = process;
+  const colour = wantsColour(stdout, env);
+  return openTaskScreen(works, words, { stdin, stdout, colour, signal, onOpen, complete: completeLine });
+}
