@@ -14,7 +14,17 @@ export async function showLab(request: LabRequest, options: ShowOptions): Promis
 }
 
 /** The command line asks for one lab, and for nothing that only a run without a reader gives. */
-export function isForReader({ action, names, all, ci, tap, junit, repeat, withoutFix, engines }: LabAsked): boolean {
+export function isForReader({
+  action,
+  names,
+  all,
+  ci,
+  tap,
+  junit,
+  repeat,
+  withoutFix,
+  engines,
+}: LabAsked): boolean {
   const isThrough = all || names.length !== 1 || ci || tap || junit !== null || repeat > 1 || withoutFix;
   return action === 'run' && !isThrough && engines.length <= 1;
 }

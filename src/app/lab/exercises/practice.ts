@@ -61,9 +61,9 @@ export function practiseTasks(
       for (const one of tasks)
         yield* new TaskSession({ ...one, talk, calledElsewhere: aid.calledElsewhere }, []).solve();
       if (talk.isOver && solved.includes(false)) {
- yield talk.text(staysOpen);
- return;
-}
+        yield talk.text(staysOpen);
+        return;
+      }
       markLabDone(root, lab);
       yield tellLabFinished(root, lab, aid, isTour);
       if (talk.isOver || !place?.next) return;

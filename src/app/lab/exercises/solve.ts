@@ -99,7 +99,12 @@ export async function solveLab(
 /** A task without a right answer, and the commands of an earlier session. */
 type OpenTask = TaskWorkOptions & { readonly commands: readonly string[] };
 
-async function* askTasks(tasks: readonly OpenTask[], talk: Talk, typed: TypedLines, aid: LabAid): Talking<PromptEnding> {
+async function* askTasks(
+  tasks: readonly OpenTask[],
+  talk: Talk,
+  typed: TypedLines,
+  aid: LabAid,
+): Talking<PromptEnding> {
   const { showTasks, calledElsewhere } = aid;
   if (showTasks && typed.isTerminal && tasks.length > 0) {
     yield* talk.pauseAfterVerdict();

@@ -104,8 +104,8 @@ export abstract class PromptModel {
     const { commands } = this.#sandbox;
     const restartWith = (kept: readonly CommandLine[], markdown: string) => async (): Promise<void> => {
       this.#sandbox.change(kept);
-      await this.#restart();
       this.answer({ markdown });
+      await this.#restart();
     };
     const none = 'You have not run a command that changes something.';
     return {
@@ -132,7 +132,7 @@ export abstract class PromptModel {
     if (scroll !== null && scroll < reading.scrollMax) return { label: 'read on', go: () => this.#page(1) };
     if (scroll !== null) return { label: 'picture', go: () => (this.scroll = null) };
     if (this.doing !== null) return null;
-    if (this.now === null) return { label: 'new cluster', go: () => this.open() };
+    if (this.now === null) return { label: 'new cluster', go: () => this.#enqueue(() => this.#renew()) };
     return reading.isLastCut ? { label: 'read on', go: () => this.#page(1) } : null;
   }
 
@@ -284,6 +284,12 @@ export abstract class PromptModel {
     this.answer({
       markdown: `You stopped the command.${needsCluster ? ' This is a new cluster, without it.' : ''}`,
     });
+  }
+
+  async #renew(): Promise<void> {
+    await this.#restart();
+    if (this.now !== null)
+      this.say({ markdown: 'This is a new cluster, on which your commands have run again.' });
   }
 
   async #restart(): Promise<void> {
