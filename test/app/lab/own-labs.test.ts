@@ -21,14 +21,16 @@ describe.for(labNames(ownLabs()))('%s', (name) => {
     }
   });
 
-  if (lab.tasks.length === 0 || blocksOf(lab).length > 0)
-    test('says where in real systems one meets it', () => {
-      const headings = lab.sections.map(({ heading }) => heading);
-      expect(headings).toEqual(expect.arrayContaining(['Predict', 'Explain', 'In real systems']));
-    });
-
   test('begins in a mode whose labs a test runs', () => {
     const file = `test/e2e/own-labs/${lab.front.modes[0]}.test.ts`;
     expect(existsSync(join(root, file)), file).toBe(true);
   });
+});
+
+// A lab without commands is only a task.
+const experiments = labNames(ownLabs()).filter((name) => blocksOf(openLab(ownLabs(), name)).length > 0);
+
+test.for(experiments)('%s says where in real systems one meets it', (name) => {
+  const headings = openLab(ownLabs(), name).sections.map(({ heading }) => heading);
+  expect(headings).toEqual(expect.arrayContaining(['Predict', 'Explain', 'In real systems']));
 });

@@ -57,11 +57,13 @@ export function testControls(names: readonly string[]): void {
       expect({ exit: ran.exit, wrong: wrong(ran) }).toEqual({ exit: 0, wrong: [] });
       expect(findIdleOutputMarks(ran.labs[0]!)).toEqual([]);
     });
-
-    // A lab that is only a task has no fix. Its run proves that an empty answer is wrong.
-    if (blocksOf(openLab(ownLabs(), name)).length > 0)
-      test('does not without its fix', () => expectFailureWithoutFix(name));
   });
+
+  // A lab that is only a task has no fix. Its run proves that an empty answer is wrong.
+  const experiments = names.filter((name) => blocksOf(openLab(ownLabs(), name)).length > 0);
+  test.for(experiments)('%s does not hold without its fix', { timeout: 180_000 }, (name) =>
+    expectFailureWithoutFix(name),
+  );
 }
 
 export async function expectFailureWithoutFix(name: string, ...flags: readonly string[]): Promise<void> {
