@@ -6,7 +6,7 @@ import { plainCommandText } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
 import { commandLines, outputLines, ranLines, sentenceLines } from './command-lines.ts';
-import { indented, prose, spaced, textOfItem, title, widthOfPage } from './layout.ts';
+import { drawBar, indented, prose, spaced, textOfItem, title, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { paragraph } from './prose.ts';
 
@@ -68,15 +68,6 @@ export function waitingPage(model: LabModel): readonly Line[] {
       ? []
       : commandLines(model, plainCommandText(running), 'dim', glyphs.selected),
   );
-}
-
-function drawBar({ glyphs }: LabModel, done: number, total: number): Line {
-  const cells = 24;
-  const full = Math.ceil((cells * done) / Math.max(1, total));
-  return [
-    ['bold', glyphs.played.repeat(full)],
-    ['dim', glyphs.dot.repeat(cells - full)],
-  ];
 }
 
 /** The failures, with nothing folded, and then the commands that led to them. */
