@@ -24,7 +24,7 @@ export class LinkRecorder {
   /** `frame` is the first frame of a message. */
   noteLost(from: NodeId, frame: Buffer): void {
     const sentUs = readSentUs(frame, frameHeaderBytes);
-    if (sentUs !== null) this.#losses.add([from, sentUs], this.#losses.nowUs(), false);
+    if (sentUs !== null) this.#losses.add([from, sentUs], this.#losses.nowUs(), true);
   }
 
   close(): void {

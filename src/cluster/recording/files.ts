@@ -44,6 +44,14 @@ export function readWholeLines(path: string): readonly string[] | null {
   return readTextOrNull(path)?.split('\n').slice(0, -1) ?? null;
 }
 
+/** The lines that end in these bytes. Git on Windows gives a copy CRLF, which is no part of a line. */
+export function splitLines(bytes: Buffer): readonly Buffer[] {
+  const lines: Buffer[] = [];
+  for (let at = 0, end = bytes.indexOf('\n'); end >= 0; at = end + 1, end = bytes.indexOf('\n', at))
+    lines.push(bytes.subarray(at, bytes[end - 1] === 13 ? end - 1 : end));
+  return lines;
+}
+
 /** Null if the text is no JSON, or is nested more deeply than replab writes it. */
 export function parseOrNull(text: string): unknown {
   if (isJsonDeeperThan(text, inputLimits.recording.depth)) return null;

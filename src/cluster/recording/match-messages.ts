@@ -36,7 +36,7 @@ export function matchMessages(journals: Journals, losses: readonly LossRecord[])
     for (const batch of batches) {
       for (const record of batch.read()) {
         if (record[0] === 'got') got.push(record);
-        else addOwnRecord(own, node, record);
+        else if (record[0] !== 'answered') addOwnRecord(own, node, record);
       }
     }
     sent.set(node, own);
@@ -64,7 +64,7 @@ export function matchMessages(journals: Journals, losses: readonly LossRecord[])
 function addOwnRecord(
   own: MatchedMessage[],
   node: NodeId,
-  record: Exclude<NodeJournalRecord, Arrival>,
+  record: Exclude<NodeJournalRecord, readonly ['got' | 'answered', ...unknown[]]>,
 ): void {
   if (record[0] === 'sent') own.push(createMessage(node, record));
   else if (record[0] === 'broken') {

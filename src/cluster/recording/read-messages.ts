@@ -11,12 +11,13 @@ import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
-import { formatAxisTime, readBytesOrNull } from './files.ts';
+import { formatAxisTime, readBytesOrNull, splitLines } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { matchMessages, type MatchedMessage } from './match-messages.ts';
 import type { RecordedMessage, Recording } from './recording.ts';
 import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
+import { listNodeAnswers, listTraffic } from './traffic.ts';
 
 interface Batches<R> {
   readonly batches: readonly Batch<R>[];
@@ -34,7 +35,7 @@ export function openMessages(
   journals: ReadonlyMap<string, readonly JournalFile[]>,
   known: Known,
   gaps: string[],
-): Pick<Recording, 'endMs' | 'readMessages'> {
+): Pick<Recording, 'endMs' | 'readMessages' | 'readAnswers' | 'readTraffic'> {
   const faults = readBatches<FaultsRecord>(journals.get(proxyJournals.faults) ?? []);
   const losses = readBatches<LossRecord>(journals.get(proxyJournals.losses) ?? []);
   const ids = [...new Set([...known.spec.nodes, ...journals.keys()])].filter(isNodeId);
@@ -56,6 +57,8 @@ export function openMessages(
     gaps.push('Some messages may have a wrong fate, because the record of the faults on links is damaged.');
   gaps.push(...describeBlind(nodes, blind, keptFromUs, known.events));
 
+  const ofNodes = mapValues(nodes, ({ batches }) => batches);
+  const readLosses = (): readonly LossRecord[] => losses.batches.flatMap((batch) => batch.read());
   const readAll = (): readonly RecordedMessage[] => {
     const fates = new FateJudge({
       events: known.events,
@@ -66,10 +69,7 @@ export function openMessages(
       ),
       endUs: endMs * 1000,
     });
-    const matched = matchMessages(
-      mapValues(nodes, ({ batches }) => batches),
-      losses.batches.flatMap((batch) => batch.read()),
-    );
+    const matched = matchMessages(ofNodes, readLosses());
     return explainMessages(
       matched.filter(({ sentUs, end }) => sentUs >= keptFromUs && end !== 'replaced'),
       fates,
@@ -79,6 +79,8 @@ export function openMessages(
   let messages: readonly RecordedMessage[] | null = null;
   return {
     endMs,
+    readAnswers: () => listNodeAnswers(ofNodes),
+    readTraffic: () => listTraffic(ofNodes, readLosses(), findMode(known.spec.mode)?.notes),
     readMessages(fromMs, toMs) {
       messages ??= readAll();
       return messages
@@ -89,6 +91,12 @@ export function openMessages(
         .filter(({ sentMs, arrivedMs, fate }) => (arrivedMs ?? (fate === 'held' ? endMs : sentMs)) >= fromMs);
     },
   };
+}
+
+/** The times at which the proxy has changed the faults on its links. */
+export function readFaultTimes(journals: ReadonlyMap<string, readonly JournalFile[]>): readonly number[] {
+  const { batches } = readBatches<FaultsRecord>(journals.get(proxyJournals.faults) ?? []);
+  return batches.flatMap((batch) => batch.read()).map(([atUs]) => atUs / 1000);
 }
 
 function explainMessages(
@@ -165,10 +173,8 @@ function readBatches<R>(files: readonly JournalFile[]): Batches<R> {
   let isDamaged = false;
   for (const { path } of files) {
     // A file that cannot be read leaves a hole between the batches, and the reader reports that.
-    const bytes = readBytesOrNull(path) ?? Buffer.alloc(0);
-    for (let at = 0, end = bytes.indexOf('\n'); end >= 0; at = end + 1, end = bytes.indexOf('\n', at)) {
-      // Git on Windows gives a copy CRLF, which the checksum does not cover.
-      const batch = parseBatch<R>(bytes.subarray(at, bytes[end - 1] === 13 ? end - 1 : end));
+    for (const line of splitLines(readBytesOrNull(path) ?? Buffer.alloc(0))) {
+      const batch = parseBatch<R>(line);
       if (batch === null) isDamaged = true;
       else batches.push(batch);
     }

@@ -56,7 +56,7 @@ export function readRecording(dir: string): Recording {
   };
   if (spec.engine !== builtInEngine) {
     const gap = `Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`;
-    return { ...known, gaps: [...gaps, gap], messageGaps: [gap], readMessages: () => [] };
+    return { ...known, ...openMessages(new Map(), known, []), gaps: [...gaps, gap], messageGaps: [gap] };
   }
   const messageGaps: string[] = [];
   const messages = openMessages(journals, known, messageGaps);

@@ -6,6 +6,7 @@ import type { MessageGist } from '../../replication/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { History } from '../../verify/history/operation.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
+import type { NodeAnswer, NodeTraffic } from './traffic.ts';
 
 /**
  * The recorded life of a cluster. All times in it, also those of events, snapshots and faults, are milliseconds on one
@@ -32,6 +33,10 @@ export interface Recording {
   readonly messageGaps: readonly string[];
   /** The messages between nodes that were sent or under way in this time, in the order in which they were sent. */
   readMessages(fromMs: number, toMs: number): readonly RecordedMessage[];
+  /** When the nodes have answered clients. The recordings of earlier releases lack this. */
+  readAnswers(): readonly NodeAnswer[];
+  /** All messages with their contents, but without their fates and operations. */
+  readTraffic(): NodeTraffic;
 }
 
 export interface RecordedHistory {

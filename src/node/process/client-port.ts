@@ -9,7 +9,7 @@ import { KeyOrder } from './key-order.ts';
 import { listenLocally } from './receiver.ts';
 import type { ServedNode } from './resp-commands/command.ts';
 import type { ClientPorts } from './resp-outcome.ts';
-import { RequestQueue, type RequestGate, type Submitted } from './request-queue.ts';
+import { RequestQueue, type RequestGate, type Submitted, type AnswerListener } from './request-queue.ts';
 import { respCommands } from './resp-commands/commands.ts';
 
 export interface ClientPortOptions {
@@ -24,6 +24,8 @@ export interface ClientPortOptions {
   nextRequestId(): RequestId;
   /** A request for that shard waits for a turn. */
   onRequest(shard: number): void;
+  /** Called when a replica has answered a request. */
+  readonly onAnswer?: AnswerListener;
 }
 
 const stoppingRefusal: Outcome = { type: 'refused', code: 'node-stopping' };
@@ -45,7 +47,10 @@ export class ClientPort {
     const { counters, gate, node, mostClients } = options;
     this.#connections = new Crowd(mostClients);
     this.#memory = new ClientMemory(this.#connections);
-    this.requests = Array.from({ length: node.shards }, () => new RequestQueue(counters, gate, node.now));
+    this.requests = Array.from(
+      { length: node.shards },
+      () => new RequestQueue(counters, gate, node.now, options.onAnswer),
+    );
   }
 
   /** Opens a port on 127.0.0.1. `ports` are the ports at which its clients reach the members. */

@@ -74,6 +74,7 @@ export class RunningNode {
       keepsOrder: mode.keepsOrder,
       nextRequestId,
       onRequest: (shard) => this.#hosts[shard]?.wake(),
+      onAnswer: (request, outcome) => this.#recorder?.noteAnswered(request, outcome),
     });
     this.#hosts = stores.map((store, shard) => {
       return new ReplicaHost({

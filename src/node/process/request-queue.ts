@@ -21,6 +21,8 @@ export interface Submitted {
   readonly answer: (outcome: Outcome) => void;
 }
 
+export type AnswerListener = (request: Request, outcome: Outcome) => void;
+
 export interface QueuedRequest extends Submitted {
   readonly id: RequestId;
 }
@@ -53,6 +55,7 @@ export class RequestQueue implements Source {
   readonly #counters: Counters;
   readonly #gate: RequestGate;
   readonly #now: () => number;
+  readonly #onAnswer: AnswerListener | undefined;
   readonly #queues = new PassingMap<Requester, RequesterQueue>();
   readonly #ready = new Fifo<RequesterQueue>();
   /** The client that is served next again, and the number of requests it has had in a row. */
@@ -61,10 +64,11 @@ export class RequestQueue implements Source {
   /** Requests that a turn has taken and that have no outcome yet. */
   readonly #open = new PassingMap<RequestId, QueuedRequest>();
 
-  constructor(counters: Counters, gate: RequestGate, now: () => number) {
+  constructor(counters: Counters, gate: RequestGate, now: () => number, onAnswer?: AnswerListener) {
     this.#counters = counters;
     this.#gate = gate;
     this.#now = now;
+    this.#onAnswer = onAnswer;
   }
 
   /** The number of clients whose requests can be taken; 0 while the gate is shut. */
@@ -132,6 +136,7 @@ export class RequestQueue implements Source {
     const queued = this.#open.get(id);
     if (queued === undefined) return false;
     this.#open.delete(id);
+    this.#onAnswer?.(queued.request, outcome);
     queued.answer(outcome);
     return true;
   }

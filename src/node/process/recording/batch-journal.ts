@@ -36,6 +36,7 @@ export class BatchJournal<R extends readonly unknown[]> {
   #timer: NodeJS.Timeout | null = null;
   #timerMs = Infinity;
   #isWriteQueued = false;
+  #hasUrgent = false;
   #isClosed = false;
 
   /** `calmWaitMs` lets records that are not urgent wait longer than the others. */
@@ -55,6 +56,7 @@ export class BatchJournal<R extends readonly unknown[]> {
   /** An urgent record is written before the event loop goes on, unless there have been too many. */
   add(record: R, nowUs: number, isUrgent: boolean): void {
     this.#records.add(record);
+    this.#hasUrgent ||= isUrgent;
     if (this.#isWriteQueued) return;
     const isDue = this.#records.length >= fullBytes || (isUrgent && this.#urgentWrites.take(nowUs / 1000));
     if (!isDue) return this.#writeWithin(isUrgent ? waitMs : this.#calmWaitMs);
@@ -62,9 +64,10 @@ export class BatchJournal<R extends readonly unknown[]> {
     queueMicrotask(() => this.#write('more'));
   }
 
-  /** Writes a batch even without records, which shows that there were none. */
+  /** Writes urgent records now. Otherwise it writes a batch even without records, which shows that there were none. */
   writeSoon(): void {
-    this.#writeWithin(this.#calmWaitMs);
+    if (this.#hasUrgent) this.#write('more');
+    else this.#writeWithin(this.#calmWaitMs);
   }
 
   close(): void {
@@ -86,6 +89,7 @@ export class BatchJournal<R extends readonly unknown[]> {
     this.#timer = null;
     this.#timerMs = Infinity;
     this.#isWriteQueued = false;
+    this.#hasUrgent = false;
     this.#fromUs = this.nowUs();
     if (this.#isClosed) return;
     this.#journal.append(() => {

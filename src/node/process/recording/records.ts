@@ -10,6 +10,8 @@ import type { NodeId } from '../../../replication/node-id.ts';
 export type NodeJournalRecord =
   | readonly ['sent', sentUs: number, to: NodeId, MessageClass, Lane, shard: number, MessageNote]
   | readonly ['got', sentUs: number, from: NodeId, MessageClass, arrivedUs: number]
+  /** The node has answered a client's request about a key. */
+  | readonly ['answered', atUs: number, key: string, isRead: 0 | 1, refusal: string | null]
   /** The message has left the sender's queue: `dropped` from a full one, or `replaced` by a newer one of its class. */
   | readonly ['dropped' | 'replaced', sentUs: number]
   /** A connection has broken. It had the messages of the lane from `firstUs` to `lastUs`. */

@@ -1,0 +1,155 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { tryOr } from '../../lib/try-or.ts';
+import { createAxisClock } from '../../node/process/recording/axis.ts';
+import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
+import type { JournalFile } from '../../node/process/recording/journal.ts';
+import {
+  proxyJournals,
+  type LossRecord,
+  type NodeJournalRecord,
+} from '../../node/process/recording/records.ts';
+import type { MessageNotes } from '../../replication/message-notes.ts';
+import { findMode } from '../../replication/modes.ts';
+import { isNodeId, type NodeId } from '../../replication/node-id.ts';
+import { readRecord } from '../control/cluster-record.ts';
+import { findJournals, splitLines } from './files.ts';
+import { listTraffic, type NodeTraffic, type PassingMessage } from './traffic.ts';
+
+/** The traffic of a running cluster, as far as one look knows it. */
+export interface FollowedTraffic extends NodeTraffic {
+  /** The time of the look, on the axis of the recording. */
+  readonly atMs: number;
+  /** A look skips records if there are too many. None has been skipped since this time. */
+  readonly wholeFromMs: number;
+}
+
+/** More writes than these wait behind a cut only under load, and a screen then counts them by other means. */
+const mostWaiting = 2000;
+
+/** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
+export class TrafficFollower {
+  readonly nowMs: () => number;
+  readonly #dir: string;
+  readonly #notes: MessageNotes | undefined;
+  readonly #mostBytes: number;
+  readonly #tails = new Map<string, JournalTail>();
+  #journals = new Map<NodeId, readonly Batch<NodeJournalRecord>[]>();
+  #losses: readonly LossRecord[] = [];
+  #wholeFromUs = 0;
+
+  /** Null for a cluster of a release without recordings. One look reads at most `mostBytes`, and skips older records. */
+  static open(dir: string, mostBytes: number): TrafficFollower | null {
+    const read = readRecord(dir);
+    if (read.type !== 'record' || read.record.recording === undefined) return null;
+    const { spec, recording } = read.record;
+    return new TrafficFollower(dir, findMode(spec.mode)?.notes, createAxisClock(recording.zeroMs), mostBytes);
+  }
+
+  constructor(dir: string, notes: MessageNotes | undefined, nowMs: () => number, mostBytes: number) {
+    this.#dir = dir;
+    this.#notes = notes;
+    this.nowMs = nowMs;
+    this.#mostBytes = mostBytes;
+  }
+
+  /** Returns at least the traffic since `fromMs`. Later calls do not return what had ended before it. */
+  read(fromMs: number): FollowedTraffic {
+    const atMs = this.nowMs();
+    const files = findJournals(this.#dir);
+    const ids = [...files.keys()].filter(isNodeId);
+    const share = this.#mostBytes / Math.max(1, ids.length);
+    for (const id of ids) {
+      const added = this.#readBatches<NodeJournalRecord>(id, files.get(id)!, share);
+      this.#journals.set(id, [...(this.#journals.get(id) ?? []), ...added]);
+    }
+    const losses = this.#readBatches<LossRecord>(
+      proxyJournals.losses,
+      files.get(proxyJournals.losses) ?? [],
+      share,
+    );
+    this.#losses = [...this.#losses, ...losses.flatMap((batch) => batch.read())];
+    const wholeFromMs = this.#wholeFromUs / 1000;
+    const { messages: all, answers } = listTraffic(this.#journals, this.#losses, this.#notes);
+    // The arrival of an older message may be among the skipped records.
+    const messages = all.filter(({ sentMs }) => sentMs >= wholeFromMs);
+    this.#forgetBefore(fromMs, messages);
+    return { messages, answers, atMs, wholeFromMs };
+  }
+
+  #readBatches<R>(name: string, files: readonly JournalFile[], mostBytes: number): readonly Batch<R>[] {
+    const tail = this.#tails.get(name) ?? new JournalTail();
+    this.#tails.set(name, tail);
+    const { lines, hasSkipped } = tail.read(files, mostBytes);
+    const batches = lines.flatMap((line) => parseBatch<R>(line) ?? []);
+    if (hasSkipped)
+      this.#wholeFromUs = Math.max(this.#wholeFromUs, batches[0]?.fromUs ?? this.nowMs() * 1000);
+    return batches.map((batch) => withRecords(batch, batch.read()));
+  }
+
+  /** Keeps the older messages that carry writes and were under way at that time. */
+  #forgetBefore(fromMs: number, messages: readonly PassingMessage[]): void {
+    const fromUs = fromMs * 1000;
+    const waiting = messages.filter(
+      ({ count, sentMs, arrivedMs, goneMs }) =>
+        count > 0 && sentMs < fromMs && (arrivedMs ?? goneMs ?? Infinity) >= fromMs,
+    );
+    const keptUs = new Set(waiting.slice(0, mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000)));
+    const isKept = (us: number): boolean => us >= fromUs || keptUs.has(us);
+    const thin = (batch: Batch<NodeJournalRecord>): readonly Batch<NodeJournalRecord>[] => {
+      const records = batch.read().filter((record) => isKept(record[1]));
+      return records.length > 0 || batch.toUs >= fromUs ? [withRecords(batch, records)] : [];
+    };
+    this.#journals = new Map([...this.#journals].map(([id, batches]) => [id, batches.flatMap(thin)]));
+    this.#losses = this.#losses.filter(([, sentUs]) => isKept(sentUs));
+  }
+}
+
+function withRecords<R>(batch: Batch<R>, records: readonly R[]): Batch<R> {
+  return { kind: batch.kind, fromUs: batch.fromUs, toUs: batch.toUs, read: () => records };
+}
+
+/** The place up to which the files of one journal have been read. */
+class JournalTail {
+  #number = 0;
+  #offset = 0;
+
+  /** The whole lines that were added, or the newest `mostBytes` of them. */
+  read(
+    files: readonly JournalFile[],
+    mostBytes: number,
+  ): { readonly lines: readonly Buffer[]; readonly hasSkipped: boolean } {
+    const [number, offset] = [this.#number, this.#offset];
+    let lines: readonly Buffer[] = [];
+    let left = Math.floor(mostBytes);
+    for (const file of files.filter((one) => one.number >= number).toReversed()) {
+      const from = file.number === number ? offset : 0;
+      const { bytes, start } = tryOr(() => readEnd(file.path, from, left), {
+        bytes: Buffer.alloc(0),
+        start: from,
+      });
+      const end = bytes.lastIndexOf('\n') + 1;
+      if (file === files.at(-1)) [this.#number, this.#offset] = [file.number, start + end];
+      lines = [...splitLines(bytes.subarray(0, end)).slice(start > from ? 1 : 0), ...lines];
+      left -= bytes.length;
+      if (start > from) return { lines, hasSkipped: true };
+    }
+    return { lines, hasSkipped: false };
+  }
+}
+
+/** The bytes of a file from `from` on, or the last `most` of them. `start` is the place of the first. */
+function readEnd(
+  path: string,
+  from: number,
+  most: number,
+): { readonly bytes: Buffer; readonly start: number } {
+  const file = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(file);
+    const start = Math.max(from, size - most);
+    const buffer = Buffer.allocUnsafe(Math.max(0, size - start));
+    return { bytes: buffer.subarray(0, readSync(file, buffer, 0, buffer.length, start)), start };
+  } finally {
+    closeSync(file);
+  }
+}

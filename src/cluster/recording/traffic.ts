@@ -1,0 +1,134 @@
+import type { Batch } from '../../node/process/recording/batch-journal.ts';
+import type { LossRecord, NodeJournalRecord } from '../../node/process/recording/records.ts';
+import { findBoundary } from '../../lib/sorted.ts';
+import type { MessageClass } from '../../replication/message-class.ts';
+import {
+  shortenForNote,
+  type CarriedWrite,
+  type MessageMeaning,
+  type MessageNotes,
+} from '../../replication/message-notes.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { matchMessages } from './match-messages.ts';
+
+/** What the nodes of a cluster have sent to each other and to clients. Both lists begin with the oldest. */
+export interface NodeTraffic {
+  readonly messages: readonly PassingMessage[];
+  readonly answers: readonly NodeAnswer[];
+}
+
+export interface PassingMessage extends Pick<MessageMeaning, 'text' | 'gist' | 'confirms'> {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly class: MessageClass;
+  readonly shard: number;
+  readonly sentMs: number;
+  /** Null: no arrival is recorded. */
+  readonly arrivedMs: number | null;
+  /** Without an arrival: the time from which it was no longer on its way, because it was dropped or its connection ended. */
+  readonly goneMs: number | null;
+  /** A fault or a full queue has dropped it. */
+  readonly isDropped: boolean;
+  /** The number of writes that it carries. `writes` has the last few of them. */
+  readonly count: number;
+  readonly writes: readonly CarriedWrite[];
+}
+
+/** The moment in which a node has answered a request about a key. */
+export interface NodeAnswer {
+  readonly node: NodeId;
+  readonly atMs: number;
+  /** Shortened as in notes. */
+  readonly key: string;
+  readonly isRead: boolean;
+  /** The code of a refusal. */
+  readonly refusal: string | null;
+}
+
+export type NodeJournals = ReadonlyMap<NodeId, readonly Batch<NodeJournalRecord>[]>;
+
+const mostWrites = 32;
+
+export function listTraffic(
+  journals: NodeJournals,
+  losses: readonly LossRecord[],
+  notes: MessageNotes | undefined,
+): NodeTraffic {
+  const beginningsUs = new Map(
+    [...journals].map(([id, all]) => [id, all.flatMap((one) => (one.kind === 'begin' ? [one.fromUs] : []))]),
+  );
+  const messages = matchMessages(journals, losses).flatMap((message): readonly PassingMessage[] => {
+    const { from, to, shard, note, sentUs, arrivedUs, end, brokenUs } = message;
+    if (note === null || end === 'replaced') return [];
+    const { text, gist, confirms, writes, bundled } = notes?.explain(message.class, note) ?? { text: '' };
+    const all = writes ?? bundled?.flatMap((one) => one.writes ?? []) ?? [];
+    // The queues of a node end with its process.
+    const restartUs = beginningsUs.get(from)!.find((us) => us > sentUs) ?? Infinity;
+    const goneUs = end === 'dropped' ? sentUs : Math.min(brokenUs ?? Infinity, restartUs);
+    const passing: PassingMessage = {
+      from,
+      to,
+      class: message.class,
+      shard,
+      sentMs: sentUs / 1000,
+      arrivedMs: arrivedUs === null ? null : arrivedUs / 1000,
+      goneMs: arrivedUs !== null || goneUs === Infinity ? null : goneUs / 1000,
+      isDropped: arrivedUs === null && end === 'dropped',
+      text,
+      ...(gist && { gist }),
+      ...(confirms && { confirms }),
+      count: all.length,
+      writes: all.slice(-mostWrites),
+    };
+    return [passing];
+  });
+  return { messages, answers: listNodeAnswers(journals) };
+}
+
+export function listNodeAnswers(journals: NodeJournals): readonly NodeAnswer[] {
+  const answers: NodeAnswer[] = [];
+  for (const [node, batches] of journals) {
+    for (const record of batches.flatMap((batch) => batch.read().filter((one) => one[0] === 'answered'))) {
+      const [, atUs, key, isRead, refusal] = record;
+      answers.push({ node, atMs: atUs / 1000, key, isRead: isRead === 1, refusal });
+    }
+  }
+  return answers.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** An operation as its client has recorded it. */
+interface TimedRequest {
+  readonly key: string;
+  readonly isRead: boolean;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** The answers that can belong to an operation. There are several if its client has tried several nodes, or others used the key too. */
+export function listAnswersTo(
+  { key, isRead, startMs, endMs }: TimedRequest,
+  answers: readonly NodeAnswer[],
+): readonly NodeAnswer[] {
+  const noted = shortenForNote(key);
+  return answers
+    .slice(
+      findBoundary(answers, ({ atMs }) => atMs < startMs),
+      findBoundary(answers, ({ atMs }) => atMs <= endMs),
+    )
+    .filter((one) => one.key === noted && one.isRead === isRead);
+}
+
+/** When `node` answered an operation. Null if that is not recorded, or if several answers fit. */
+export function findAnswerMs(
+  request: TimedRequest,
+  node: NodeId | null,
+  answers: readonly NodeAnswer[],
+): number | null {
+  const [only, another] = listAnswersTo(request, answers).filter((one) => one.node === node);
+  return only === undefined || another !== undefined ? null : only.atMs;
+}
+
+/** Whether a message has left its sender, and has neither arrived nor vanished. */
+export function isUnderWay({ sentMs, arrivedMs, goneMs }: PassingMessage, atMs: number): boolean {
+  return sentMs <= atMs && (arrivedMs ?? goneMs ?? Infinity) > atMs;
+}
