@@ -13,6 +13,7 @@ import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab
 import { saidWithBusy } from '../lab/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';
 import { openLabScreen } from '../tui/lab/screen.ts';
+import { wantsMotion } from '../tui/slow-motion.ts';
 import { labAid } from './lab-aid.ts';
 import { wantsColour } from './output.ts';
 import type { ShowOptions } from './show.ts';
@@ -38,6 +39,7 @@ export async function runLabOnScreen(
       stdin,
       stdout,
       colour: wantsColour(stdout, env),
+      hasMotion: wantsMotion(env),
       called: aid.calledElsewhere,
       place,
       signal,

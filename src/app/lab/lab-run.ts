@@ -42,6 +42,7 @@ import { respellNames } from '../commands/line-names.ts';
 import { withPasted } from '../../lib/pasted.ts';
 import { readEvent, type StoredEvent } from '../../model/event.ts';
 import { isNamed } from '../../replication/events/event.ts';
+import type { TrafficReader } from '../observe/motion/seen-traffic.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
 export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
@@ -98,6 +99,7 @@ export class LabRun {
   readonly #transcript: LabTranscript;
   readonly #faults = new FaultWatch();
   readonly #busy = new BusyWatch();
+  readonly #traffic = new Map<string, TrafficReader>();
   #saved: Beside = {};
   #last: object | null = null;
   #hasBegun = false;
@@ -309,11 +311,16 @@ export class LabRun {
   /** Observes the cluster that a command has used. Null when it is not up. */
   async observe({ words, line }: Pick<CommandLine, 'words' | 'line'>): Promise<Observation | null> {
     const { observeCluster } = await import('../observe/observe-cluster.ts');
+    const { TrafficReader } = await import('../observe/motion/seen-traffic.ts');
     const own = this.runDir.cluster;
     const name = findClusterName(renameCluster(words, findFirstCluster(this.lab), own)) ?? own;
-    return await this.#ask(name, (cluster) =>
-      observeCluster(cluster, { keys: findShownKeys(this.lab, line) }),
-    );
+    return await this.#ask(name, (cluster) => {
+      // A lab can take a cluster down, and start another one with the same name.
+      const life = `${name} ${cluster.life()}`;
+      const traffic = this.#traffic.get(life) ?? new TrafficReader(cluster.dir, 'steps');
+      this.#traffic.set(life, traffic);
+      return observeCluster(cluster, { keys: findShownKeys(this.lab, line), traffic });
+    });
   }
 
   /** Gives `use` a folder with a copy of the run so far, from which it can make a page. The clusters stay up. */

@@ -3,6 +3,7 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 import { paths } from '../../cluster/control/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { TrafficReader } from './motion/seen-traffic.ts';
 import { orUnknown } from './node-values.ts';
 import type { Observation } from './observation.ts';
 import { ClusterObserver, stampContents } from './observe-cluster.ts';
@@ -33,7 +34,10 @@ export class LiveObserver {
 
   constructor(cluster: ClusterConnection, listener: ObservationListener) {
     this.#dir = cluster.dir;
-    this.#observer = new ClusterObserver(cluster, { signal: this.#stopping.signal });
+    this.#observer = new ClusterObserver(cluster, {
+      signal: this.#stopping.signal,
+      traffic: new TrafficReader(cluster.dir, 'live'),
+    });
     this.#listener = listener;
   }
 

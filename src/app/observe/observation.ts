@@ -4,6 +4,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
+import type { SeenTraffic } from './motion/seen-traffic.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
 export interface Observation {
@@ -15,6 +16,8 @@ export interface Observation {
   readonly keys: readonly SeenKey[];
   /** The conflicts of the first of these keys. For each key, the newest comes first. */
   readonly conflicts: readonly ListedConflict[];
+  /** The recent messages, and those that are under way. Absent if it is not known when the look was made. */
+  readonly traffic?: SeenTraffic;
 }
 
 /** An operation of one of replab's clients. Its times are on the axis of the recording. */
@@ -30,6 +33,8 @@ export interface SeenOperation {
   readonly startMs: number;
   /** Null while no end is recorded. */
   readonly answer: SeenAnswer | null;
+  /** In slow motion: the node at which it waits for its answer. */
+  readonly waitsAt?: NodeId;
   /** The write was acknowledged, and is known to be lost. */
   readonly isLost?: true;
   /** The judge has called this read stale. */
@@ -62,10 +67,11 @@ export interface SeenKey {
 
 /**
  * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
- * home of the key. `hint`: it holds the values for a home.
+ * home of the key. `hint`: it holds the values for a home. `reached`: in slow motion, the values have arrived, and it
+ * is not known what the node has made of them.
  */
 export interface SeenCopy {
-  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint';
+  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached';
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
 }

@@ -6,6 +6,7 @@ import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { LostChange } from '../../model/lost-report.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
 import { listReadable, mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
@@ -15,6 +16,8 @@ import { readLoadOperations, readSingleOperations } from './operations.ts';
 export interface ObserveOptions {
   /** The only keys that are read. Without them: those that were just used, those that differ, and the first ones. */
   readonly keys?: readonly string[] | undefined;
+  /** Adds the messages. It has to be the same reader for each look at a cluster. */
+  readonly traffic?: TrafficReader | undefined;
   /** Ends the reads at the nodes. */
   readonly signal?: AbortSignal;
 }
@@ -70,6 +73,8 @@ export class ClusterObserver {
       searches: addsKeys && this.#searches,
       signal,
     });
+    // The messages come directly after the values, so that both show the same moment.
+    const traffic = this.#options.traffic?.read();
     this.#searches &&= !values.some(isLargeFind);
     const keys = [...(diff === null ? [] : listDivergedRows(diff, mostSeenKeys)), ...values];
     const conflicts = await this.#readConflicts(
@@ -77,9 +82,8 @@ export class ClusterObserver {
       values.map(({ key }) => key),
     );
     const lost = await this.#readLosses(snapshot, single);
-    return markAnomalies({ kind: cluster.kind, snapshot, operations, keys, conflicts }, (write) =>
-      lost.some((one) => isSameWrite(one, write)),
-    );
+    const seen = { kind: cluster.kind, snapshot, operations, keys, conflicts, ...(traffic && { traffic }) };
+    return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
   }
 
   #readSingle(life: string): readonly SeenOperation[] {

@@ -8,6 +8,7 @@ import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts
 import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
 import type { PlacedWrite } from '../../replication/mode-page.ts';
 import { isNamed } from '../../replication/events/event.ts';
+import { RecordedTraffic } from './motion/recorded-traffic.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { mostSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
@@ -19,6 +20,7 @@ export class RecordedObserver {
   readonly #run: ReplayedRun;
   readonly #single: readonly SeenOperation[];
   readonly #loads: readonly SeenOperation[];
+  readonly #traffic: RecordedTraffic;
 
   constructor(run: ReplayedRun) {
     const parse = (isSingle: boolean): readonly SeenOperation[] =>
@@ -29,6 +31,7 @@ export class RecordedObserver {
     this.#run = run;
     this.#single = parse(true);
     this.#loads = parse(false);
+    this.#traffic = new RecordedTraffic(run.traffic);
   }
 
   /** The result has nothing that happened after `nowMs`. */
@@ -61,8 +64,9 @@ export class RecordedObserver {
       snapshots: snapshots.slice(countUntil(snapshots, past[reset]?.tMs ?? -1), countUntil(snapshots, nowMs)),
       writes: operations.filter(isAcknowledgedWrite).map(placeWrite),
     });
+    const conflicts = listRecordedConflicts(past.slice(reset + 1), single);
     return markAnomalies(
-      { kind, snapshot, operations, keys, conflicts: listRecordedConflicts(past.slice(reset + 1), single) },
+      { kind, snapshot, operations, keys, conflicts, traffic: this.#traffic.lookAt(nowMs) },
       (write) => findLoss?.(placeWrite(write)).fate === 'lost',
     );
   }

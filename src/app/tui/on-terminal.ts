@@ -8,6 +8,8 @@ export interface ScreenIo {
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: NodeJS.WriteStream;
   readonly colour: boolean;
+  /** Messages move by themselves. */
+  readonly hasMotion?: boolean;
   /** The beginning of a command line where the user types it: `replab`, `npx replab`. */
   readonly called: string;
   /** Closes the screen when it aborts. */

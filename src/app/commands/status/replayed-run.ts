@@ -7,6 +7,7 @@ import { printValue } from '../../../verify/history/value.ts';
 import { countBefore } from '../../../lib/sorted.ts';
 import { outcomeWords } from '../../report/operations.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
+import type { NodeTraffic } from '../../../cluster/recording/traffic.ts';
 
 /** The part of a recording that `watch --replay` plays. All lists begin with the oldest, also before `fromMs`. */
 export interface ReplayedRun {
@@ -18,6 +19,7 @@ export interface ReplayedRun {
   readonly events: readonly ClusterEvent[];
   readonly operations: readonly ReplayedOperation[];
   readonly histories: Recording['histories'];
+  readonly traffic: NodeTraffic;
   /** The missing parts that a replay would have shown, one sentence each. */
   readonly gaps: readonly string[];
 }
@@ -39,7 +41,7 @@ export function prepareReplay(
   toMs: number,
 ): ReplayedRun {
   const { snapshots, events, histories } = recording;
-  // A replay shows no messages, so it does not miss them.
+  // Without messages, a replay still has the lag and the bytes on each link.
   const gaps = recording.gaps.filter((gap) => !recording.messageGaps.includes(gap));
   const [first] = snapshots;
   if (first === undefined || first.tMs > toMs)
@@ -59,6 +61,7 @@ export function prepareReplay(
     events: sortByTime(events),
     operations: sortByTime(operations),
     histories,
+    traffic: recording.readTraffic(),
     gaps,
   };
 }

@@ -26,7 +26,10 @@ export function labLines(model: LabModel, painter: Painter): readonly string[] {
   const top = [headLine(model), headingLine(model)];
   const notice = model.notice === null ? [] : wrapWhole(safe(model.notice, model.ascii), widthOfPage(model));
   const whole = Math.max(1, rows - top.length - 1);
+  model.prepareMotion();
+  model.isPictureShown = false;
   const body = drawBody(model, whole);
+  if (!model.isPictureShown) model.motion.skip();
   const isLong = body.length > whole;
   const room = isLong ? whole - 1 : whole;
   model.scrollMax = Math.max(0, body.length - room);

@@ -7,6 +7,8 @@ export interface LabKey {
   readonly footer: string | ((model: LabModel) => string);
   /** The name of the key in the footer, if it is not one of `keys`. */
   label?(model: LabModel): string;
+  /** Any other key first skips to the end of the slow motion. */
+  readonly steersMotion?: true;
   applies(model: LabModel): boolean;
   press(model: LabModel): LabKeyEffect | null;
 }
@@ -34,10 +36,35 @@ const scrolled =
     return null;
   };
 
+const hasFilm = (model: LabModel): boolean => model.motion.hasFilm && model.view !== 'details';
+
+/** A step without room for its picture gives it the whole screen. */
+const moved =
+  (move: (motion: LabModel['motion']) => void) =>
+  (model: LabModel): null => {
+    if (!model.isPictureShown) model.view = 'picture';
+    move(model.motion);
+    return null;
+  };
+
 const always = (): boolean => true;
 
 /** The keys in the order of the footer. */
 export const labKeys: readonly LabKey[] = [
+  {
+    keys: ['enter', 'right', 'space', 'esc'],
+    footer: 'skip to the end',
+    label: () => 'Enter',
+    applies: ({ motion }) => motion.moment !== undefined,
+    press: moved((motion) => motion.skip()),
+  },
+  {
+    keys: ['left', 'b', 'backspace'],
+    footer: 'message before',
+    steersMotion: true,
+    applies: ({ motion }) => motion.isPaused,
+    press: moved((motion) => motion.step(-1)),
+  },
   { keys: ['enter'], footer: describeNext, label: () => 'Enter', applies: canGoOn, press: next },
   {
     keys: ['right', 'space'],
@@ -76,6 +103,14 @@ export const labKeys: readonly LabKey[] = [
   },
   // The footer names Left, because `b` is an answer at an open question.
   { keys: ['left', 'b', 'backspace'], footer: 'back', applies: canGoBack, press: back },
+  { keys: ['m'], footer: 'replay', applies: hasFilm, press: moved((motion) => motion.replay()) },
+  {
+    keys: ['n'],
+    steersMotion: true,
+    footer: ({ motion }) => (motion.isPaused ? 'next message' : 'by message'),
+    applies: hasFilm,
+    press: moved((motion) => motion.step(1)),
+  },
   {
     keys: ['d'],
     footer: ({ view }) => (view === 'details' ? 'fold' : 'details'),

@@ -9,6 +9,8 @@ import { noProgress, type LabProgress } from '../../lab/progress.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
+import { nameOfCommand } from '../../lab/plain-command.ts';
+import { MotionControl } from '../motion-control.ts';
 
 /** `question` is the page at which the reader starts the run, also in a lab without a question. */
 export type LabScreenPage = StepScreen | 'intro' | 'question' | 'explain' | 'failure' | 'end';
@@ -55,6 +57,8 @@ export interface LabModelOptions {
   readonly called: string;
   readonly size: Size;
   readonly draw?: typeof drawPicture;
+  /** A step plays in slow motion without a key. */
+  readonly hasMotion?: boolean;
 }
 
 /** The state of a lab on the screen, and the changes that keys make to it. */
@@ -81,8 +85,21 @@ export class LabModel {
   scroll = 0;
   /** The largest value of `scroll` for the page as it was last drawn. */
   scrollMax = 0;
+  /** Whether the page had room for its picture when it was last drawn. */
+  isPictureShown = false;
+  readonly motion: MotionControl;
 
-  constructor({ player, place, progress, ascii, called, size, draw = drawPicture }: LabModelOptions) {
+  constructor({
+    player,
+    place,
+    progress,
+    ascii,
+    called,
+    size,
+    draw = drawPicture,
+    hasMotion = false,
+  }: LabModelOptions) {
+    this.motion = new MotionControl(hasMotion);
     this.player = player;
     this.draw = draw;
     this.place = place;
@@ -155,8 +172,32 @@ export class LabModel {
     );
   }
 
+  /** The observation that a step shows, and the one before. A screen with only prose keeps the picture of the step before. */
+  findPictured(
+    screen: StepScreen,
+  ): { readonly now: Observation; readonly before: Observation | undefined } | null {
+    const [now, ...earlier] = this.#listObservationsTo(screen).toReversed();
+    const { screens } = this;
+    const next = screens[screens.indexOf(screen) + 1];
+    // Prose that opens a section speaks of the cluster that comes next.
+    const isIntro = screen.pictureLine === null && next?.heading === screen.heading && startsAnew(next);
+    if (!now || isIntro) return null;
+    const drawn = screens.slice(0, screens.indexOf(screen) + 1).findLast((one) => one.pictureLine !== null);
+    const before = startsAnew(drawn ?? screen)
+      ? null
+      : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
+    return { now, before: before ?? undefined };
+  }
+
+  /** Gives the motion the film of the step on the screen. A step plays by itself when the reader first comes to it. */
+  prepareMotion(): void {
+    const { page } = this;
+    const hasOwnPicture = typeof page !== 'string' && page.pictureLine !== null && this.isReady(page);
+    this.motion.choose(hasOwnPicture ? this.findPictured(page) : null);
+  }
+
   /** The observations up to a screen, from the beginning of the lab. */
-  observationsTo(screen: StepScreen): readonly (Observation | null)[] {
+  #listObservationsTo(screen: StepScreen): readonly (Observation | null)[] {
     const own = this.screens.slice(0, this.screens.indexOf(screen) + 1);
     return [
       ...this.#chapters.slice(0, this.at).flatMap(({ observations }) => [...observations.values()]),
@@ -256,4 +297,8 @@ export class LabModel {
     this.#answers = answers;
     this.predictions[this.at] = choice;
   }
+}
+
+function startsAnew(screen: StepScreen): boolean {
+  return commandsOfScreen(screen).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
 }

@@ -5,6 +5,7 @@ import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../painter.ts';
+import { MotionTimer } from '../motion-control.ts';
 import { labLines } from './frame.ts';
 import { keyFor } from './keys.ts';
 import { LabModel } from './model.ts';
@@ -34,6 +35,7 @@ export async function openLabScreen(
     ascii,
     called: io.called,
     size: sizeOf(io.stdout),
+    hasMotion: io.hasMotion === true,
   });
   try {
     return await new LabScreen(model, io).show();
@@ -47,12 +49,14 @@ class LabScreen extends ScreenSource {
   readonly #model: LabModel;
   readonly #terminal: OnTerminal<'leave' | 'go-on'>;
   readonly #painter: Painter;
+  readonly #frames: MotionTimer;
   #isWritingPage = false;
 
   constructor(model: LabModel, io: LabIo) {
     super();
     this.#io = io;
     this.#model = model;
+    this.#frames = new MotionTimer(model.motion);
     this.#terminal = new OnTerminal(io, this, (size) => {
       model.resize(size);
       this.#changed();
@@ -67,7 +71,10 @@ class LabScreen extends ScreenSource {
   press(name: string): void {
     const fail = (error: unknown): void => this.#terminal.fail(error);
     this.#model.notice = null;
-    const effect = keyFor(this.#model, name)?.press(this.#model) ?? null;
+    const { motion } = this.#model;
+    const key = keyFor(this.#model, name);
+    if (key?.steersMotion !== true) motion.skip();
+    const effect = key?.press(this.#model) ?? null;
     if (effect === 'play') this.#model.play(() => this.#changed()).catch(fail);
     else if (effect === 'open-page') this.#openPage().catch(fail);
     else if (effect === 'leave' || effect === 'go-on') this.#terminal.end(effect);
@@ -76,7 +83,7 @@ class LabScreen extends ScreenSource {
   }
 
   show(): Promise<'leave' | 'go-on'> {
-    return this.#terminal.show();
+    return this.#terminal.show().finally(() => this.#frames.stop());
   }
 
   async #openPage(): Promise<void> {
@@ -89,6 +96,6 @@ class LabScreen extends ScreenSource {
   }
 
   #changed(): void {
-    this.setLines(labLines(this.#model, this.#painter));
+    this.#frames.draw(() => this.setLines(labLines(this.#model, this.#painter)));
   }
 }

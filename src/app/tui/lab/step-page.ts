@@ -1,4 +1,3 @@
-import { nameOfCommand } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type StepScreen } from '../../lab/step-screen.ts';
 import type { Line } from '../line.ts';
 import { commandLines, ranLines } from './command-lines.ts';
@@ -59,24 +58,17 @@ function* listLayouts(
   for (let hidden = 1; hidden < shown.length; hidden += 1) yield [{ ...brief, mostOutput: 3, hidden }, room];
 }
 
-/** A screen with only prose keeps the picture of the step before. */
 function pictureLines(model: LabModel, screen: StepScreen, rows: number): readonly Line[] | null {
-  const [now, ...earlier] = model.observationsTo(screen).toReversed();
-  const next = model.screens[model.screens.indexOf(screen) + 1];
-  // Prose that opens a section speaks of the cluster that comes next.
-  const isIntro = screen.pictureLine === null && next?.heading === screen.heading && startsAnew(next);
-  if (!now || isIntro) return null;
-  const drawn = model.screens
-    .slice(0, model.screens.indexOf(screen) + 1)
-    .findLast((one) => one.pictureLine !== null);
-  const isNew = startsAnew(drawn ?? screen);
-  const before = isNew ? null : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
+  const pictured = model.findPictured(screen);
+  if (pictured === null) return null;
   const size = { columns: model.size.columns, rows };
-  return model.draw(now, { size, ascii: model.ascii, before: before ?? undefined });
-}
-
-function startsAnew(screen: StepScreen): boolean {
-  return commandsOfScreen(screen).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
+  model.isPictureShown = true;
+  return model.draw(pictured.now, {
+    size,
+    ascii: model.ascii,
+    before: pictured.before,
+    moment: model.motion.moment,
+  });
 }
 
 function detailLines(model: LabModel, screen: StepScreen): readonly Line[] {

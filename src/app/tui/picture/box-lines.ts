@@ -35,6 +35,8 @@ export function describeCopy(
       ],
     ];
   }
+  if (copy.state === 'reached')
+    return [['dim', copy.values.length === 0 ? '?' : `(${showSiblings(copy.values, width - 2, story)})`]];
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
   const isOdd = key.odd.includes(node.id);

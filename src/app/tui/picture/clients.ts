@@ -4,6 +4,7 @@ import { listKeysOf, listTexts } from '../../observe/anomalies.ts';
 import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
 import { nameSeenClient, showText, showSiblings } from './words.ts';
@@ -58,14 +59,14 @@ export function drawClients(
     const y = endY - sorted.length + i;
     const shade = (line: Line): Line => (stressed.has(operation) ? line : line.map(makePale));
     const mark: Line = gone.includes(operation) ? [' ', ['alarm', ` ${story.glyphs.cut} GONE `]] : [];
-    const box = row.boxes.find(({ node }) => node.id === operation.answer?.node);
+    const box = row.boxes.find(({ node }) => node.id === findNode(operation));
     if (box === undefined) {
       canvas.write(1, y, shade(fitOperation(operation, story, canvas.columns - 1, true)).concat(mark));
       continue;
     }
     const [left, right] = [box.x + 2, box.x + row.width - 3];
     const [roomAfter, roomBefore] = [canvas.columns - left - 2, right - 1];
-    const own = sorted.filter(({ answer }) => answer?.node === box.node.id);
+    const own = sorted.filter((one) => findNode(one) === box.node.id);
     const isAfter =
       roomAfter >= roomBefore - 4 ||
       own.every((one) => widthOfLine(fitOperation(one, story, roomBefore)) <= roomAfter);
@@ -89,6 +90,10 @@ export function drawClients(
       ]);
     stems.add(x);
   }
+}
+
+function findNode({ answer, waitsAt }: SeenOperation): NodeId | null {
+  return answer?.node ?? waitsAt ?? null;
 }
 
 function makePale(span: Span): Span {

@@ -1,6 +1,6 @@
 import type { Canvas } from '../canvas.ts';
 import type { Glyphs } from '../glyphs.ts';
-import { widthOf } from '../line.ts';
+import { widthOf, clip, type Paint } from '../line.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureLink } from './links.ts';
 
@@ -38,11 +38,12 @@ export function layLinks(links: readonly PictureLink[], lanes: number): readonly
 /** Each link leaves the bottom of a box at `frameY`, runs along its lane from `laneY` on, and goes up to the other box. */
 export function drawLinks(
   canvas: Canvas,
-  { box, rule, laneDown, forwards, backwards }: Glyphs,
+  glyphs: Glyphs,
   row: BoxRow,
   links: readonly LaidLink[],
   { frameY, laneY }: { readonly frameY: number; readonly laneY: number },
 ): void {
+  const { box, rule, laneDown, forwards, backwards } = glyphs;
   const ends = links.map((link) => ({
     link,
     from: findPort(link, link.left, links, row),
@@ -59,14 +60,49 @@ export function drawLinks(
     }
   }
   for (const { link, from, to } of ends) {
-    const { paint, toLeft, toRight, labels, isBroken, lane } = link;
+    const { paint, toLeft, toRight, isBroken, lane } = link;
     const [inner, stroke] = [to - from - 1, isBroken ? box.dashed : rule];
     const shaft = `${toLeft ? backwards : stroke}${stroke.repeat(Math.max(0, inner - 2))}${toRight ? forwards : stroke}`;
     canvas.write(from, laneY + lane, [[paint, box.bottomLeft + shaft + box.bottomRight]]);
-    const label = labels.find((one) => widthOf(one) + 4 <= inner);
-    if (label !== undefined)
-      canvas.write(from + Math.floor((inner - widthOf(label)) / 2), laneY + lane, [[paint, ` ${label} `]]);
+    for (const { x, span } of placeWords(link, inner - 2, glyphs))
+      canvas.write(from + 2 + x, laneY + lane, [span]);
   }
+}
+
+interface PlacedWords {
+  readonly x: number;
+  readonly span: readonly [Paint, string];
+}
+
+/** The messages on a line of `width` cells, and its label where they leave room: in the middle, or else at an end. */
+function placeWords(
+  { tokens = [], labels, paint }: LaidLink,
+  width: number,
+  glyphs: Glyphs,
+): readonly PlacedWords[] {
+  const placed: PlacedWords[] = [];
+  const isFree = (x: number, text: string): boolean =>
+    placed.every((one) => x + widthOf(text) <= one.x || one.x + widthOf(one.span[1]) <= x);
+  // A message needs a third of the line to move in.
+  const most = Math.min(width - 2, Math.max(7, Math.floor((width * 2) / 3 / tokens.length)));
+  for (const { forms, place, toRight, isLost } of tokens) {
+    const words = forms.find((one) => widthOf(one) < most) ?? clip(forms.at(-1)!, most - 1, glyphs.more);
+    const head = isLost ? glyphs.cut : toRight ? glyphs.forwards : glyphs.backwards;
+    const text = toRight ? ` ${words}${head}` : `${head}${words} `;
+    const wanted = Math.round(place * Math.max(0, width - widthOf(text)));
+    // A later message stays behind an earlier one.
+    const x = Array.from({ length: width }, (_, i) => wanted + (toRight ? -i : i)).find((at) =>
+      isFree(at, text),
+    );
+    if (x !== undefined && x >= 0 && x + widthOf(text) <= Math.max(width, widthOf(text)))
+      placed.push({ x, span: [isLost ? 'alarm' : 'point', text] });
+  }
+  for (const text of labels.map((label) => ` ${label} `)) {
+    const spare = width - widthOf(text);
+    const x = [Math.floor((spare + 2) / 2) - 1, 0, spare].find((at) => spare >= 0 && isFree(at, text));
+    if (x !== undefined) return [...placed, { x, span: [paint, text] }];
+  }
+  return placed;
 }
 
 /** The column at which a link meets a box. The deepest lanes are in the middle, so that few lines cross. */

@@ -3,6 +3,8 @@ import { shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { Paint } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
+import { eachShard } from '../../../model/shard-view.ts';
+import type { LinkLoads, LinkToken } from './travel.ts';
 import type { PictureStory, StoryNode } from './story.ts';
 import { showText } from './words.ts';
 
@@ -19,14 +21,20 @@ export interface PictureLink {
   readonly labels: readonly string[];
   /** A link with a lower rank is left out later. */
   readonly rank: number;
+  /** The messages that move on it. Their places count from the left. */
+  readonly tokens?: readonly (LinkToken & { readonly toRight: boolean })[];
 }
 
 /** The links on which data should flow, and those with a cut that no wall shows. The most important come first. */
-export function listPictureLinks(story: PictureStory, nodes: readonly StoryNode[]): readonly PictureLink[] {
+export function listPictureLinks(
+  story: PictureStory,
+  nodes: readonly StoryNode[],
+  loads: LinkLoads,
+): readonly PictureLink[] {
   return nodes
     .flatMap((a, left) =>
       nodes.flatMap((b, right) => {
-        const link = right > left ? describeLink(a, b, story) : null;
+        const link = right > left ? loadLink(a, b, story, loads) : null;
         return link === null ? [] : [{ ...link, left, right }];
       }),
     )
@@ -41,14 +49,59 @@ interface LinkEnds {
   readonly b: StoryNode;
   readonly flow: Pick<PictureLink, 'toLeft' | 'toRight' | 'isBroken'>;
   readonly waiting: string;
+  readonly loads: LinkLoads;
 }
 
-function describeLink(a: StoryNode, b: StoryNode, story: PictureStory): LinkLook | null {
+/** Puts the messages on a link. Two nodes that exchange one get a link for it, also if no data should flow there. */
+function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkLook | null {
+  const link = describeLink(a, b, story, loads);
+  const tokens = [
+    ...loads.listTokens(a.id, b.id).map((one) => ({ ...one, toRight: true })),
+    ...loads.listTokens(b.id, a.id).map((one) => ({ ...one, place: 1 - one.place, toRight: false })),
+  ];
+  const [there, back] = [loads.labelWaiting(a, b), loads.labelWaiting(b, a)];
+  if (tokens.length + there.length + back.length === 0) return link;
+  const bare: LinkLook = {
+    toLeft: false,
+    toRight: false,
+    isBroken: false,
+    paint: 'dim',
+    labels: [],
+    rank: 0,
+  };
+  const loaded = { ...(link ?? bare), tokens, rank: tokens.length > 0 ? -1 : Math.min(link?.rank ?? 1, 1) };
+  if (there.length + back.length === 0) return loaded;
+  // Each write stands on its sender's side of the mark.
+  const { cut, paused, backwards, forwards } = story.glyphs;
+  const isCut = story.wires.cutBy(a.id, b.id).length + story.wires.cutBy(b.id, a.id).length > 0;
+  const marks = isCut && link !== null ? link.labels.slice(-3) : [isCut ? cut : paused];
+  const join = (i: number, mark: string): string =>
+    [
+      there.length > 0 && `${there[i] ?? there.at(-1)} ${forwards}`,
+      mark,
+      back.length > 0 && `${backwards} ${back[i] ?? back.at(-1)}`,
+    ]
+      .filter(Boolean)
+      .join(' ');
+  const forms = Array.from({ length: Math.max(there.length, back.length) }, (_, i) =>
+    marks.map((mark) => join(i, mark)),
+  );
+  return {
+    ...loaded,
+    isBroken: true,
+    paint: isCut ? 'bad' : 'caution',
+    labels: [...forms.flat(), marks.at(-1)!],
+  };
+}
+
+function describeLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkLook | null {
   const { wires, glyphs } = story;
   const flow = { toRight: sendsTo(a, b, story), toLeft: sendsTo(b, a, story), isBroken: false };
   const hasFlow = flow.toLeft || flow.toRight;
-  const waiting = [describeWaiting(a, b, story), describeWaiting(b, a, story)].filter(Boolean).join(', ');
-  const ends = { a, b, flow, waiting };
+  const waiting = [describeWaiting(a, b, story, loads), describeWaiting(b, a, story, loads)]
+    .filter(Boolean)
+    .join(', ');
+  const ends = { a, b, flow, waiting, loads };
   const [there, back] = [describeRepair(a, b, story), describeRepair(b, a, story)];
   if (there !== '' || back !== '') {
     const labels = [`read repair: ${`${there} ${back}`.trim()}`, 'read repair', 'repair'];
@@ -72,7 +125,7 @@ function describeLink(a: StoryNode, b: StoryNode, story: PictureStory): LinkLook
 }
 
 function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
-  const { a, b, flow, waiting } = ends;
+  const { a, b, flow, waiting, loads } = ends;
   const { wires, glyphs, snapshot } = story;
   const slow = labelDirections(ends, story, (from, to) =>
     wires.shapeOf(from, to).map(describeShape).join(', '),
@@ -85,8 +138,13 @@ function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
     );
     return { ...flow, paint: 'caution', labels: [...slow.slice(0, -1), ...brief, glyphs.busy], rank: 2 };
   }
-  const part = describePart(a, b, story) || describePart(b, a, story);
-  if (part !== '' && waiting === '') return { ...flow, paint: 'bold', labels: [part], rank: 4 };
+  const carried = labelDirections(ends, story, (from, to) => loads.labelCarried(from, to));
+  if (carried.length > 0)
+    return { ...flow, paint: 'bold', labels: [...carried, carried.at(-1)!.replace(' writes', '')], rank: 4 };
+  const errand = describeErrand(a, b, loads) || describeErrand(b, a, loads);
+  if (errand !== '') return { ...flow, paint: 'bold', labels: [errand, errand.split(' ')[0]!], rank: 0 };
+  const part = loads.isMoment ? '' : describePart(a, b, story) || describePart(b, a, story);
+  if (part !== '' && waiting === '') return { ...flow, paint: 'bold', labels: [part], rank: 0 };
   const latencyMs = snapshot.links.find(({ from, to }) => from === a.id && to === b.id)?.latencyMs ?? 0;
   const labels =
     latencyMs > 0 ? labelDirections(ends, story, () => shortDuration(latencyMs)) : [waiting].filter(Boolean);
@@ -136,14 +194,29 @@ function describePart(from: StoryNode, to: StoryNode, { news }: PictureStory): s
   return `${to.id} ${last.f === 'read' ? 'answered' : 'confirmed'}`;
 }
 
+/** A write that the link has carried in this step, if that was no ordinary copy. */
+function describeErrand(from: StoryNode, to: StoryNode, loads: LinkLoads): string {
+  const gist = loads.findLastCarried(from.id, to.id)?.gist;
+  return gist?.kind === 'hint' ? `hint for ${gist.home}` : (gist?.kind ?? '');
+}
+
 /** Under writes every follower is a moment behind, which is no news. */
 const leastLagMs = 100;
 
-function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory): string {
+function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, loads: LinkLoads): string {
   const hints = from.sketch.hints?.[to.id] ?? 0;
   if (hints > 0) return `${count(hints, 'hint')} for ${to.id}`;
-  const lagMs = to.sketch.lagMs ?? 0;
-  return lagMs >= leastLagMs && sendsTo(from, to, story) ? `lag ${shortDuration(lagMs)}` : '';
+  // The lag of a moment of slow motion is not recorded.
+  if (loads.isMoment) return '';
+  const shards = eachShard(loads.whole);
+  const lags = shards.flatMap(({ nodes, options, health }, shard) => {
+    const view = nodes.find(({ id, role }) => id === to.id && role !== null);
+    const { lagMs, follows } = (view && story.kind.face.fields.picture.sketch({ ...view }, options)) ?? {};
+    const { writers, lastWriter } = health.shards[0]!;
+    if ((lagMs ?? 0) < leastLagMs || (follows ?? writers[0] ?? lastWriter) !== from.id) return [];
+    return `lag ${shortDuration(lagMs!)}${shards.length > 1 ? ` in shard ${shard}` : ''}`;
+  });
+  return lags.join(', ');
 }
 
 function describeShape(shape: ShapePart): string {

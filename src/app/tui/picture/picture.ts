@@ -3,6 +3,9 @@ import type { Observation, SeenOperation } from '../../observe/observation.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, wrapLine, type Line } from '../line.ts';
 import type { Size } from '../scene.ts';
+import type { PictureMoment } from '../slow-motion.ts';
+import { describeMoment } from './travel-words.ts';
+import { LinkLoads, type TravelOptions } from './travel.ts';
 import { chooseBoxed, hasRegions, placeBoxes } from './box-row.ts';
 import {
   countNoteRows,
@@ -21,7 +24,7 @@ import { findRemark } from './remarks/remarks.ts';
 import { shareRows, type PartRows } from './rows.ts';
 import { tellStory, type PictureStory, type StoryKey, type StoryNode, type StoryOptions } from './story.ts';
 
-export interface PictureOptions extends StoryOptions {
+export interface PictureOptions extends StoryOptions, TravelOptions {
   readonly size: Size;
   /** For a live screen: the boxes stay in place when operations come, and spare rows show further keys. */
   readonly isLive?: boolean;
@@ -43,15 +46,24 @@ interface Subjects {
 /** Draws clients, nodes and links, and one sentence about them. The result always fits into `size`. */
 export function drawPicture(observation: Observation, options: PictureOptions): readonly Line[] {
   const { size } = options;
-  const story = tellStory(observation, options);
-  const subjects = chooseSubjects(story, options);
+  const final = tellStory(observation, options);
+  const planned = chooseSubjects(
+    final,
+    new LinkLoads(observation, final, { ...options, moment: undefined }),
+    options,
+  );
+  const plannedRows = planRows(final, planned, options);
+  const { story, subjects, rows } =
+    options.moment === undefined
+      ? { story: final, subjects: planned, rows: plannedRows }
+      : fillMoment(options.moment, planned, plannedRows, options);
   const { remark, operations, stressed, boxed, crowd, links } = subjects;
-  const rows = planRows(story, subjects, options);
   // A key keeps its row while others come and go.
   const keys = story.keys
     .filter((key) => subjects.keys.slice(0, rows.keys).includes(key))
     .toSorted((a, b) => (a.reason === 'chosen' ? 0 : compareText(a.key, b.key)));
-  const row = placeBoxes(story, boxed, keys, size.columns);
+  const widest = final.keys.filter(({ key }) => keys.some((one) => one.key === key));
+  const row = placeBoxes(story, boxed, widest, size.columns);
   const stacked = { key: subjects.keys[0], rows: rows.siblings };
   const lines = listBoxLines(row, story, { keys, stacked, hasLog: rows.log > 0, notes: rows.notes });
   const top = rows.clients + rows.arrows + Number(hasRegions(story));
@@ -67,19 +79,92 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
     ...describeCrowd(story, crowd, rows.crowd),
     ...(rows.rest > 0 ? [[['dim', countHidden(story, subjects, rows)] as const]] : []),
     ...(rows.gap > 0 ? [[]] : []),
-    ...(rows.remark > 0 ? wrapRemark(remark, story, size.columns, rows.remark) : []),
+    ...(rows.remark > 0 ? wrapRemark(remark, story, size.columns, rows.remark, options.moment) : []),
   ];
   const all = [...canvas.lines(), ...below.map((line) => clipLine(line, size.columns, story.glyphs.more))];
   return all.slice(0, Math.max(0, size.rows));
 }
 
-function chooseSubjects(story: PictureStory, { size, isLive = false }: PictureOptions): Subjects {
+/** A frame of slow motion has the boxes, keys and rows of the picture at its end, so that nothing jumps. */
+function fillMoment(
+  moment: PictureMoment,
+  planned: Subjects,
+  plannedRows: PartRows,
+  options: PictureOptions,
+): { readonly story: PictureStory; readonly subjects: Subjects; readonly rows: PartRows } {
+  const story = tellMoment(moment, options);
+  const findNow = (old: readonly StoryNode[]): readonly StoryNode[] =>
+    old.flatMap(({ id }) => story.nodes.find((one) => one.id === id) ?? []);
+  const boxed = findNow(planned.boxed);
+  const all = listPictureLinks(story, boxed, new LinkLoads(moment.seen, story, options));
+  const links = all.filter(
+    (one) =>
+      one.rank < 0 || planned.links.some(({ left, right }) => left === one.left && right === one.right),
+  );
+  const subjects: Subjects = {
+    remark: { level: 'good', text: describeMoment(moment, story) },
+    operations: rankOperations(story, []),
+    stressed: new Set(story.news),
+    boxed,
+    crowd: findNow(planned.crowd),
+    keys: planned.keys.flatMap(({ key }) => story.keys.find((one) => one.key === key) ?? []),
+    links,
+    otherLinks: all.filter((link) => !links.includes(link)),
+  };
+  // The sentence and the messages take the rows that the final picture leaves empty.
+  const { gap, rest, lanes, remark } = plannedRows;
+  const free =
+    measureRoom(story, planned, options) -
+    Object.values(plannedRows).reduce((sum: number, one: number) => sum + one, 0);
+  const more = Math.min(
+    free + gap + rest,
+    Math.max(0, countLanes(links.filter(({ rank }) => rank < 0)) - lanes),
+  );
+  const left = free + gap + rest - more;
+  const added = Math.min(left, Math.max(0, 2 - remark));
+  return {
+    story,
+    subjects,
+    rows: {
+      ...plannedRows,
+      lanes: lanes + more,
+      rest: 0,
+      remark: remark + added,
+      gap: Math.min(1, left - added),
+    },
+  };
+}
+
+function tellMoment(
+  { seen, logShifts, happenings: [first] }: PictureMoment,
+  { ascii, selected }: PictureOptions,
+): PictureStory {
+  const story = tellStory(seen, { ascii, ...(selected !== undefined && { selected }) });
+  const nodes = story.nodes.map((node) => {
+    const { log } = node.sketch;
+    const length = (log?.length ?? 0) + (logShifts.get(node.id) ?? 0);
+    return log === undefined ? node : { ...node, sketch: { ...node.sketch, log: { ...log, length } } };
+  });
+  const own = story.operations.filter(
+    ({ startMs }) => 'command' in first! && first.command.startMs === startMs,
+  );
+  return { ...story, nodes, news: own.length > 0 ? own : story.news };
+}
+
+function chooseSubjects(
+  story: PictureStory,
+  loads: LinkLoads,
+  { size, isLive = false }: PictureOptions,
+): Subjects {
   const remark = findRemark(story);
   const about = remark.about ?? [];
   const operations = rankOperations(story, about);
   const boxed = chooseBoxed(story, size.columns, operations);
-  const all = listPictureLinks(story, boxed);
-  const links = countLanes(all) < boxed.length ? all : all.filter(({ paint }, i) => paint !== 'dim' && i < 6);
+  const all = listPictureLinks(story, boxed, loads);
+  const links =
+    countLanes(all) < boxed.length
+      ? all
+      : all.filter(({ paint, rank }, i) => (paint !== 'dim' || rank < 0) && i < 6);
   const named = [remark.key, ...[...about, ...story.news.toReversed()].map(({ key }) => key)];
   const keys = [
     ...named.flatMap((name) => story.keys.find(({ key }) => key === name) ?? []),
@@ -98,11 +183,8 @@ function chooseSubjects(story: PictureStory, { size, isLive = false }: PictureOp
   };
 }
 
-function planRows(
-  story: PictureStory,
-  subjects: Subjects,
-  { size, isLive = false }: PictureOptions,
-): PartRows {
+function planRows(story: PictureStory, subjects: Subjects, options: PictureOptions): PartRows {
+  const { size, isLive = false } = options;
   const { remark, operations, stressed, boxed, crowd, keys, links } = subjects;
   const narrowest = placeBoxes(story, boxed, keys, size.columns);
   const isFramed = hasRegions(story);
@@ -131,9 +213,15 @@ function planRows(
     keys: keys.filter(({ reason }) => reason === 'chosen').length,
     lanes: countLanes(links.filter(({ rank }) => rank <= 2)),
   };
-  const room = size.rows - 2 - Number(isFramed) - Number(!hasRoleInTitle(narrowest, story));
+  const room = measureRoom(story, subjects, options);
   const rest = Number(countHidden(story, subjects, shareRows(wanted, vital, room)) !== '');
   return shareRows({ ...wanted, rest }, vital, room);
+}
+
+/** The rows that the frames of boxes and regions leave to the other parts. */
+function measureRoom(story: PictureStory, { boxed, keys }: Subjects, { size }: PictureOptions): number {
+  const narrowest = placeBoxes(story, boxed, keys, size.columns);
+  return size.rows - 2 - Number(hasRegions(story)) - Number(!hasRoleInTitle(narrowest, story));
 }
 
 /** Counts the keys and links without a place in the picture. Empty if there are none. */
@@ -165,7 +253,15 @@ function wrapRemark(
   { glyphs }: PictureStory,
   columns: number,
   most: number,
+  moment?: PictureMoment,
 ): readonly Line[] {
   const sign = { good: '=', caution: glyphs.warn, bad: '!' }[level];
-  return wrapLine([[level, `${sign} ${text}`]], columns - 1, most, glyphs.more).map((line) => [' ', ...line]);
+  const whole: Line =
+    moment === undefined
+      ? [[level, `${sign} ${text}`]]
+      : [
+          ['dim', `${glyphs.forwards} ${moment.number}/${moment.total} `],
+          ['point', text],
+        ];
+  return wrapLine(whole, columns - 1, most, glyphs.more).map((line) => [' ', ...line]);
 }

@@ -1,0 +1,127 @@
+/**
+ * The nodes are read only before and after a step. In between, a copy follows from the writes that have reached its
+ * node. A log applies them as they are. Other modes may merge or discard a write, so only the state after the last one
+ * is known, and the others are `reached`.
+ */
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import { listPossibleWrites, listTexts } from '../anomalies.ts';
+import { identifyCopy, type Observation, type SeenCopy, type SeenKey } from '../observation.ts';
+import type { Happening } from './happenings.ts';
+
+/** The data that a happening has brought to a node. `writes` is empty if they have no record, as in a copy of all data. */
+export interface Delivery {
+  /** The number of happenings up to and including this one. */
+  readonly done: number;
+  readonly node: NodeId;
+  readonly shard: number;
+  readonly writes: readonly CarriedWrite[];
+  readonly isWhole: boolean;
+}
+
+export interface CopyEvidence {
+  readonly before: Observation | undefined;
+  readonly now: Observation;
+  readonly happenings: readonly Happening[];
+  readonly deliveries: readonly Delivery[];
+}
+
+export function listDeliveries(happenings: readonly Happening[]): readonly Delivery[] {
+  return happenings.flatMap((one, i): readonly Delivery[] => {
+    if (one.kind === 'store')
+      return [{ done: i + 1, node: one.node, shard: one.shard, writes: [one.write], isWhole: true }];
+    if (one.kind !== 'arrive') return [];
+    const { to, shard, writes, count, class: name } = one.message;
+    const isCopy = name === 'snapshot' || name === 'state';
+    return count > 0 || isCopy
+      ? [{ done: i + 1, node: to, shard, writes, isWhole: !isCopy && count === writes.length }]
+      : [];
+  });
+}
+
+/** `late`: a fault lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
+export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
+  const faults = [...(before?.snapshot.faults ?? []), ...now.snapshot.faults];
+  if (faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(node))) return 'late';
+  const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
+  const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
+  return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';
+}
+
+const unknownCopy: SeenCopy = { state: 'reached', values: [] };
+
+/** The copy of a key at a node after the first `done` happenings. */
+export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvidence): SeenCopy {
+  const { now, deliveries } = evidence;
+  const final = key.copies[node];
+  const applying = findApplying(evidence, node);
+  const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
+  const touches = own.filter((one) => mayChange(one, key.key));
+  const initial = findInitial(key, node, evidence) ?? (touches.length === 0 ? final : undefined);
+  const lastDone = (applying === 'ordered' && touches.length > 0 ? own : touches).at(-1)?.done;
+  if (final !== undefined && done >= findFirstRead(key, node, lastDone ?? 0, evidence)) return final;
+  const past = touches.filter((one) => one.done <= done);
+  if (past.length === 0 || applying === 'late') return initial ?? unknownCopy;
+  const last = past.at(-1)!;
+  const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
+  const values = value == null ? [] : [value];
+  // A log can still discard the write, so its last value need not be the final one.
+  if (now.kind.rules.hasCommonLog && value !== undefined) return { state: 'stored', values };
+  if (final !== undefined && done >= lastDone!) return final;
+  const isFirst = past.length === 1 && initial?.state === 'stored' && initial.values.length === 0;
+  return isFirst && applying === 'at-once' && value != null
+    ? { state: 'stored', values }
+    : { state: 'reached', values };
+}
+
+/** An entry without a key is most often no write at all, so it counts only in a message that is not recorded whole. */
+function mayChange({ writes, isWhole }: Delivery, key: string): boolean {
+  return !isWhole || writes.some((one) => one.key === key || (one.key === undefined && writes.length > 1));
+}
+
+/** The first happening in which the node alone answers a read with its final values, after `after`. */
+function findFirstRead(
+  { key, copies }: SeenKey,
+  node: NodeId,
+  after: number,
+  { happenings }: CopyEvidence,
+): number {
+  const index = happenings.findIndex((one, i) => {
+    if (i < after || one.kind !== 'answer' || one.command.f !== 'read' || one.command.key !== key)
+      return false;
+    const { outcome, value, replicas, node: asked } = one.command.answer!;
+    const isAlone = (replicas.length === 0 ? [asked] : replicas).join() === node;
+    return (
+      outcome === 'ok' &&
+      isAlone &&
+      identifyCopy({ values: listTexts(value) }) === identifyCopy(copies[node]!)
+    );
+  });
+  return index < 0 ? Infinity : index + 1;
+}
+
+/** A key that was not read before was absent if no command had written it, and the node has gained enough keys since. */
+function findInitial(
+  { key, copies }: SeenKey,
+  node: NodeId,
+  { before, now, happenings }: CopyEvidence,
+): SeenCopy | undefined {
+  const findOld = (name: string): SeenKey | undefined => before?.keys.find((one) => one.key === name);
+  if (findOld(key) !== undefined) return findOld(key)!.copies[node];
+  if (copies[node]?.state === 'elsewhere' || copies[node]?.state === 'hint')
+    return { state: 'elsewhere', values: [] };
+  const isNew = (name: string): boolean =>
+    findOld(name) === undefined &&
+    listPossibleWrites(name, now.operations).every(({ startMs }) => startMs >= happenings[0]!.atMs) &&
+    listPossibleWrites(name, now.operations).length > 0;
+  const countKeys = (seen: Observation | undefined): number =>
+    seen?.snapshot.nodes
+      .find(({ id }) => id === node)
+      ?.replicas.reduce((sum, { keys }) => sum + (keys ?? 0), 0) ?? 0;
+  const gained = now.keys.filter(
+    (one) => isNew(one.key) && one.copies[node]?.state === 'stored' && one.copies[node].values.length > 0,
+  );
+  return isNew(key) && countKeys(now) - countKeys(before) >= gained.length
+    ? { state: 'stored', values: [] }
+    : undefined;
+}

@@ -1,0 +1,217 @@
+/**
+ * A film is the way from one observation to the next. It has the happenings in between, and gives the state of the
+ * cluster after any number of them, in the form of an observation. So the picture draws slow motion as it draws the rest.
+ */
+import { isUnderWay, type PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { connectivityOf } from '../../../faults/connectivity.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { Observation, SeenOperation } from '../observation.ts';
+import { findApplying, inferCopy, listDeliveries, type CopyEvidence } from './copies.ts';
+import { listHappenings, type Happening } from './happenings.ts';
+import { isSamePhase, type ClusterPhase } from './phases.ts';
+import { identifyWrite, listUnderWay, placeMessage, waitingPlace, type Traveller } from './under-way.ts';
+
+/** The cluster at one point of a film. */
+export interface FilmState {
+  readonly seen: Observation;
+  /** The entries that the log of each node has more or fewer than its view in `seen` says. */
+  readonly logShifts: ReadonlyMap<NodeId, number>;
+  /** The writes that stand on slow or cut links. */
+  readonly standing: readonly Traveller[];
+}
+
+/** More messages with writes than these come from a load, and links count them instead. */
+const mostCopies = 500;
+
+export class Film {
+  readonly happenings: readonly Happening[];
+  readonly #evidence: CopyEvidence;
+  readonly #phases: readonly ClusterPhase[];
+  readonly #fromMs: number;
+  readonly #slow: readonly PassingMessage[];
+
+  /** Null if no message between nodes is recorded in this time, or if a load has run in it. */
+  static between(before: Observation | undefined, now: Observation): Film | null {
+    const fromMs = before?.traffic?.atMs ?? (now.operations[0]?.startMs ?? Infinity) - 1;
+    if (now.traffic === undefined || now.traffic.wholeFromMs > fromMs) return null;
+    const { messages, phases } = now.traffic;
+    const copies = messages.filter(({ count, sentMs }) => count > 0 && sentMs > fromMs);
+    if (messages.length === 0 || copies.length > mostCopies) return null;
+    if (now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs)) return null;
+    const film = new Film(before, now, listPhases(phases ?? [], before, now, fromMs), fromMs);
+    return film.happenings.some((one) => 'message' in one || one.kind === 'store' || one.kind === 'try')
+      ? film
+      : null;
+  }
+
+  private constructor(
+    before: Observation | undefined,
+    now: Observation,
+    phases: readonly ClusterPhase[],
+    fromMs: number,
+  ) {
+    const happenings = listHappenings(now, phases, fromMs);
+    this.happenings = happenings;
+    this.#evidence = { before, now, happenings, deliveries: listDeliveries(happenings) };
+    this.#phases = phases;
+    this.#fromMs = fromMs;
+    const earlier = before === undefined ? [] : listUnderWay(before, connectivityOf(before.snapshot));
+    const recorded = happenings.flatMap((one) =>
+      one.kind === 'leave' && one.message.count > 0 ? [one.message] : [],
+    );
+    const unsent = listUnderWay(now, connectivityOf(now.snapshot)).filter(({ text }) => text === '');
+    this.#slow = [...earlier, ...recorded, ...unsent];
+  }
+
+  /** The state after the first `done` happenings. */
+  stateAfter(done: number): FilmState {
+    const { now } = this.#evidence;
+    const past = this.happenings.slice(0, done);
+    const atMs = past.at(-1)?.atMs ?? this.#fromMs;
+    const base = this.#findSnapshot(done);
+    const { snapshot, logShifts } = this.#moveLogs(base, done);
+    const running = snapshot.nodes.filter(({ role }) => role !== null);
+    const keys = now.keys.map((key) => ({
+      ...key,
+      copies: Object.fromEntries(running.map(({ id }) => [id, inferCopy(key, id, done, this.#evidence)])),
+    }));
+    const seen = { kind: now.kind, snapshot, operations: this.#listOperations(past), keys, conflicts: [] };
+    return { seen, logShifts, standing: this.#listStanding(snapshot, done, atMs) };
+  }
+
+  /** The nodes that have got a write after the first `done` happenings. Empty unless its command is in this film. */
+  listHolders(command: SeenOperation, done: number): readonly NodeId[] {
+    const own = this.happenings
+      .slice(0, done)
+      .findLast((one) => one.kind === 'store' && one.atMs >= command.startMs);
+    if (own?.kind !== 'store' || own.write.key !== command.key) return [];
+    const id = identifyWrite(own.write, own.shard);
+    return this.#evidence.deliveries
+      .filter((one) => one.done <= done && one.writes.some((write) => identifyWrite(write, one.shard) === id))
+      .map(({ node }) => node);
+  }
+
+  /** A node looks as at the beginning of its phase, until the last thing in this phase has reached it. */
+  #findSnapshot(done: number): Snapshot {
+    const changes = this.happenings.flatMap((one, i) => (one.kind === 'change' ? [i] : []));
+    const passed = changes.filter((i) => i < done).length;
+    const { first, last } = this.#phases[this.#phases.length - 1 - changes.length + passed]!;
+    const from = changes[passed - 1] ?? 0;
+    const nodes = last.nodes.map((view) => {
+      const lastAt = this.happenings
+        .slice(from, changes[passed])
+        .findLastIndex(
+          (one) => (one.kind === 'store' ? one.node : one.kind === 'arrive' && one.message.to) === view.id,
+        );
+      const early = first.nodes.find(({ id, role }) => id === view.id && role !== null);
+      return lastAt >= 0 && from + lastAt < done ? view : (early ?? view);
+    });
+    return { ...last, nodes };
+  }
+
+  /** A view is older or newer than the moment, and its position tells which of the film's writes it counts. */
+  #moveLogs(
+    snapshot: Snapshot,
+    done: number,
+  ): Pick<FilmState, 'logShifts'> & { readonly snapshot: Snapshot } {
+    const { now, before, deliveries } = this.#evidence;
+    const { picture } = now.kind.face.fields;
+    const own = deliveries.filter(({ shard }) => shard === 0);
+    const logShifts = new Map<NodeId, number>();
+    if (picture.hasWrite === undefined || own.some(({ isWhole }) => !isWhole)) return { snapshot, logShifts };
+    const positions = [...new Set(own.flatMap(({ writes }) => writes.map(({ at }) => at)))];
+    const views = snapshot.nodes.filter(
+      (view) => view.role !== null && picture.sketch({ ...view }, snapshot.options).log?.isForked === false,
+    );
+    const counts = (view: NodeView | undefined, at: string): boolean =>
+      view?.role != null && picture.hasWrite!({ ...view }, at) === true;
+    const has = (view: NodeView, at: string): boolean => {
+      const first = own.find(({ node, writes }) => node === view.id && writes.some((one) => one.at === at));
+      if (first === undefined || findApplying(this.#evidence, view.id) !== 'at-once') return counts(view, at);
+      return (
+        first.done <= done ||
+        counts(
+          before?.snapshot.nodes.find(({ id }) => id === view.id),
+          at,
+        )
+      );
+    };
+    const nodes = snapshot.nodes.map((view) => {
+      if (!views.includes(view)) return view;
+      logShifts.set(
+        view.id,
+        positions.filter((at) => has(view, at)).length - positions.filter((at) => counts(view, at)).length,
+      );
+      const lacked = positions.filter((at) => !has(view, at) && views.some((one) => has(one, at))).length;
+      // The view's own figure is right for the writes from before the film, unless these arrive in it.
+      const start = before?.snapshot.nodes.find(({ id }) => id === view.id);
+      const older = positions.filter(
+        (at) => !counts(start, at) && before?.snapshot.nodes.some((one) => counts(one, at)),
+      ).length;
+      return { ...view, behind: lacked + Math.max(0, (start?.behind ?? 0) - older) };
+    });
+    return { snapshot: { ...snapshot, nodes }, logShifts };
+  }
+
+  /** A write of this film is marked as lost only at its end, because that is known only there. */
+  #listOperations(past: readonly Happening[]): readonly SeenOperation[] {
+    const { before, now } = this.#evidence;
+    const wasLost = new Set(before?.operations.flatMap(({ isLost, startMs }) => (isLost ? [startMs] : [])));
+    return now.operations.flatMap((command): readonly SeenOperation[] => {
+      const { isLost: _isLost, stale: _stale, ...plain } = command;
+      if ((command.answer?.endMs ?? 0) <= this.#fromMs)
+        return [wasLost.has(command.startMs) || !command.isLost ? command : plain];
+      const last = past.findLast((one) => 'command' in one && one.command === command);
+      if (last === undefined) return [];
+      if (last.kind === 'answer') return [command.isLost ? plain : command];
+      const node = last.kind === 'try' ? last.answer.node : command.answer!.node;
+      return [{ ...plain, answer: null, ...(node !== null && { waitsAt: node }) }];
+    });
+  }
+
+  #listStanding(snapshot: Snapshot, done: number, atMs: number): readonly Traveller[] {
+    const wires = connectivityOf(snapshot);
+    const delivered = new Set(
+      this.#evidence.deliveries
+        .filter((one) => one.done <= done)
+        .flatMap(({ node, shard, writes }) =>
+          writes.map((write) => `${node} ${identifyWrite(write, shard)}`),
+        ),
+    );
+    const isUp = (id: NodeId): boolean =>
+      snapshot.nodes.some((one) => one.id === id && (one.state === 'running' || one.state === 'paused'));
+    const isToLeave = (message: PassingMessage): boolean =>
+      this.happenings.slice(done).some((one) => one.kind === 'leave' && one.message === message);
+    return this.#slow
+      .filter((one) => isUnderWay(one, atMs) && isUp(one.from) && isUp(one.to) && !isToLeave(one))
+      .filter(({ to, shard, writes }) => !delivered.has(`${to} ${identifyWrite(writes.at(-1)!, shard)}`))
+      .map(
+        (message) =>
+          placeMessage(message, atMs, snapshot, wires) ?? { message, place: waitingPlace, state: 'moving' },
+      );
+  }
+}
+
+/** The observations are exact, so they replace the recorded snapshots at both ends. */
+function listPhases(
+  recorded: readonly ClusterPhase[],
+  before: Observation | undefined,
+  now: Observation,
+  fromMs: number,
+): readonly ClusterPhase[] {
+  const later = recorded.slice(
+    Math.max(
+      0,
+      recorded.findLastIndex((one) => one.fromMs <= fromMs),
+    ),
+  );
+  const first = before?.snapshot ?? later[0]?.first ?? now.snapshot;
+  const phases =
+    later.length === 0 ? [{ fromMs, first, last: first }] : later.with(0, { ...later[0]!, first });
+  const open = phases.at(-1)!;
+  if (isSamePhase(open.last, now.snapshot)) return phases.with(-1, { ...open, last: now.snapshot });
+  // A live screen reads no phases. It looks after each command, so a change is the first thing since the last look.
+  const changeMs = later.length === 0 ? fromMs + 0.01 : now.traffic!.atMs;
+  return [...phases, { fromMs: changeMs, first: now.snapshot, last: now.snapshot }];
+}

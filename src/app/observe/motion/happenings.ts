@@ -1,0 +1,155 @@
+/**
+ * Slow motion plays a list of happenings in the order of their recorded times. A message counts at the moment of its
+ * arrival, because that is when it changes something. It gets a happening for its departure too only if it is still on
+ * its way when something else begins.
+ */
+import {
+  findAnswerMs,
+  listAnswersTo,
+  type NodeAnswer,
+  type PassingMessage,
+} from '../../../cluster/recording/traffic.ts';
+import { shardCount } from '../../../model/shard-view.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import { parsePosition } from '../../../replication/position.ts';
+import { shardOf } from '../../../replication/shard.ts';
+import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '../anomalies.ts';
+import type { Observation, SeenOperation } from '../observation.ts';
+import type { ClusterPhase } from './phases.ts';
+import { chooseTelling } from './telling-messages.ts';
+import { identifyWrite, isWriteOf, nameWrites } from './under-way.ts';
+
+export type Happening = { readonly atMs: number } & (
+  | { readonly kind: 'request'; readonly command: SeenOperation }
+  /** A node has turned the command away, and its client has gone on to another node. */
+  | { readonly kind: 'try'; readonly command: SeenOperation; readonly answer: NodeAnswer }
+  | { readonly kind: 'store'; readonly node: NodeId; readonly write: CarriedWrite; readonly shard: number }
+  | { readonly kind: 'answer'; readonly command: SeenOperation }
+  | { readonly kind: 'leave' | 'arrive' | 'lose'; readonly message: PassingMessage }
+  | { readonly kind: 'change'; readonly before: Snapshot; readonly after: Snapshot }
+);
+
+/** A cause stands this far before its first recorded effect. The records have whole microseconds. */
+const justBeforeMs = 0.0005;
+
+/** What has happened after `fromMs` up to an observation, the first first. */
+export function listHappenings(
+  now: Observation,
+  phases: readonly ClusterPhase[],
+  fromMs: number,
+): readonly Happening[] {
+  const { messages: all, answers, atMs: toMs } = now.traffic!;
+  const commands = now.operations.filter(
+    ({ load, answer }) => load === null && (answer?.endMs ?? 0) > fromMs,
+  );
+  const messages = all
+    .filter(({ sentMs, arrivedMs, goneMs }) => sentMs <= toMs && (arrivedMs ?? goneMs ?? Infinity) > fromMs)
+    .map((one) => nameWrites(one, now.operations));
+  const ofCommands = commands.flatMap((command) => listOfCommand(command, now, messages, answers));
+  const changes = phases.slice(1).map((phase, i) => timeChange(phases[i]!, phase, messages));
+  const breaks = [...ofCommands.filter(({ kind }) => kind === 'request'), ...changes].map(({ atMs }) => atMs);
+  const waits = ofCommands.flatMap((one) =>
+    one.kind === 'answer' ? [{ fromMs: one.command.startMs, toMs: one.atMs }] : [],
+  );
+  const told = chooseTelling(messages, { fromMs, waits, phases, kind: now.kind });
+  const sorted = [...ofCommands, ...changes, ...listOfMessages(told, breaks, fromMs, toMs)]
+    .filter(({ atMs }) => atMs > fromMs)
+    .toSorted((a, b) => a.atMs - b.atMs);
+  // A request that is answered at once, with nothing in between, is one happening.
+  return sorted.filter((one, i) => {
+    const next = sorted[i + 1];
+    return (
+      one.kind !== 'request' ||
+      (next?.kind !== 'answer' && next?.kind !== 'try') ||
+      next.command !== one.command
+    );
+  });
+}
+
+/** The nodes that have refused a command before another node answered it. */
+export function listTries(command: SeenOperation, answers: readonly NodeAnswer[]): readonly NodeAnswer[] {
+  if (command.answer === null || command.load !== null) return [];
+  const refusals = listAnswersTo(timeCommand(command), answers).filter(
+    ({ node, refusal }) => refusal !== null && node !== command.answer!.node,
+  );
+  return [...new Map(refusals.map((one) => [one.node, one])).values()];
+}
+
+function timeCommand(command: SeenOperation): Parameters<typeof findAnswerMs>[0] {
+  const { f, startMs, answer } = command;
+  return { key: listKeysOf(command)[0] ?? '', isRead: f === 'read', startMs, endMs: answer!.endMs };
+}
+
+function listOfCommand(
+  command: SeenOperation,
+  { snapshot }: Observation,
+  messages: readonly PassingMessage[],
+  answers: readonly NodeAnswer[],
+): readonly Happening[] {
+  const { startMs, key } = command;
+  const { node, endMs } = command.answer!;
+  const answerMs = findAnswerMs(timeCommand(command), node, answers) ?? endMs;
+  const own: Happening[] = [
+    { kind: 'request', atMs: startMs, command },
+    ...listTries(command, answers).map((answer): Happening => ({
+      kind: 'try',
+      atMs: answer.atMs,
+      command,
+      answer,
+    })),
+    { kind: 'answer', atMs: answerMs, command },
+  ];
+  const isOwn = (one: PassingMessage) => (write: CarriedWrite) => isWriteOf(command, write, one.shard);
+  const first = messages.find((one) => one.sentMs >= startMs && one.writes.some(isOwn(one)));
+  const at =
+    first?.writes.find(isOwn(first))?.at ??
+    (isAcknowledgedWrite(command) ? findSeenPosition(command) : undefined);
+  const position = parsePosition(at ?? '');
+  if (position === null) return own;
+  const store: Happening = {
+    kind: 'store',
+    atMs: Math.min(first?.sentMs ?? Infinity, answerMs) - justBeforeMs,
+    node: nodeOfDisk(position.epoch.disk),
+    write: { at: at!, key: key ?? undefined, value: findWritten(command) },
+    shard: first?.shard ?? shardOf(listKeysOf(command)[0] ?? '', shardCount(snapshot)),
+  };
+  return [...own, store];
+}
+
+/** The supervisor hears of a new leader only after that node has sent its first entry. */
+function timeChange(
+  before: ClusterPhase,
+  { fromMs, first }: ClusterPhase,
+  messages: readonly PassingMessage[],
+): Happening {
+  const [old, now] = [before.last, first].map(({ health }) => health.shards[0]!.writers);
+  const firstAct = messages.find(
+    ({ from, sentMs, count, shard }) =>
+      count > 0 && shard === 0 && sentMs > before.last.tMs && now!.includes(from) && !old!.includes(from),
+  );
+  const atMs = Math.min(fromMs, firstAct?.sentMs ?? Infinity) - justBeforeMs;
+  return { kind: 'change', atMs, before: before.last, after: first };
+}
+
+function listOfMessages(
+  messages: readonly PassingMessage[],
+  breaks: readonly number[],
+  fromMs: number,
+  toMs: number,
+): readonly Happening[] {
+  const departed = new Set<string>();
+  return messages.flatMap((message): readonly Happening[] => {
+    const { from, to, shard, sentMs, writes, text, isDropped } = message;
+    const arrivedMs = message.arrivedMs !== null && message.arrivedMs <= toMs ? message.arrivedMs : null;
+    const arrival: readonly Happening[] =
+      arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message }];
+    if (arrivedMs !== null && !breaks.some((ms) => ms > sentMs && ms < arrivedMs)) return arrival;
+    // A sender repeats a message that gets no answer.
+    const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;
+    const isRepeated = departed.has(contents) || sentMs <= fromMs;
+    departed.add(contents);
+    return isRepeated ? arrival : [{ kind: isDropped ? 'lose' : 'leave', atMs: sentMs, message }, ...arrival];
+  });
+}

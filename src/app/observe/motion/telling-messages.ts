@@ -1,0 +1,118 @@
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
+import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { MessageClass } from '../../../replication/message-class.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ClusterPhase } from './phases.ts';
+
+/**
+ * When a message without writes is worth showing.
+ * - `always`: it serves a command.
+ * - `awaited`: it confirms a write, and a client waits meanwhile.
+ * - `once`: nodes repeat it, so only the last one on each link counts.
+ * - `before-vote`: like `once`, if an election follows.
+ * - `news`: it is the first word of a new leader to a node.
+ */
+const showing: Readonly<
+  Record<MessageClass, 'always' | 'awaited' | 'once' | 'before-vote' | 'news' | 'never'>
+> = {
+  hello: 'never',
+  heartbeat: 'news',
+  ack: 'awaited',
+  subscribe: 'once',
+  reject: 'once',
+  append: 'never',
+  store: 'always',
+  stored: 'awaited',
+  fetch: 'always',
+  fetched: 'always',
+  forward: 'always',
+  forwarded: 'always',
+  poll: 'before-vote',
+  polled: 'before-vote',
+  'ask-vote': 'once',
+  vote: 'once',
+  snapshot: 'once',
+  'snapshot-ack': 'never',
+  hint: 'always',
+  handoff: 'always',
+  repair: 'never',
+  repaired: 'never',
+  have: 'awaited',
+  changes: 'never',
+  probe: 'never',
+  state: 'once',
+  prepare: 'always',
+  prepared: 'always',
+};
+
+interface TellingTime {
+  readonly kind: ClientKind;
+  readonly fromMs: number;
+  /** The times in which a command waited for its answer. */
+  readonly waits: readonly { readonly fromMs: number; readonly toMs: number }[];
+  readonly phases: readonly ClusterPhase[];
+}
+
+/** The messages that explain what has happened: all with writes, and those others that the table names. */
+export function chooseTelling(
+  messages: readonly PassingMessage[],
+  time: TellingTime,
+): readonly PassingMessage[] {
+  const others = messages.filter(({ count, sentMs }) => count === 0 && sentMs > time.fromMs);
+  const arrived = others.filter(({ arrivedMs }) => arrivedMs !== null);
+  const having = (rule: (typeof showing)[MessageClass]): readonly PassingMessage[] =>
+    arrived.filter((one) => showing[one.class] === rule);
+  const hasElection = arrived.some((one) => one.class === 'ask-vote');
+  const repeated = [...having('once'), ...(hasElection ? having('before-vote') : [])];
+  const chosen = new Set([
+    ...others.filter((one) => showing[one.class] === 'always'),
+    ...new Map(repeated.map((one) => [`${one.from} ${one.to} ${one.class}`, one])).values(),
+    ...listAwaited(having('awaited'), messages, time),
+    ...listNews(having('news'), time),
+  ]);
+  return messages.filter((one) => one.count > 0 || chosen.has(one));
+}
+
+/** A follower also acknowledges heartbeats, so only the first acknowledgement that covers a write counts. */
+function listAwaited(
+  confirmations: readonly PassingMessage[],
+  all: readonly PassingMessage[],
+  { waits }: TellingTime,
+): readonly PassingMessage[] {
+  return waits.flatMap(({ fromMs, toMs }) => {
+    const during = confirmations.filter(({ sentMs, arrivedMs }) => sentMs > fromMs && arrivedMs! < toMs);
+    const copies = all.filter(({ count, sentMs }) => count > 0 && sentMs > fromMs && sentMs < toMs);
+    const firsts = copies.flatMap(({ from, to, shard, writes, arrivedMs }) => {
+      const [sequence, index = Infinity] = writes.at(-1)!.mark ?? [];
+      const answers = during.filter(
+        (one) =>
+          one.from === to && one.to === from && one.shard === shard && one.sentMs >= (arrivedMs ?? Infinity),
+      );
+      return (
+        answers.find(
+          ({ confirms }) => confirms?.some((mark) => mark[0] === sequence && mark[1] >= index) ?? true,
+        ) ?? []
+      );
+    });
+    return firsts;
+  });
+}
+
+function listNews(
+  heartbeats: readonly PassingMessage[],
+  { kind, phases }: TellingTime,
+): readonly PassingMessage[] {
+  const findLeader = ({ nodes, options }: Snapshot, id: NodeId): NodeId | null => {
+    const view = nodes.find((one) => one.id === id);
+    return view?.role == null
+      ? null
+      : (kind.face.fields.picture.sketch({ ...view }, options).follows ?? null);
+  };
+  const [start, end] = [phases[0]!.first, phases.at(-1)!.last];
+  return end.nodes.flatMap(({ id }) => {
+    const leader = findLeader(end, id);
+    if (leader === null || leader === findLeader(start, id)) return [];
+    return heartbeats.find(({ from, to }) => from === leader && to === id) ?? [];
+  });
+}

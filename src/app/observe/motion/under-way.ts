@@ -1,0 +1,121 @@
+import { isUnderWay, type PassingMessage } from '../../../cluster/recording/traffic.ts';
+import type { Connectivity } from '../../../faults/connectivity.ts';
+import { isFor } from '../../../faults/shape.ts';
+import { ofShard, shardCount } from '../../../model/shard-view.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { shortenForNote, type CarriedWrite } from '../../../replication/message-notes.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { shardOf } from '../../../replication/shard.ts';
+import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies.ts';
+import type { Observation, SeenOperation } from '../observation.ts';
+
+/** A message on its link. `place` goes from 0 at the sender to 1 at the receiver. */
+export interface Traveller {
+  readonly message: PassingMessage;
+  readonly place: number;
+  readonly state: 'moving' | 'waiting' | 'lost';
+}
+
+/** A message that waits stands here, before the mark of a cut in the middle. */
+export const waitingPlace = 0.15;
+
+/** The writes that are on slow or cut links at `atMs`. On other links a write takes too short a time to be seen. */
+export function listTravellers(seen: Observation, wires: Connectivity, atMs: number): readonly Traveller[] {
+  return listUnderWay(seen, wires).flatMap((one) => placeMessage(one, atMs, seen.snapshot, wires) ?? []);
+}
+
+/** The recorded messages with writes that have not arrived, and the writes of commands that a cut keeps from a node. */
+export function listUnderWay(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
+  const { messages = [], atMs = 0 } = seen.traffic ?? {};
+  const sent = messages.filter((one) => one.count > 0 && isUnderWay(one, atMs));
+  return [...sent.map((one) => nameWrites(one, seen.operations)), ...listUncopied(seen, wires)];
+}
+
+/** Null if nothing holds or delays the message. It has then most likely arrived, and only its record is late. */
+export function placeMessage(
+  message: PassingMessage,
+  atMs: number,
+  { nodes, links }: Snapshot,
+  wires: Connectivity,
+): Traveller | null {
+  const { from, to, sentMs } = message;
+  const states = [from, to].map((id) => nodes.find((one) => one.id === id)?.state);
+  if (states.some((state) => state !== 'running' && state !== 'paused')) return null;
+  if (wires.cutBy(from, to).length > 0 || states[1] === 'paused')
+    return { message, place: waitingPlace, state: 'waiting' };
+  const parts = wires.shapeOf(from, to).filter((part) => isFor(part, message.class));
+  const latencyMs = links.find((link) => link.from === from && link.to === to)?.latencyMs ?? 0;
+  const delayMs = parts.reduce((sum, part) => sum + part.delayMs, latencyMs);
+  if (delayMs === 0)
+    return parts.some((part) => part.bytesPerSecond !== null)
+      ? { message, place: 0.5, state: 'moving' }
+      : null;
+  return { message, place: Math.min(1, Math.max(waitingPlace, (atMs - sentMs) / delayMs)), state: 'moving' };
+}
+
+/** A large message is recorded without keys and values, and a long value is cut. The commands have both. */
+export function nameWrites(message: PassingMessage, operations: readonly SeenOperation[]): PassingMessage {
+  const writes = message.writes.map((write) => {
+    const command = operations.findLast(
+      (one) => one.startMs <= message.sentMs && isWriteOf(one, write, message.shard),
+    );
+    return command?.key == null
+      ? write
+      : { ...write, key: command.key, value: findWritten(command) ?? write.value };
+  });
+  return { ...message, writes };
+}
+
+/** A command without an answer has no position, so its key and value identify it. */
+export function isWriteOf(command: SeenOperation, { at, key, value }: CarriedWrite, shard: number): boolean {
+  if (command.f === 'read' || command.answer?.outcome === 'fail') return false;
+  const hasKey = key === undefined || [command.key, shortenForNote(command.key)].includes(key);
+  if (command.answer?.at != null)
+    return hasKey && command.answer.at === (shard === 0 ? at : `${shard}=${at}`);
+  return key !== undefined && hasKey && value === findWritten(command);
+}
+
+/** A leader stops sending to a silent node, and real engines record no messages. The positions of logs tell of both. */
+function listUncopied(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
+  const { kind, snapshot, operations } = seen;
+  const { picture } = kind.face.fields;
+  if (picture.hasWrite === undefined || snapshot.faults.length === 0) return [];
+  const isHeld = (from: NodeId, to: NodeId): boolean =>
+    wires.cutBy(from, to).length > 0 ||
+    (snapshot.engine !== builtInEngine && wires.shapeOf(from, to).length > 0);
+  const commands = operations.filter((one) => one.load === null && isAcknowledgedWrite(one) && !one.isLost);
+  return commands.flatMap((command) => {
+    const [at, from, key] = [findSeenPosition(command), command.answer!.node, command.key];
+    if (at === undefined || from === null || key === null) return [];
+    const shard = shardOf(key, shardCount(snapshot));
+    const { nodes, options } = ofShard(snapshot, shard);
+    const takesFrom = (to: (typeof nodes)[number]): boolean =>
+      kind.rules.regional?.sendsTo(snapshot, from, to.id) ??
+      picture.sketch({ ...to }, options).follows === from;
+    // A write can wait at a node that applies its log late, and has then left the link.
+    const isLate = (id: NodeId): boolean =>
+      snapshot.faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(id));
+    return nodes
+      .filter(({ id, role }) => id !== from && role !== null && isHeld(from, id) && !isLate(id))
+      .filter((to) => takesFrom(to) && picture.hasWrite!({ ...to }, at) === false)
+      .map(({ id: to }): PassingMessage => ({
+        from,
+        to,
+        class: 'append',
+        shard,
+        sentMs: command.answer!.endMs,
+        arrivedMs: null,
+        goneMs: null,
+        isDropped: false,
+        text: '',
+        count: 1,
+        writes: [{ at, key, value: findWritten(command) }],
+      }));
+  });
+}
+
+/** The same write has the same text in every message. Without a leader, several keys have the same position. */
+export function identifyWrite({ at, key }: CarriedWrite, shard: number): string {
+  return `${shard} ${at} ${key ?? ''}`;
+}

@@ -1,0 +1,181 @@
+import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { MessageClass } from '../../../replication/message-class.ts';
+import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
+import { findWritten, listTexts } from '../../observe/anomalies.ts';
+import type { Happening } from '../../observe/motion/happenings.ts';
+import { listChangedNodes } from '../../observe/motion/phases.ts';
+import type { SeenOperation } from '../../observe/observation.ts';
+import type { PictureMoment } from '../slow-motion.ts';
+import { nameNodes, nameSeenKey, nameWho, quoteSeen, quoteWritten } from './remarks/phrases.ts';
+import type { PictureStory } from './story.ts';
+import { showSiblings, showText } from './words.ts';
+
+/** The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. */
+const jobs: Readonly<Partial<Record<MessageClass, readonly [word: string, deed: string]>>> = {
+  heartbeat: ['heartbeat', 'sends $ its first heartbeat as their leader'],
+  ack: ['got it', 'confirms the write to $'],
+  have: ['got it', 'confirms the write to $'],
+  stored: ['got it', 'confirms the write to $'],
+  subscribe: ['log?', 'tells $ its last entry, and asks for the rest of the log'],
+  reject: ['no', 'refuses a message of $'],
+  forward: ['request', 'passes the request on to $'],
+  forwarded: ['answer', 'answers the request that $ has passed on'],
+  poll: ['poll', 'asks $ whether an election could succeed'],
+  'ask-vote': ['vote?', 'asks $ for a vote'],
+  vote: ['vote', 'votes for $'],
+  snapshot: ['all data', 'sends $ a copy of all data'],
+  state: ['all data', 'sends $ a copy of all data'],
+  prepare: ['conflict?', 'asks $ whether the write would conflict'],
+};
+
+/** Forms of the words for a message on its link, the longest first. */
+export function labelMessage(message: PassingMessage, story: PictureStory): readonly string[] {
+  const { gist, text, writes, class: name } = message;
+  if (gist?.kind === 'answer') return [20, 8].map((width) => showSiblings(gist.values, width, story));
+  if (name === 'fetch') return [`${showText(text, 16, story)}?`, 'read'];
+  if (message.count === 0) return [jobs[name]?.[0] ?? showText(text || name, 16, story)];
+  const forms = labelWrites(writes, message.count, story);
+  return gist === undefined
+    ? forms
+    : [...forms.map((form) => `${gist.kind === 'read repair' ? 'repair' : gist.kind}: ${form}`), ...forms];
+}
+
+/** The values of a few writes, with their keys if the picture has several. Otherwise their number. */
+export function labelWrites(
+  writes: readonly CarriedWrite[],
+  total: number,
+  story: PictureStory,
+): readonly string[] {
+  const isKeyed = writes.every(({ key }) => key !== undefined);
+  const number = count(total, isKeyed || !story.kind.rules.hasCommonLog ? 'write' : 'entry');
+  if (!isKeyed || total > Math.min(3, writes.length)) return [number, String(total)];
+  const show = ({ key, value }: CarriedWrite, width: number): string =>
+    value === undefined
+      ? showText(key!, width, story)
+      : value === null
+        ? `del ${showText(key!, width, story)}`
+        : showSiblings([value], width, story);
+  const withKey = (one: CarriedWrite): string =>
+    (one.value == null ? '' : `${showText(one.key!, 16, story)}=`) + show(one, 20);
+  return [
+    ...(story.keys.length > 1 ? [writes.map(withKey).join(', ')] : []),
+    writes.map((one) => show(one, 20)).join(', '),
+    ...(total === 1 ? [show(writes[0]!, 8), show(writes[0]!, 4)] : [number, String(total)]),
+  ];
+}
+
+/** The sentence below a frame of slow motion. */
+export function describeMoment({ happenings, holders }: PictureMoment, story: PictureStory): string {
+  const one = happenings[0]!;
+  switch (one.kind) {
+    case 'request':
+      return `${beginWith(nameWho(one.command, story), one.command)} sends ${nameRequest(one.command, story)}${one.command.answer!.node === null ? '' : ` to ${one.command.answer!.node}`}.`;
+    case 'try':
+      return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${one.answer.refusal!.replaceAll('-', ' ')}), so the client tries another node.`;
+    case 'store':
+      return `${one.node} stores ${nameWrites([one.write], 1, story)}${story.kind.rules.hasCommonLog ? ' in its log' : ''}.`;
+    case 'answer':
+      return describeAnswer(one.command, holders, story);
+    case 'change':
+      return describeChange(one.before, one.after, story);
+    default:
+      return describeMessages(
+        happenings.filter((other) => 'message' in other),
+        story,
+      );
+  }
+}
+
+/** A client's name keeps its letters. */
+function beginWith(name: string, { client }: SeenOperation): string {
+  return client === null ? beginSentence(name) : name;
+}
+
+function nameRequest(command: SeenOperation, story: PictureStory): string {
+  if (command.f === 'read') return `a read of ${nameSeenKey(command, story)}`;
+  return `${quoteWritten(command, story)} ${findWritten(command) == null ? 'of' : 'for'} ${nameSeenKey(command, story)}`;
+}
+
+function describeAnswer(command: SeenOperation, holders: readonly NodeId[], story: PictureStory): string {
+  const { outcome, node, value, error } = command.answer!;
+  const who = nameWho(command, story);
+  const why = error === null ? '' : ` (${showText(error, 30, story).replaceAll('-', ' ')})`;
+  if (outcome === 'info')
+    return `${beginWith(who, command)} does not learn whether the write has happened${why}.`;
+  if (outcome === 'fail' || node === null)
+    return `${beginWith(who, command)} gets no "ok" for ${nameRequest(command, story)}${why}.`;
+  if (command.f === 'read')
+    return `${node} answers ${who}: ${nameSeenKey(command, story)} has ${quoteSeen(listTexts(value), story)}.`;
+  const having = [...new Set(holders)].toSorted(compareNodes);
+  const state =
+    having.length === 1
+      ? ` Only ${having[0]} has the write.`
+      : ` The write has reached ${nameNodes(having)}.`;
+  return `${node} answers "ok" to ${who}.${having.length === 0 ? '' : state}`;
+}
+
+function describeChange(before: Snapshot, after: Snapshot, story: PictureStory): string {
+  const listOnly = (a: Snapshot, b: Snapshot): readonly string[] =>
+    a.faults
+      .filter(({ id }) => !b.faults.some((one) => one.id === id))
+      .map(({ text }) => showText(text, 40, story));
+  const [begun, ended] = [listOnly(after, before), listOnly(before, after)];
+  const nodes = listChangedNodes(before, after).map((id) => {
+    const { state, role } = after.nodes.find((one) => one.id === id)!;
+    return state === 'running' && role !== null ? `${id} is now a ${role}.` : `${id} is ${state}.`;
+  });
+  return [
+    ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
+    ...(ended.length === 0 ? [] : [`A fault ends: ${joinWithAnd(ended)}.`]),
+    ...nodes,
+  ].join(' ');
+}
+
+type Passing = Extract<Happening, { readonly message: unknown }>;
+
+/** Messages that differ only in their receivers share a clause. */
+function describeMessages(all: readonly Passing[], story: PictureStory): string {
+  const groups = Map.groupBy(all, ({ message }) => `${message.from} ${describeDeed(message, '', story)}`);
+  const clauses = [...groups.values()].map((same) => {
+    const to = nameNodes(same.map(({ message }) => message.to).toSorted(compareNodes));
+    return `${same[0]!.message.from} ${describeDeed(same[0]!.message, to, story)}`;
+  });
+  const { kind, message } = all[0]!;
+  const noun = all.length === 1 ? 'The message' : 'The messages';
+  const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
+  const fate = {
+    arrive:
+      message.arrivedMs! - message.sentMs > 100
+        ? ` ${noun} arrive${all.length === 1 ? 's' : ''} only now.`
+        : '',
+    lose: ` ${noun} ${all.length === 1 ? 'is' : 'are'} lost.`,
+    leave: isCut
+      ? ` ${noun} cannot pass the cut.`
+      : ` ${noun} ${all.length === 1 ? 'does' : 'do'} not arrive yet.`,
+  }[kind];
+  return `${clauses.join('; ')}.${fate}`;
+}
+
+function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {
+  const { gist, text, writes, class: name } = message;
+  if (gist?.kind === 'answer') return `tells ${to} that it has ${quoteSeen(gist.values, story)}`;
+  if (name === 'fetch') return `asks ${to} for ${showText(text, 24, story)}`;
+  if (message.count === 0)
+    return jobs[name]?.[1].replace('$', to) ?? `answers ${to}: ${showText(text || name, 40, story)}`;
+  const sent = `sends ${nameWrites(writes, message.count, story)} to ${to}`;
+  if (gist === undefined) return sent;
+  return gist.kind === 'hint' ? `${sent}, as a hint for ${gist.home}` : `${sent} (${gist.kind})`;
+}
+
+function nameWrites(writes: readonly CarriedWrite[], total: number, story: PictureStory): string {
+  if (total > 2 || writes.some(({ key }) => key === undefined))
+    return labelWrites(writes, Math.max(total, 1), story).at(-2)!;
+  const name = ({ key, value }: CarriedWrite): string =>
+    value == null
+      ? `a ${value === null ? 'deletion' : 'change'} of ${showText(key!, 24, story)}`
+      : quoteSeen([value], story);
+  return joinWithAnd(writes.map(name));
+}

@@ -1,0 +1,160 @@
+import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { count } from '../../../lib/text.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { rateWindowMs, recordsLateMs } from '../../observe/motion/seen-traffic.ts';
+import { identifyWrite, listTravellers, type Traveller } from '../../observe/motion/under-way.ts';
+import type { Observation } from '../../observe/observation.ts';
+import { shortBytes } from '../node-words.ts';
+import type { PictureMoment } from '../slow-motion.ts';
+import type { PictureStory, StoryNode } from './story.ts';
+import { labelMessage, labelWrites } from './travel-words.ts';
+
+/** A message, or a number of them, at its place on a link. `forms` has its words, the longest first. */
+export interface LinkToken {
+  readonly forms: readonly string[];
+  readonly place: number;
+  readonly isLost: boolean;
+}
+
+export interface TravelOptions {
+  readonly before?: Observation | undefined;
+  /** For a live screen or a replay: the time since the look. Messages move on meanwhile, and links show rates. */
+  readonly ageMs?: number | undefined;
+  readonly moment?: PictureMoment | undefined;
+}
+
+/** The rate of a link is shown for this long after the look that has measured it. */
+export const rateLastsMs = 3000;
+/** A few writes are seen one by one, so a link counts them only from this number on. */
+const leastCounted = 8;
+const mostTokens = 3;
+
+/** Says what is on each link, for one direction at a time. */
+export class LinkLoads {
+  /** The snapshot of all shards. */
+  readonly whole: Snapshot;
+  readonly isMoment: boolean;
+  readonly #story: PictureStory;
+  readonly #travellers: ReadonlyMap<string, readonly Traveller[]>;
+  readonly #carried: ReadonlyMap<string, readonly PassingMessage[]>;
+  /** The time that `#carried` covers, if the links show rates. */
+  readonly #spanMs: number | null = null;
+  readonly #isCountWhole: boolean = true;
+
+  constructor(seen: Observation, story: PictureStory, { before, ageMs, moment }: TravelOptions) {
+    const { messages = [], atMs = 0, wholeFromMs = 0 } = seen.traffic ?? {};
+    const travellers = moment?.travellers ?? listTravellers(seen, story.wires, atMs + (ageMs ?? 0));
+    this.whole = seen.snapshot;
+    this.isMoment = moment !== undefined;
+    this.#story = story;
+    this.#travellers = Map.groupBy(travellers, ({ message }) => `${message.from} ${message.to}`);
+    const toMs = ageMs === undefined ? atMs : atMs - recordsLateMs;
+    const wantedMs =
+      ageMs === undefined
+        ? (before?.traffic?.atMs ?? seen.operations[0]?.startMs ?? atMs)
+        : toMs - rateWindowMs;
+    const fromMs = Math.max(wantedMs, wholeFromMs);
+    if (ageMs !== undefined) this.#spanMs = toMs - fromMs;
+    else this.#isCountWhole = fromMs === wantedMs;
+    const carried = messages.filter(
+      ({ count: writes, arrivedMs }) =>
+        writes > 0 && arrivedMs !== null && arrivedMs > fromMs && arrivedMs <= toMs,
+    );
+    this.#carried = Map.groupBy((ageMs ?? 0) < rateLastsMs ? carried : [], ({ from, to }) => `${from} ${to}`);
+  }
+
+  /** The messages that move from one node to another. */
+  listTokens(from: NodeId, to: NodeId): readonly LinkToken[] {
+    const own = this.#listDistinct(from, to).filter(({ state }) => state !== 'waiting');
+    if (own.length > mostTokens)
+      return [{ forms: this.#labelAll(own), place: this.isMoment ? own[0]!.place : 0.5, isLost: false }];
+    return own.map(({ message, place, state }) => ({
+      forms: labelMessage(message, this.#story),
+      place,
+      isLost: state === 'lost',
+    }));
+  }
+
+  /** Forms of the words for the writes that wait on a link. Empty if there are none. */
+  labelWaiting(from: StoryNode, to: StoryNode): readonly string[] {
+    const own = this.#listDistinct(from.id, to.id).filter(({ state }) => state === 'waiting');
+    const known = own.reduce((sum, { message }) => sum + message.count, 0);
+    const backlog = this.#measureBacklog(from, to);
+    if (backlog !== null && backlog.unit !== 'byte' && backlog.amount > known)
+      return [
+        `${count(backlog.amount, 'entry')} ${backlog.amount === 1 ? 'waits' : 'wait'}`,
+        `${backlog.amount} wait`,
+        String(backlog.amount),
+      ];
+    const bytes = backlog?.unit === 'byte' ? shortBytes(backlog.amount) : null;
+    if (known === 0)
+      return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} wait`, bytes];
+    const [forms, verb] = [this.#labelAll(own), known === 1 ? 'waits' : 'wait'];
+    return [
+      ...(bytes === null ? [] : [`${forms[0]} ${verb} (${bytes})`]),
+      ...forms.slice(0, -1).map((form) => `${form} ${verb}`),
+      ...forms,
+    ];
+  }
+
+  /** The number or rate of the writes that have passed. Empty if they were few. */
+  labelCarried(from: NodeId, to: NodeId): string {
+    const writes = (this.#carried.get(`${from} ${to}`) ?? []).reduce((sum, one) => sum + one.count, 0);
+    if (writes < leastCounted) return '';
+    if (this.#spanMs !== null) return `${Number(((writes * 1000) / this.#spanMs).toPrecision(2))} writes/s`;
+    return `${writes}${this.#isCountWhole ? '' : '+'} writes`;
+  }
+
+  /** The newest message that has brought a write of this step along the link. */
+  findLastCarried(from: NodeId, to: NodeId): PassingMessage | undefined {
+    return this.#spanMs === null ? this.#carried.get(`${from} ${to}`)?.at(-1) : undefined;
+  }
+
+  /** A sender repeats writes that get no answer, and each counts once. */
+  #listDistinct(from: NodeId, to: NodeId): readonly Traveller[] {
+    const listed = new Set<string>();
+    return (this.#travellers.get(`${from} ${to}`) ?? []).flatMap((one) => {
+      const { writes, shard, count: total } = one.message;
+      const fresh = writes.filter((write) => !listed.has(identifyWrite(write, shard)));
+      for (const write of writes) listed.add(identifyWrite(write, shard));
+      if (fresh.length === writes.length) return [one];
+      return fresh.length === 0
+        ? []
+        : [
+            {
+              ...one,
+              message: { ...one.message, writes: fresh, count: total - writes.length + fresh.length },
+            },
+          ];
+    });
+  }
+
+  #labelAll(all: readonly Traveller[]): readonly string[] {
+    const total = all.reduce((sum, { message }) => sum + message.count, 0);
+    return labelWrites(
+      all.flatMap(({ message }) => message.writes),
+      total,
+      this.#story,
+    );
+  }
+
+  /** What waits behind a fault by other means than messages: the bytes in the proxy, or the entries that a follower lacks. */
+  #measureBacklog(from: StoryNode, to: StoryNode): { readonly amount: number; readonly unit: string } | null {
+    const { snapshot, wires, shards } = this.#story;
+    const behind = to.view.behind ?? 0;
+    if (behind === 0 || this.isMoment) return null;
+    const isLate = snapshot.faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(to.id));
+    const { log, follows } = to.sketch;
+    if (wires.cutBy(from.id, to.id).length > 0 && follows === from.id && from.leads && !from.state.isReplaced)
+      return log === undefined || log.isForked || isLate || shards.length > 1
+        ? null
+        : { amount: behind, unit: log.unit };
+    if (snapshot.engine === builtInEngine) return null;
+    const held = (a: NodeId, b: NodeId, way: 'forward' | 'back'): number =>
+      snapshot.links.find((one) => one.from === a && one.to === b)?.held[way] ?? 0;
+    const amount = held(from.id, to.id, 'forward') + held(to.id, from.id, 'back');
+    return amount > 0 && (follows ?? from.id) === from.id ? { amount, unit: 'byte' } : null;
+  }
+}
