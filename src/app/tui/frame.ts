@@ -194,7 +194,7 @@ function saidSpans({ command, level, text }: Said, ascii: boolean): Line {
 }
 
 /** The suggested command for the first finding that is bad. */
-function adviceOf({ snapshot, health, state, called }: Scene): Line {
+function adviceOf({ snapshot, whole: { health }, state, called }: Scene): Line {
   const findings = health.shards.flatMap((shard) => shard.findings);
   const next = findings.find((one) => one.level === 'bad' && one.next !== null)?.next ?? null;
   if (snapshot.phase !== 'ready' || next === null) return [];

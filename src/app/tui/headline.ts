@@ -31,7 +31,10 @@ export function headline(scene: Scene, columns: number): Line {
 
 /** The findings for the first line. There is always at least one. */
 export function findingsOf(scene: Scene): readonly News[] {
-  const { snapshot, health } = scene;
+  const {
+    snapshot,
+    whole: { health },
+  } = scene;
   if (scene.silentMs !== null) {
     const silentS = Math.round(scene.silentMs / 1000);
     const brief = `NO ANSWER from the supervisor for ${silentS}s`;
@@ -50,7 +53,7 @@ export function findingsOf(scene: Scene): readonly News[] {
 }
 
 /** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
-function describeLosses({ observed, health }: Scene): readonly HealthNote[] {
+function describeLosses({ observed, whole: { health } }: Scene): readonly HealthNote[] {
   const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
   if (lost === 0 || 'lost' in health.facts) return [];
   return [
@@ -85,7 +88,7 @@ function joinDownNodes(
 
 /** The views show only the first shard, so a finding names its shard unless all shards have it. */
 function listShardFindings(scene: Scene): readonly News[] {
-  const { shards } = scene.health;
+  const { shards } = scene.whole.health;
   const all = shards.map(({ findings }) => fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2));
   return all.flatMap((findings, shard) =>
     findings.flatMap((finding) => {

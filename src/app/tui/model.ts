@@ -67,7 +67,7 @@ export class ScreenModel {
     this.#seen = {
       snapshot,
       others,
-      health: options.snapshot.health,
+      whole: options.snapshot,
       history: remember(noHistory, snapshot),
       wires: connectivityOf(snapshot),
       events: [],
@@ -93,8 +93,7 @@ export class ScreenModel {
     const before = this.#seen.snapshot;
     const sameFaults = sameIds(before.faults, snapshot.faults) && sameIds(before.nodes, snapshot.nodes);
     const wires = sameFaults ? this.#seen.wires : connectivityOf(snapshot);
-    const { health } = whole;
-    const nowSeen = { snapshot, others, health, history, wires, nowMs: snapshot.tMs, silentMs: null };
+    const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
     this.#seen = { ...this.#seen, ...nowSeen };
   }
 

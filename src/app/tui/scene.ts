@@ -1,6 +1,6 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import type { HealthView, Snapshot } from '../../model/snapshot.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
 import type { Connectivity } from '../../faults/connectivity.ts';
 import type { ReplayedRun } from '../commands/status/replayed-run.ts';
 import type { Observation } from '../observe/observation.ts';
@@ -28,8 +28,8 @@ export interface SeenCluster {
   readonly snapshot: Snapshot;
   /** The snapshots of the other shards. */
   readonly others: readonly Snapshot[];
-  /** The health of the whole cluster. */
-  readonly health: HealthView;
+  /** The snapshot of all shards. */
+  readonly whole: Snapshot;
   readonly history: ScreenHistory;
   readonly wires: Connectivity;
   /** Oldest first. */

@@ -119,7 +119,7 @@ class JournalTail {
     mostBytes: number,
   ): { readonly lines: readonly Buffer[]; readonly hasSkipped: boolean } {
     const [number, offset] = [this.#number, this.#offset];
-    let lines: readonly Buffer[] = [];
+    const parts: (readonly Buffer[])[] = [];
     let left = Math.floor(mostBytes);
     for (const file of files.filter((one) => one.number >= number).toReversed()) {
       const from = file.number === number ? offset : 0;
@@ -129,11 +129,11 @@ class JournalTail {
       });
       const end = bytes.lastIndexOf('\n') + 1;
       if (file === files.at(-1)) [this.#number, this.#offset] = [file.number, start + end];
-      lines = [...splitLines(bytes.subarray(0, end)).slice(start > from ? 1 : 0), ...lines];
+      parts.unshift(splitLines(bytes.subarray(0, end)).slice(start > from ? 1 : 0));
       left -= bytes.length;
-      if (start > from) return { lines, hasSkipped: true };
+      if (start > from) return { lines: parts.flat(), hasSkipped: true };
     }
-    return { lines, hasSkipped: false };
+    return { lines: parts.flat(), hasSkipped: false };
   }
 }
 

@@ -54,6 +54,7 @@ export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
         history: { header: {}, keyed: false, operations },
       },
     ],
+    readTraffic: () => ({ messages: [], answers: [] }),
     gaps: [],
     messageGaps: [],
     endMs: 75_000,

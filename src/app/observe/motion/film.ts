@@ -33,8 +33,9 @@ export class Film {
 
   /** Null if no message between nodes is recorded in this time, or if a load has run in it. */
   static between(before: Observation | undefined, now: Observation): Film | null {
+    if (now.traffic === undefined) return null;
     const fromMs = before?.traffic?.atMs ?? (now.operations[0]?.startMs ?? Infinity) - 1;
-    if (now.traffic === undefined || now.traffic.wholeFromMs > fromMs) return null;
+    if (now.traffic.wholeFromMs > fromMs) return null;
     const { messages, phases } = now.traffic;
     const copies = messages.filter(({ count, sentMs }) => count > 0 && sentMs > fromMs);
     if (messages.length === 0 || copies.length > mostCopies) return null;
@@ -206,11 +207,15 @@ function listPhases(
       recorded.findLastIndex((one) => one.fromMs <= fromMs),
     ),
   );
-  const first = before?.snapshot ?? later[0]?.first ?? now.snapshot;
+  // While a cluster starts, its recorded logs are incomplete. A later view is right, because `moveLogs` takes it back.
+  const hasLogs = now.kind.face.fields.picture.hasWrite !== undefined;
+  const opening = hasLogs ? (later.length > 1 ? later[0]!.last : undefined) : later[0]?.first;
+  const first = before?.snapshot ?? opening ?? now.snapshot;
   const phases =
     later.length === 0 ? [{ fromMs, first, last: first }] : later.with(0, { ...later[0]!, first });
   const open = phases.at(-1)!;
-  if (isSamePhase(open.last, now.snapshot)) return phases.with(-1, { ...open, last: now.snapshot });
+  if (isSamePhase(open.last, now.snapshot))
+    return phases.with(phases.length - 1, { ...open, last: now.snapshot });
   // A live screen reads no phases. It looks after each command, so a change is the first thing since the last look.
   const changeMs = later.length === 0 ? fromMs + 0.01 : now.traffic!.atMs;
   return [...phases, { fromMs: changeMs, first: now.snapshot, last: now.snapshot }];

@@ -1,9 +1,9 @@
 import { findClusterName } from '../../lab/named-clusters.ts';
 import { commandsOfScreen } from '../../lab/step-screen.ts';
 import { labelCoursePlace } from '../../lab/standing.ts';
-import { justify, paintLine, safe, widthOfLine, type Line, type Painter, type Span } from '../line.ts';
+import { justify, paintLine, safe, widthOfLine, type Line, type Painter } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
-import { indented, widthOfPage } from './layout.ts';
+import { indented, widthOfPage, labelRule } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { endPage, explainPage, failurePage, introPage, questionPage, waitingPage } from './pages.ts';
 import { stepPage } from './step-page.ts';
@@ -83,11 +83,6 @@ function headingLine(model: LabModel): Line {
   );
   const left = labels.length === 0 ? [] : [` ${safe(labels.join(` ${glyphs.dot} `), ascii)} `];
   return labelRule(model, left, [['dim', ` step ${screens.indexOf(page) + 1} of ${screens.length} `]]);
-}
-
-function labelRule({ glyphs, size }: LabModel, left: Line, right: Line): Line {
-  const rule = (cells: number): Span => ['dim', glyphs.rule.repeat(Math.max(0, cells))];
-  return [rule(2), ...left, rule(size.columns - 4 - widthOfLine([...left, ...right])), ...right, rule(2)];
 }
 
 function footer(model: LabModel): Line {

@@ -88,7 +88,7 @@ function placeWords(
   for (const { forms, place, toRight, isLost } of tokens) {
     const words = forms.find((one) => widthOf(one) < most) ?? clip(forms.at(-1)!, most - 1, glyphs.more);
     const head = isLost ? glyphs.cut : toRight ? glyphs.forwards : glyphs.backwards;
-    const text = toRight ? ` ${words}${head}` : `${head}${words} `;
+    const text = toRight ? words + head : head + words;
     const wanted = Math.round(place * Math.max(0, width - widthOf(text)));
     // A later message stays behind an earlier one.
     const x = Array.from({ length: width }, (_, i) => wanted + (toRight ? -i : i)).find((at) =>

@@ -1,12 +1,13 @@
 import { compareText, count } from '../../../lib/text.ts';
-import type { Observation, SeenOperation } from '../../observe/observation.ts';
+import type { Observation } from '../../observe/observation.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, wrapLine, type Line } from '../line.ts';
 import type { Size } from '../scene.ts';
 import type { PictureMoment } from '../slow-motion.ts';
-import { describeMoment } from './travel-words.ts';
+import { fillMoment } from './travel-frame.ts';
+import { chooseSubjects, type PictureSubjects } from './subjects.ts';
 import { LinkLoads, type TravelOptions } from './travel.ts';
-import { chooseBoxed, hasRegions, placeBoxes } from './box-row.ts';
+import { hasRegions, placeBoxes } from './box-row.ts';
 import {
   countNoteRows,
   countSiblingRows,
@@ -15,32 +16,17 @@ import {
   hasRoleInTitle,
   listBoxLines,
 } from './boxes.ts';
-import { drawClients, rankOperations } from './clients.ts';
+import { drawClients } from './clients.ts';
 import { describeCrowd } from './crowd.ts';
 import { countLanes, drawLinks, layLinks } from './lanes.ts';
-import { listPictureLinks, type PictureLink } from './links.ts';
 import type { Remark } from './remarks/phrases.ts';
-import { findRemark } from './remarks/remarks.ts';
 import { shareRows, type PartRows } from './rows.ts';
-import { tellStory, type PictureStory, type StoryKey, type StoryNode, type StoryOptions } from './story.ts';
+import { tellStory, type PictureStory, type StoryNode, type StoryOptions } from './story.ts';
 
 export interface PictureOptions extends StoryOptions, TravelOptions {
   readonly size: Size;
   /** For a live screen: the boxes stay in place when operations come, and spare rows show further keys. */
   readonly isLive?: boolean;
-}
-
-/** All that the picture would show in a room of any height. In each list, the most important comes first. */
-interface Subjects {
-  readonly remark: Remark;
-  readonly operations: readonly SeenOperation[];
-  readonly stressed: ReadonlySet<SeenOperation>;
-  readonly boxed: readonly StoryNode[];
-  readonly crowd: readonly StoryNode[];
-  readonly keys: readonly StoryKey[];
-  readonly links: readonly PictureLink[];
-  /** A mesh of many healthy links would hide the few that matter, so these are only counted. */
-  readonly otherLinks: readonly PictureLink[];
 }
 
 /** Draws clients, nodes and links, and one sentence about them. The result always fits into `size`. */
@@ -56,7 +42,7 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   const { story, subjects, rows } =
     options.moment === undefined
       ? { story: final, subjects: planned, rows: plannedRows }
-      : fillMoment(options.moment, planned, plannedRows, options);
+      : fillMoment(options.moment, planned, plannedRows, measureRoom(final, planned, options), options);
   const { remark, operations, stressed, boxed, crowd, links } = subjects;
   // A key keeps its row while others come and go.
   const keys = story.keys
@@ -85,105 +71,7 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   return all.slice(0, Math.max(0, size.rows));
 }
 
-/** A frame of slow motion has the boxes, keys and rows of the picture at its end, so that nothing jumps. */
-function fillMoment(
-  moment: PictureMoment,
-  planned: Subjects,
-  plannedRows: PartRows,
-  options: PictureOptions,
-): { readonly story: PictureStory; readonly subjects: Subjects; readonly rows: PartRows } {
-  const story = tellMoment(moment, options);
-  const findNow = (old: readonly StoryNode[]): readonly StoryNode[] =>
-    old.flatMap(({ id }) => story.nodes.find((one) => one.id === id) ?? []);
-  const boxed = findNow(planned.boxed);
-  const all = listPictureLinks(story, boxed, new LinkLoads(moment.seen, story, options));
-  const links = all.filter(
-    (one) =>
-      one.rank < 0 || planned.links.some(({ left, right }) => left === one.left && right === one.right),
-  );
-  const subjects: Subjects = {
-    remark: { level: 'good', text: describeMoment(moment, story) },
-    operations: rankOperations(story, []),
-    stressed: new Set(story.news),
-    boxed,
-    crowd: findNow(planned.crowd),
-    keys: planned.keys.flatMap(({ key }) => story.keys.find((one) => one.key === key) ?? []),
-    links,
-    otherLinks: all.filter((link) => !links.includes(link)),
-  };
-  // The sentence and the messages take the rows that the final picture leaves empty.
-  const { gap, rest, lanes, remark } = plannedRows;
-  const free =
-    measureRoom(story, planned, options) -
-    Object.values(plannedRows).reduce((sum: number, one: number) => sum + one, 0);
-  const more = Math.min(
-    free + gap + rest,
-    Math.max(0, countLanes(links.filter(({ rank }) => rank < 0)) - lanes),
-  );
-  const left = free + gap + rest - more;
-  const added = Math.min(left, Math.max(0, 2 - remark));
-  return {
-    story,
-    subjects,
-    rows: {
-      ...plannedRows,
-      lanes: lanes + more,
-      rest: 0,
-      remark: remark + added,
-      gap: Math.min(1, left - added),
-    },
-  };
-}
-
-function tellMoment(
-  { seen, logShifts, happenings: [first] }: PictureMoment,
-  { ascii, selected }: PictureOptions,
-): PictureStory {
-  const story = tellStory(seen, { ascii, ...(selected !== undefined && { selected }) });
-  const nodes = story.nodes.map((node) => {
-    const { log } = node.sketch;
-    const length = (log?.length ?? 0) + (logShifts.get(node.id) ?? 0);
-    return log === undefined ? node : { ...node, sketch: { ...node.sketch, log: { ...log, length } } };
-  });
-  const own = story.operations.filter(
-    ({ startMs }) => 'command' in first! && first.command.startMs === startMs,
-  );
-  return { ...story, nodes, news: own.length > 0 ? own : story.news };
-}
-
-function chooseSubjects(
-  story: PictureStory,
-  loads: LinkLoads,
-  { size, isLive = false }: PictureOptions,
-): Subjects {
-  const remark = findRemark(story);
-  const about = remark.about ?? [];
-  const operations = rankOperations(story, about);
-  const boxed = chooseBoxed(story, size.columns, operations);
-  const all = listPictureLinks(story, boxed, loads);
-  const links =
-    countLanes(all) < boxed.length
-      ? all
-      : all.filter(({ paint, rank }, i) => (paint !== 'dim' || rank < 0) && i < 6);
-  const named = [remark.key, ...[...about, ...story.news.toReversed()].map(({ key }) => key)];
-  const keys = [
-    ...named.flatMap((name) => story.keys.find(({ key }) => key === name) ?? []),
-    ...story.keys.filter(({ odd }) => odd.length > 0).slice(0, isLive ? undefined : 3),
-    ...story.keys.filter(({ reason }) => isLive || reason !== 'found'),
-  ];
-  return {
-    remark,
-    operations,
-    stressed: new Set([...story.news, ...about]),
-    boxed,
-    crowd: story.nodes.filter((node) => !boxed.includes(node)),
-    keys: [...new Set(keys)],
-    links,
-    otherLinks: all.filter((link) => !links.includes(link)),
-  };
-}
-
-function planRows(story: PictureStory, subjects: Subjects, options: PictureOptions): PartRows {
+function planRows(story: PictureStory, subjects: PictureSubjects, options: PictureOptions): PartRows {
   const { size, isLive = false } = options;
   const { remark, operations, stressed, boxed, crowd, keys, links } = subjects;
   const narrowest = placeBoxes(story, boxed, keys, size.columns);
@@ -219,7 +107,11 @@ function planRows(story: PictureStory, subjects: Subjects, options: PictureOptio
 }
 
 /** The rows that the frames of boxes and regions leave to the other parts. */
-function measureRoom(story: PictureStory, { boxed, keys }: Subjects, { size }: PictureOptions): number {
+function measureRoom(
+  story: PictureStory,
+  { boxed, keys }: PictureSubjects,
+  { size }: PictureOptions,
+): number {
   const narrowest = placeBoxes(story, boxed, keys, size.columns);
   return size.rows - 2 - Number(hasRegions(story)) - Number(!hasRoleInTitle(narrowest, story));
 }
@@ -227,7 +119,7 @@ function measureRoom(story: PictureStory, { boxed, keys }: Subjects, { size }: P
 /** Counts the keys and links without a place in the picture. Empty if there are none. */
 function countHidden(
   { nodes, kind, shards }: PictureStory,
-  { keys, links, otherLinks }: Subjects,
+  { keys, links, otherLinks }: PictureSubjects,
   rows: PartRows,
 ): string {
   const shown = keys.slice(0, rows.keys).filter(({ shard }) => shard === 0);

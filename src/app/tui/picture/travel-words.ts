@@ -136,25 +136,27 @@ function describeChange(before: Snapshot, after: Snapshot, story: PictureStory):
 
 type Passing = Extract<Happening, { readonly message: unknown }>;
 
+/** The reader has seen a message leave that took longer than this, or knows of the fault that held it. */
+const lateMs = 100;
+
 /** Messages that differ only in their receivers share a clause. */
 function describeMessages(all: readonly Passing[], story: PictureStory): string {
   const groups = Map.groupBy(all, ({ message }) => `${message.from} ${describeDeed(message, '', story)}`);
+  const { kind, message: first } = all[0]!;
+  const isLate =
+    kind === 'arrive' && first.count > 0 && !first.gist && first.arrivedMs! - first.sentMs > lateMs;
   const clauses = [...groups.values()].map((same) => {
-    const to = nameNodes(same.map(({ message }) => message.to).toSorted(compareNodes));
-    return `${same[0]!.message.from} ${describeDeed(same[0]!.message, to, story)}`;
+    const { message } = same[0]!;
+    const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
+    if (!isLate) return `${message.from} ${describeDeed(message, to, story)}`;
+    return `${to} ${same.length === 1 ? 'gets' : 'get'} ${nameWrites(message.writes, message.count, story)} from ${message.from} only now`;
   });
-  const { kind, message } = all[0]!;
-  const noun = all.length === 1 ? 'The message' : 'The messages';
+  const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
   const fate = {
-    arrive:
-      message.arrivedMs! - message.sentMs > 100
-        ? ` ${noun} arrive${all.length === 1 ? 's' : ''} only now.`
-        : '',
-    lose: ` ${noun} ${all.length === 1 ? 'is' : 'are'} lost.`,
-    leave: isCut
-      ? ` ${noun} cannot pass the cut.`
-      : ` ${noun} ${all.length === 1 ? 'does' : 'do'} not arrive yet.`,
+    arrive: '',
+    lose: ` ${noun} ${is} lost.`,
+    leave: isCut ? ` ${noun} cannot pass the cut.` : ` ${noun} ${does} not arrive yet.`,
   }[kind];
   return `${clauses.join('; ')}.${fate}`;
 }

@@ -71,7 +71,7 @@ export class ReplayTimeline {
     return {
       snapshot: { ...first, events: events.at(-1)?.seq ?? first.events },
       others,
-      health: whole.health,
+      whole,
       history: advance(history, nowMs),
       wires: connectivityOf(first),
       events,

@@ -39,12 +39,12 @@ export const mapView: View = (scene, { columns, rows }) => {
 };
 
 /** Snapshots come more often than looks at the values, so the newest of both are joined. The filter chooses keys. */
-function joinObserved({ kind, snapshot, health, observed, state: { filter } }: Scene): Observation {
+function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Observation {
   const { operations = [], keys = [], conflicts = [] } = observed?.now ?? {};
   const isChosen = ({ key }: { readonly key: string | null }): boolean => passes(filter, key ?? '');
   return {
     kind,
-    snapshot: { ...snapshot, health },
+    snapshot: whole,
     operations: operations.filter(isChosen),
     keys: keys.filter(isChosen),
     conflicts: conflicts.filter(isChosen),
