@@ -182,3 +182,20 @@ describe('lab run, in a terminal', () => {
     await expectEnd(watching, 0, /passed +one/);
   });
 });
+
+test('the first step of the course goes message by message: "ok" comes before the copies travel', async () => {
+  const watching = inTerminal(shell(), 'lab run leader-follower', { env: { CI: '', REPLAB_MOTION: 'on' } });
+  const { terminal } = watching;
+  const screen = (): string => terminal.lines().join('\n');
+  await terminal.shows('Enter starts the cluster.');
+  terminal.type('\r');
+  await terminal.shows('► ');
+  await terminal.shows('All nodes have the same data.');
+  terminal.type('nnn');
+  await terminal.shows('n1 answers "ok" to alice. Only n1 has the write.');
+  expect(screen().match(/│ color +green/g)).toHaveLength(1);
+  terminal.type('n');
+  await terminal.shows('green►');
+  terminal.type('q');
+  await expectEnd(watching, 0, 'You left the lab');
+}, 60_000);

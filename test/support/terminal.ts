@@ -39,7 +39,8 @@ export function openTerminal(
   const [file, tty] = [join(dir, 'run.sh'), join(dir, 'tty')];
   writeFileSync(file, `stty cols ${columns} rows ${rows}\ntty > '${tty}'\n${shellScript}\n`);
   const child = spawn('script', ['-qefc', `bash '${file}'`, '/dev/null'], {
-    env: { ...process.env, TERM: 'xterm-256color', ...env },
+    // During slow motion, Enter only skips to its end.
+    env: { ...process.env, TERM: 'xterm-256color', REPLAB_MOTION: 'off', ...env },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true });

@@ -14,6 +14,7 @@ import { saidWithBusy } from '../lab/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';
 import { openLabScreen } from '../tui/lab/screen.ts';
 import { wantsMotion } from '../tui/slow-motion.ts';
+import { completeLine } from './complete/complete-line.ts';
 import { labAid } from './lab-aid.ts';
 import { wantsColour } from './output.ts';
 import type { ShowOptions } from './show.ts';
@@ -42,6 +43,7 @@ export async function runLabOnScreen(
       hasMotion: wantsMotion(env),
       called: aid.calledElsewhere,
       place,
+      complete: completeLine,
       signal,
       onOpen,
       openPage: async (chosen) => (pageNote = await openPageOfPlayer(player, chosen, context)),

@@ -1,4 +1,5 @@
 import type { TaskScreen } from '../lab/aid.ts';
+import { wantsMotion } from '../tui/slow-motion.ts';
 import { openTaskScreen } from '../tui/task/screen.ts';
 import { completeLine } from './complete/complete-line.ts';
 import { wantsColour } from './output.ts';
@@ -10,5 +11,13 @@ export function runTasksOnScreen(
 ): ReturnType<TaskScreen> {
   const { stdin, stdout, env } = process;
   const colour = wantsColour(stdout, env);
-  return openTaskScreen(works, words, { stdin, stdout, colour, signal, onOpen, complete: completeLine });
+  return openTaskScreen(works, words, {
+    stdin,
+    stdout,
+    colour,
+    hasMotion: wantsMotion(env),
+    signal,
+    onOpen,
+    complete: completeLine,
+  });
 }

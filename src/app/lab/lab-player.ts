@@ -1,11 +1,12 @@
 import type { Observation } from '../observe/observation.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { chaptersOf, explanationsOf, type Chapter, type Lab } from './lab.ts';
+import { chaptersOf, explanationsOf, type Chapter, type Lab, type Section } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
 import { filledText, playChapter } from './play.ts';
 import { errorStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
 import type { LabEnding } from './transcript.ts';
+import { WhatIf } from './what-if.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 
 export interface LabPlayerSettings extends RunSettings {
@@ -82,6 +83,11 @@ export class LabPlayer {
     this.#isPlaying = false;
     this.#failures[index] = steps.filter((step) => step.verdict !== 'passed');
     return { ...seen, verdict };
+  }
+
+  /** A second run of the lab up to this line, with the same seed. The caller starts and closes it. */
+  openWhatIf(line: number): WhatIf {
+    return new WhatIf(this.lab, line, this.#settings);
   }
 
   get failures(): readonly LabStep[] {
@@ -175,7 +181,7 @@ export class LabPlayer {
     }
     const explanations = explanationsOf(chapter);
     const after: { heading: string; text: string }[] = [];
-    for (const section of explanations.filter(({ line }) => line > (question?.answers[0]!.line ?? 0)))
+    for (const section of listExplained(chapter))
       after.push({ heading: section.heading!, text: await filledText(run, section) });
     const texts = new Map<number, string>();
     for (const part of chapter.sections.flatMap((one) => (explanations.includes(one) ? [] : one.parts)))
@@ -183,6 +189,12 @@ export class LabPlayer {
     if (index === this.chapters.length - 1) for (const step of await run.missedFaults()) add(step);
     return { right, after, texts };
   }
+}
+
+/** The sections of the page "Explain". Tasks have a screen of their own. */
+export function listExplained(chapter: Chapter): readonly Section[] {
+  const asked = chapter.question?.answers[0]!.line ?? 0;
+  return explanationsOf(chapter).filter(({ kind, line }) => kind !== 'task' && line > asked);
 }
 
 const noResult = { right: null, after: [], texts: new Map<number, string>() } as const;

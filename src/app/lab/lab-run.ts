@@ -153,6 +153,12 @@ export class LabRun {
     });
   }
 
+  /** Runs commands that the reader does not see. Afterwards `last` is again the result of the reader's command. */
+  aside<T>(use: () => Promise<T>): Promise<T> {
+    const last = this.#last;
+    return use().finally(() => (this.#last = last));
+  }
+
   /** Runs a line that the reader typed, on the same cluster. */
   async runTypedLine(line: string): Promise<Invoked> {
     const read = readTypedLine(line);
@@ -392,7 +398,9 @@ function locateFiles(words: readonly string[], folder: string): readonly string[
 }
 
 /** The words of a line that the reader typed, or the reason why a lab cannot run it. */
-function readTypedLine(line: string): { readonly words: readonly string[] } | { readonly why: string } {
+export function readTypedLine(
+  line: string,
+): { readonly words: readonly string[] } | { readonly why: string } {
   const split = splitWords(line);
   if (split.type === 'operator')
     return {

@@ -75,7 +75,7 @@ export abstract class Sandbox {
 
   /** Runs a command, and does not add it to the learner's commands. */
   run(command: CommandLine): Promise<LabStep> {
-    return this.takeTurn((run) => run.command(command));
+    return this.#turns.run(() => this.#run!.command(command));
   }
 
   /** Adds a command that has run. False for one that was mistyped, because it did nothing. */
@@ -105,9 +105,9 @@ export abstract class Sandbox {
     await this.#takeDown();
   }
 
-  /** Uses the cluster while no other command does. */
-  protected takeTurn<T>(use: (run: LabRun) => Promise<T>): Promise<T> {
-    return this.#turns.run(() => use(this.#run!));
+  /** Uses the cluster between two commands of the learner. */
+  protected useAside<T>(use: (run: LabRun) => Promise<T>): Promise<T> {
+    return this.#turns.run(() => this.#run!.aside(() => use(this.#run!)));
   }
 
   async #takeDown(): Promise<void> {

@@ -100,7 +100,7 @@ export class TaskWork extends Sandbox {
 
   /** Tries the commands of the goal that only look on the student's cluster. The result is never a verdict. */
   lookAtGoal(): Promise<GoalFindings> {
-    return this.takeTurn(async (run) => {
+    return this.useAside(async (run) => {
       const findings = new Map<number, GoalFinding>();
       for (const command of listLookingCommands(this.task.goal)) {
         const step = await run.command(command);

@@ -1,3 +1,4 @@
+import type { Lab } from '../../lab/lab.ts';
 import { findClusterName } from '../../lab/named-clusters.ts';
 import { commandsOfScreen } from '../../lab/step-screen.ts';
 import { labelCoursePlace } from '../../lab/standing.ts';
@@ -52,14 +53,18 @@ function drawBody(model: LabModel, room: number): readonly Line[] {
   return typeof page === 'string' ? namedPages[page].draw(model) : stepPage(model, page, room);
 }
 
+/** The rest of a title often gives the answer away. */
+export function shortenLabTitle({ front }: Lab): string {
+  return front.title.split(' - ')[0]!;
+}
+
 function headLine({ player, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
   const question = `question ${at + 1} of ${player.chapters.length}`;
   const where = [
     ...(chapter.question === null ? [] : [question]),
     ...(place === null ? [] : [labelCoursePlace(place)]),
   ];
-  // The rest of a title often gives the answer away.
-  const name = safe(player.lab.front.title.split(' - ')[0]!, ascii);
+  const name = safe(shortenLabTitle(player.lab), ascii);
   return justify(
     [' ', ['bold', name]],
     [['dim', `${where.join(` ${glyphs.dot} `)} `]],

@@ -112,6 +112,24 @@ export const labKeys: readonly LabKey[] = [
     press: moved((motion) => motion.step(1)),
   },
   {
+    keys: ['w'],
+    footer: 'what if',
+    applies: (model) => !model.state.playing && model.reachedLine !== null,
+    press: () => 'what-if',
+  },
+  {
+    keys: ['w'],
+    footer: '',
+    applies: always,
+    press(model) {
+      // A second cluster would take processor time from a run whose checks depend on timing.
+      model.notice = model.state.playing
+        ? 'The commands of the lab are still running. Press w again when they have ended.'
+        : 'No cluster has run yet. Press w at a step.';
+      return null;
+    },
+  },
+  {
     keys: ['d'],
     footer: ({ view }) => (view === 'details' ? 'fold' : 'details'),
     applies: isOnStep,

@@ -1,5 +1,5 @@
-import { explanationsOf, hintsOf, type Chapter } from '../../lab/lab.ts';
-import type { LabPlayer, ChapterResult } from '../../lab/lab-player.ts';
+import { blocksOf, hintsOf, type Chapter } from '../../lab/lab.ts';
+import { listExplained, type LabPlayer, type ChapterResult } from '../../lab/lab-player.ts';
 import type { CoursePlace } from '../../lab/standing.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
 import { commandsOfScreen, dependsOnRun, type StepScreen } from '../../lab/step-screen.ts';
@@ -16,7 +16,15 @@ import { MotionControl } from '../motion-control.ts';
 export type LabScreenPage = StepScreen | 'intro' | 'question' | 'explain' | 'failure' | 'end';
 
 /** An action of a key that changes more than the model. */
-export type LabKeyEffect = 'play' | 'open-page' | 'go-on' | 'leave' | 'interrupt' | 'suspend' | 'redraw';
+export type LabKeyEffect =
+  | 'play'
+  | 'what-if'
+  | 'open-page'
+  | 'go-on'
+  | 'leave'
+  | 'interrupt'
+  | 'suspend'
+  | 'redraw';
 
 /** The reader's progress in a chapter. */
 export interface ChapterState {
@@ -156,7 +164,7 @@ export class LabModel {
       const end = pages.findIndex((page) => !this.isReady(page));
       return [...(end < 0 ? pages : pages.slice(0, end)), 'failure'];
     }
-    if ((state.seen?.after ?? explanationsOf(chapter)).length > 0) pages.push('explain');
+    if ((state.seen?.after ?? listExplained(chapter)).length > 0) pages.push('explain');
     return this.isLast ? [...pages, 'end'] : pages;
   }
 
@@ -205,6 +213,16 @@ export class LabModel {
         pictureLine === null ? [] : [this.state.observations.get(pictureLine) ?? null],
       ),
     ];
+  }
+
+  /** The line of the last command that has run before this page; null if there is none. */
+  get reachedLine(): number | null {
+    const { page, pages, player, at } = this;
+    const earlier = blocksOf({ sections: player.chapters.slice(0, at).flatMap(({ sections }) => sections) });
+    const own = pages.slice(0, pages.indexOf(page) + 1).filter((one) => typeof one !== 'string');
+    return (
+      [...earlier.flatMap(({ commands }) => commands), ...own.flatMap(commandsOfScreen)].at(-1)?.line ?? null
+    );
   }
 
   /** Enter opens this after the lab; null if it only leaves. */

@@ -6,12 +6,16 @@ import type { Painter } from '../line.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../painter.ts';
 import { MotionTimer } from '../motion-control.ts';
-import { labLines } from './frame.ts';
+import { PromptView } from '../task/prompt-view.ts';
+import type { CompleteLine } from '../task/prompt-model.ts';
+import { WhatIfModel } from '../task/what-if-model.ts';
+import { labLines, shortenLabTitle } from './frame.ts';
 import { keyFor } from './keys.ts';
 import { LabModel } from './model.ts';
 
 export interface LabIo extends ScreenIo {
   readonly place: CoursePlace | null;
+  readonly complete: CompleteLine;
   /** Writes and opens the page of the run so far. Returns a message for the reader. */
   openPage(predictions: readonly (number | null)[]): Promise<string>;
   /** Called with the reader's progress when the screen closes, also after an error. */
@@ -38,7 +42,7 @@ export async function openLabScreen(
     hasMotion: io.hasMotion === true,
   });
   try {
-    return await new LabScreen(model, io).show();
+    return await new LabScreen(model, player, io).show();
   } finally {
     io.onEnd(model.progress, model.predictions);
   }
@@ -50,9 +54,12 @@ class LabScreen extends ScreenSource {
   readonly #terminal: OnTerminal<'leave' | 'go-on'>;
   readonly #painter: Painter;
   readonly #frames: MotionTimer;
+  readonly #player: LabPlayer;
+  /** While it is open, it has the screen and the keys. */
+  readonly #prompt: PromptView;
   #isWritingPage = false;
 
-  constructor(model: LabModel, io: LabIo) {
+  constructor(model: LabModel, player: LabPlayer, io: LabIo) {
     super();
     this.#io = io;
     this.#model = model;
@@ -62,13 +69,18 @@ class LabScreen extends ScreenSource {
       this.#changed();
     });
     this.#painter = painterOf(io.colour);
+    this.#player = player;
+    this.#prompt = new PromptView(io, this.#terminal, (lines) => this.setLines(lines));
     this.#changed();
   }
 
-  /** Ignores pasted text, because this screen has no text input. */
-  paste(): void {}
+  /** Only the prompt takes text. */
+  paste(text: string): void {
+    this.#prompt.paste(text);
+  }
 
   press(name: string): void {
+    if (this.#prompt.isOpen) return this.#prompt.press(name);
     const fail = (error: unknown): void => this.#terminal.fail(error);
     this.#model.notice = null;
     const { motion } = this.#model;
@@ -76,14 +88,32 @@ class LabScreen extends ScreenSource {
     if (key?.steersMotion !== true) motion.skip();
     const effect = key?.press(this.#model) ?? null;
     if (effect === 'play') this.#model.play(() => this.#changed()).catch(fail);
+    else if (effect === 'what-if') this.#openWhatIf();
     else if (effect === 'open-page') this.#openPage().catch(fail);
     else if (effect === 'leave' || effect === 'go-on') this.#terminal.end(effect);
     else if (effect !== null) this.#terminal.carryOut(effect);
     this.#changed();
   }
 
-  show(): Promise<'leave' | 'go-on'> {
-    return this.#terminal.show().finally(() => this.#frames.stop());
+  async show(): Promise<'leave' | 'go-on'> {
+    try {
+      return await this.#terminal.show();
+    } finally {
+      this.#frames.stop();
+      await this.#prompt.close();
+    }
+  }
+
+  #openWhatIf(): void {
+    const whatIf = this.#player.openWhatIf(this.#model.reachedLine!);
+    const title = shortenLabTitle(this.#player.lab);
+    this.#prompt.open(
+      (host) => new WhatIfModel(whatIf, title, host),
+      () => {
+        void this.#prompt.close();
+        this.#changed();
+      },
+    );
   }
 
   async #openPage(): Promise<void> {
@@ -96,6 +126,7 @@ class LabScreen extends ScreenSource {
   }
 
   #changed(): void {
-    this.#frames.draw(() => this.setLines(labLines(this.#model, this.#painter)));
+    if (this.#prompt.isOpen) this.#prompt.draw();
+    else this.#frames.draw(() => this.setLines(labLines(this.#model, this.#painter)));
   }
 }

@@ -73,7 +73,9 @@ function fillRows(lines: readonly Line[], rows: number): readonly Line[] {
 }
 
 function drawCluster(model: PromptModel, rows: number): readonly Line[] {
-  const { starting, now, before, size, ascii } = model;
+  const { starting, size, ascii, filmed } = model;
+  const { moment } = model.motion;
+  const { now, before } = moment === undefined || filmed === null ? model : filmed;
   if (starting !== null) {
     const { done, total } = starting;
     return [[], indented([...drawBar(model, done, total), `  ${done} of ${total} commands have run`])];
@@ -83,7 +85,7 @@ function drawCluster(model: PromptModel, rows: number): readonly Line[] {
       [],
       ...prose(model, 'No cluster is running. Enter starts a new one, and runs your commands again.'),
     ];
-  return drawPicture(now, { size: { columns: size.columns, rows }, ascii, before, isLive: true });
+  return drawPicture(now, { size: { columns: size.columns, rows }, ascii, before, moment, isLive: true });
 }
 
 /** The words that Tab has found cover the last rows. */
@@ -143,14 +145,16 @@ function drawPrompt({ editor, doing, glyphs, size, ascii }: PromptModel): Line {
 }
 
 function drawFooter(model: PromptModel): Line {
-  const { next, doing, starting, editor, size } = model;
-  const enter = editor.text === '' ? next?.label : 'run';
+  const { next, doing, starting, editor, size, motion } = model;
+  const idle = motion.isPlaying ? 'skip' : next?.label;
+  const enter = editor.text === '' ? idle : 'run';
   const keys: readonly (readonly [string, string])[] =
     doing !== null && starting === null
       ? [['Ctrl-C', 'stop']]
       : [
           ...(enter === undefined ? [] : [['Enter', enter] as const]),
           ['Tab', 'complete'],
+          ...(motion.hasFilm ? [['Ctrl-R', 'replay'] as const] : []),
           ...model.listKeys(),
         ];
   const items = keys.map(([key, word]): Line => [

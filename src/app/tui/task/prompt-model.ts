@@ -7,13 +7,13 @@ import { lowerAscii } from '../../../lib/spelling.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { PromptEnding } from '../../lab/aid.ts';
 import { isMachineFailure, isRefusedStep } from '../../lab/exercises/judge-task.ts';
-import type { LabStep } from '../../lab/lab-run.ts';
 import type { CommandLine } from '../../lab/lab.ts';
-import { plainCommandText } from '../../lab/plain-command.ts';
+import { isReporting, plainCommandText } from '../../lab/plain-command.ts';
 import type { Sandbox } from '../../lab/sandbox.ts';
 import type { Observation } from '../../observe/observation.ts';
 import { unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 import type { Line, Paint } from '../line.ts';
+import { MotionControl } from '../motion-control.ts';
 import type { Size } from '../scene.ts';
 import { LineEditor } from './line-editor.ts';
 
@@ -29,6 +29,7 @@ export type CompleteLine = (
 
 export interface PromptHost {
   readonly complete: CompleteLine;
+  readonly hasMotion: boolean;
   size(): Size;
   onChange(): void;
   onEnd(ending: PromptEnding): void;
@@ -66,6 +67,9 @@ export abstract class PromptModel {
   now: Observation | null = null;
   /** The observation before the last command that acted. */
   before: Observation | undefined;
+  /** The observation directly after that command, and the one directly before it. Slow motion plays between them. */
+  filmed: { readonly now: Observation; readonly before: Observation } | null = null;
+  readonly motion: MotionControl;
   /** The words that Tab has found, until the next key. */
   candidates: readonly string[] = [];
   /** The first line of the entries that is shown in place of the picture; null while the picture is shown. */
@@ -85,6 +89,7 @@ export abstract class PromptModel {
   constructor(sandbox: Sandbox, host: PromptHost) {
     this.#sandbox = sandbox;
     this.host = host;
+    this.motion = new MotionControl(host.hasMotion);
   }
 
   /** `room`: the most rows that its lines may take. `easyRoom`: the rows that the picture and the output can spare. */
@@ -153,7 +158,12 @@ export abstract class PromptModel {
   press(name: string): void {
     const { editor } = this;
     this.candidates = [];
+    const wasPlaying = this.motion.isPlaying;
+    this.motion.skip();
+    // These keys would otherwise leave the screen.
+    if (wasPlaying && editor.text === '' && (name === 'enter' || name === 'esc')) return;
     if (name === 'enter') this.#enter();
+    else if (name === 'ctrl-r') this.motion.replay();
     else if (name === 'tab') this.#complete().catch((error: unknown) => this.host.onError(error));
     else if (name === 'pageup' || name === 'pagedown') this.#page(name === 'pageup' ? -1 : 1);
     else if (name === 'ctrl-c' || name === 'esc') this.#cancel(name);
@@ -263,18 +273,16 @@ export abstract class PromptModel {
     if (read.kind === 'refused' || read.kind === 'empty') return;
     const { command, kind } = read;
     this.setDoing('running');
-    const step = await this.#runShown(command, kind === 'acts');
+    // A look during a short command would take its messages from the film.
+    await this.#looks.run(() => Promise.resolve(this.#lookLater()));
+    if (kind === 'acts') this.before = command.words[0] === 'reset' ? undefined : (this.now ?? undefined);
+    const step = await this.#sandbox.run(command);
     if (step.verdict === 'interrupted') return await this.#takeBack(command, kind === 'acts');
     if (kind === 'acts' && !isMachineFailure(step.document)) this.#sandbox.add(command, step);
     const output = kind === 'acts' ? (step.brief ?? step.said) : step.said;
     const isFailure = isRefusedStep(step) || step.verdict === 'mistake';
-    this.answer({ output, ...(isFailure ? { paint: 'bad' } : {}) }, kind === 'looks');
-    await this.#look(true);
-  }
-
-  #runShown(command: CommandLine, acts: boolean): Promise<LabStep> {
-    if (acts) this.before = this.now ?? undefined;
-    return this.#sandbox.run(command);
+    this.answer({ output, ...(isFailure ? { paint: 'bad' } : {}) }, kind === 'looks' || isReporting(command));
+    await this.#look(kind === 'acts' ? 'film' : 'own');
   }
 
   /** Nobody knows how much an interrupted command has done, so only a new cluster is certainly without it. */
@@ -315,21 +323,32 @@ export abstract class PromptModel {
       await this.#sandbox.run(command);
     }
     this.before = undefined;
-    await this.#look(true);
+    this.filmed = null;
+    await this.#look('own');
     this.starting = null;
   }
 
-  /** `isOwn`: the work of the queue asks, and not the timer. */
-  #look(isOwn: boolean): Promise<void> {
+  /** `own` and `film`: the work of the queue asks. With `film`, the messages since the last look play in slow motion. */
+  #look(reason: 'timer' | 'own' | 'film'): Promise<void> {
     return this.#looks.run(async () => {
-      if (this.#isClosed || (!isOwn && this.starting !== null)) return;
+      if (this.#isClosed || (reason === 'timer' && this.starting !== null)) return;
+      const earlier = this.now;
       this.now = await this.#sandbox.observe();
+      // A lab can have several clusters.
+      if (this.before?.snapshot.cluster !== this.now?.snapshot.cluster) this.before = undefined;
+      const before = this.before && (earlier ?? undefined);
+      if (reason === 'film') this.filmed = this.now && before ? { now: this.now, before } : null;
+      this.motion.choose(this.filmed);
       this.host.onChange();
-      if (this.#isClosed) return;
-      if (isOwn || this.doing === null) await this.afterLook();
-      clearTimeout(this.#timer);
-      const again = (): void => void this.#look(false).catch((error: unknown) => this.report(error));
-      if (!this.#isClosed) this.#timer = setTimeout(again, observeEveryMs);
+      if (!this.#isClosed && (reason !== 'timer' || this.doing === null))
+        await this.afterLook().finally(() => this.#lookLater());
+      else this.#lookLater();
     });
+  }
+
+  #lookLater(): void {
+    clearTimeout(this.#timer);
+    const look = (): void => void this.#look('timer').catch((error: unknown) => this.report(error));
+    if (!this.#isClosed) this.#timer = setTimeout(look, observeEveryMs);
   }
 }

@@ -11,6 +11,9 @@ import { stampContents } from '../../observe/observe-cluster.ts';
 import { drawGoal } from './goal.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
 
+/** A goal can read counters and times, which follow a change later. After so many looks, an idle cluster costs no more. */
+const looksAfterChange = 10;
+
 /**
  * A task on the screen. The parts of the goal that only look are tried on the learner's cluster. If none of them is missed, a
  * check runs by itself on another cluster: it finds the other parts, and gives the verdict.
@@ -27,6 +30,7 @@ export class TaskModel extends PromptModel {
   /** The commands for which a check has begun by itself. */
   #tried: readonly CommandLine[] | null = null;
   #isTrying = false;
+  #looksLeft = 0;
   /** The verdict that the learner has seen. */
   #told: JudgedTask | null = null;
   /** The verdict after which Enter goes on, although it is not "right". */
@@ -95,7 +99,9 @@ export class TaskModel extends PromptModel {
     const stamp = snapshot
       ? `${snapshot.cluster} ${stampContents(snapshot)} ${snapshot.faults.length} ${snapshot.health.notes.length}`
       : '';
-    if (this.#looked?.commands === commands && this.#looked.stamp === stamp && this.doing === null) return;
+    if (this.#looked?.stamp !== stamp || this.doing !== null) this.#looksLeft = looksAfterChange;
+    if (this.#looksLeft === 0) return;
+    this.#looksLeft -= 1;
     const findings: GoalFindings = snapshot ? await work.lookAtGoal() : new Map();
     this.#looked = { commands, stamp, findings };
     const mayBeRight = this.now !== null && [...findings.values()].every(({ isMet }) => isMet);

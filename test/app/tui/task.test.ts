@@ -1,0 +1,113 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
+import { listLookingCommands } from '../../../src/app/lab/exercises/goal-parts.ts';
+import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
+import type { Lab } from '../../../src/app/lab/lab.ts';
+import { readLab } from '../../../src/app/lab/read-lab.ts';
+import { WhatIf } from '../../../src/app/lab/what-if.ts';
+import { LineEditor } from '../../../src/app/tui/task/line-editor.ts';
+import { tempDir } from '../../support/until.ts';
+
+const head = '---\ntitle: T\nminutes: 1\n---\n\n';
+
+function readGoal(goal: string): Lab {
+  return readLab(
+    't',
+    't.md',
+    `${head}## Task: T\n\nDo it.\n\n~~~replab\nup\n~~~\n\n~~~replab goal\n${goal}\n~~~\n`,
+  );
+}
+
+/** Each `expect` and `expect-exit` fails with `document`, and all other commands pass. `ran` gets their words. */
+function script(document: object | null, ran: string[] = []): LabPlayerSettings {
+  return {
+    root: tempDir(),
+    seed: 7,
+    again: '',
+    delays: { max: 0, enable() {}, disable() {} },
+    signal: new AbortController().signal,
+    invoke(words) {
+      const isCheck = words.some((word) => word.startsWith('expect'));
+      ran.push(words.slice(2).join(' '));
+      return Promise.resolve({
+        exit: Number(isCheck),
+        out: '',
+        err: '',
+        document: isCheck ? document : null,
+      });
+    },
+  };
+}
+
+const compared = (expression: string): object => ({
+  expression,
+  operands: [{ text: 'gone.count', value: 2 }],
+});
+
+test.for([
+  ["expect 'gone.count = 3'", compared('gone.count = 3'), 'Not true yet: It holds. replab finds 2, not 3.'],
+  [
+    "expect 'gone.count >= 3'",
+    compared('gone.count >= 3'),
+    'Not true yet: It holds. replab finds 2, not at least 3.',
+  ],
+  ["expect 'gone.count in [3, 4]'", compared('gone.count in [3, 4]'), 'Not true yet: It holds.'],
+  [
+    'expect-exit 1 -- check manual',
+    { seen: 0, expected: [1] },
+    'Not true yet: It holds. `check manual` finds nothing wrong.',
+  ],
+  [
+    "# miss: {{ last.operands.value }} writes are lost, not 3.\nexpect 'gone.count = 3'",
+    compared(''),
+    '2 writes are lost, not 3.',
+  ],
+] as const)(
+  'the miss of %j is a sentence, and scripts keep their text',
+  async ([goal, document, inWords]) => {
+    const lab = readGoal(`# It holds.\n${goal}`);
+    const judged = await judgeTask({ lab, task: lab.tasks[0]!, lines: [] }, script(document));
+    expect(judged).toMatchObject({ verdict: 'wrong', inWords });
+    expect(judged.why).toMatch(/^Not true yet: It holds\.( Seen: gone\.count is 2\.)?$/);
+  },
+);
+
+test.for(['heal', 'get x --save r', 'expect-exit 8 -- put x 1', 'lost --restore'])(
+  "a goal runs on the learner's cluster only up to `%s`, and does not wait there",
+  (acting) => {
+    const looks = "expect 'a = 1' --within 5s\nexpect-exit 0,1 -- lost --save gone";
+    const { goal } = readGoal(`${looks}\n${acting}\nexpect 'b = 1'`).tasks[0]!;
+    expect(listLookingCommands(goal).map(({ words }) => words.join(' '))).toEqual([
+      'expect a = 1',
+      'expect-exit 0,1 -- lost --save gone',
+    ]);
+  },
+);
+
+test('"what if" repeats a lab up to a line with its seed, and a typed line goes to the cluster of that line', async () => {
+  const blocks = "```replab\nup -c a\nup -c b\nput x 1 -c b\nput x 2 -c a\nexpect 'true' -c a\n```\n";
+  const lab = readLab('t', 't.md', `${head}${blocks}`);
+  const ran: string[] = [];
+  const whatIf = new WhatIf(lab, 9, script(null, ran));
+  onTestFinished(() => whatIf.close());
+  await whatIf.start();
+  expect(ran).toEqual([
+    `--seed 7 up -c ${whatIf.runDir!.cluster}`,
+    '--seed 7 up -c b',
+    '--seed 7 put x 1 -c b',
+  ]);
+  expect(whatIf.read('kill n1')).toMatchObject({
+    kind: 'acts',
+    command: { words: ['kill', '-c', 'b', 'n1'] },
+  });
+  expect(whatIf.read('watch')).toMatchObject({ kind: 'refused' });
+});
+
+test('the prompt edits in the middle of a line, has a history, and takes no control characters', () => {
+  const editor = new LineEditor();
+  editor.insert('put x\u001B1');
+  for (const key of ['left', 'left', 'y', 'ctrl-o']) editor.press(key);
+  expect(editor.take()).toBe('put xy 1');
+  for (const key of ['ctrl-d', 'up', 'ctrl-w']) editor.press(key);
+  expect(editor.text).toBe('put xy ');
+});

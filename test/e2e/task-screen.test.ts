@@ -1,0 +1,67 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
+import { folderOf, kept, labOf } from './labs.ts';
+import { shell } from './replab.ts';
+import { expectEnd, inTerminal } from './watching.ts';
+
+const small = { env: { CI: '' }, columns: 80, rows: 24 };
+
+test('a task keeps its goal in view, ticks its parts, and writes the answer that it has judged', async () => {
+  const [own, out] = [shell(), join(tempDir(), 'mine.json')];
+  const labs = join(root, 'test/example-course/labs');
+  const watching = inTerminal(own, `lab solve behind --dir ${labs} --student Cy --out ${out}`, small);
+  const { terminal } = watching;
+  await terminal.shows('Your first answer counts');
+  terminal.type('skip\r');
+  await terminal.shows('Press Enter to see why');
+  terminal.type('\r');
+  await terminal.shows('Press Enter to go on');
+  terminal.type('\r');
+  await terminal.shows('✓ Both nodes run.');
+  terminal.type('isol\t');
+  await terminal.shows('> isolate ');
+  terminal.type('n2\rput a 1\r');
+  await terminal.shows('replab finds 1, not 2.');
+  terminal.type('wait caught-up\r');
+  await terminal.shows('Ctrl-C stop');
+  terminal.type('\u0003');
+  await terminal.shows('You stopped the command.');
+  terminal.type('\u001B[200~put b 2\n\u001B[201~');
+  await terminal.shows('RIGHT.');
+  expect(terminal.lines()[1]).toContain('Make n2 lack exactly two keys');
+  expect(terminal.lines().join('\n')).toMatch(/✓ n2 lacks exactly two keys[^]*client: put b 2/);
+  terminal.type('\r');
+  await expectEnd(watching, 10, 'Hand in');
+  expect(JSON.parse(readFileSync(out, 'utf8'))).toMatchObject({
+    tasks: [{ commands: ['isolate n2', 'put a 1', 'put b 2'], verdict: 'right' }],
+  });
+  expect(kept(own)).toEqual([]);
+}, 60_000);
+
+test('"what if" begins in the state of the step, and the lab goes on as if nothing had happened', async () => {
+  const own = shell();
+  const dir = folderOf({ one: labOf({ weak: 'put x 2\nexpect \'nodes[id="n1"].keys = 1\'' }) });
+  const watching = inTerminal(own, `lab run one --dir ${dir}`, small);
+  const { terminal } = watching;
+  await terminal.shows('Enter starts the cluster.');
+  terminal.type('\r');
+  await terminal.shows('w what if');
+  terminal.type('w');
+  terminal.type('incr x\rkill n1\r');
+  await terminal.shows('n1 ✕ killed');
+  expect(terminal.lines().join('\n')).toContain('client: incr x → 2');
+  terminal.type('\u001B');
+  await terminal.shows('w what if');
+  terminal.type('\r');
+  await terminal.shows('Is it?');
+  terminal.type('a\r');
+  await terminal.shows('step 2 of');
+  // This key appears once the chapter has run.
+  await terminal.shows('w what if');
+  terminal.type('q');
+  await expectEnd(watching, 0, 'Right predictions: 1 of 1');
+  expect(kept(own)).toEqual([]);
+}, 60_000);
