@@ -52,7 +52,7 @@ test('"what if" begins in the state of the step, and the lab goes on as if nothi
   terminal.type('w');
   terminal.type('incr x\rkill n1\r');
   await terminal.shows('n1 ✕ killed');
-  expect(terminal.lines().join('\n')).toContain('client: incr x → 2');
+  expect(terminal.lines().join('\n')).toContain('client: incr x 1 → 2');
   terminal.type('\u001B');
   await terminal.shows('w what if');
   terminal.type('\r');

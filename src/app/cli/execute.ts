@@ -349,7 +349,7 @@ class Line {
     const brief = { out: '', err: '' };
     const isOfLab = elsewhere !== undefined || this.host.isOfLab === true;
     let document: ResultDocument | null = null;
-    const interrupts: Interrupts = { onFirst: () => {}, take: this.host.interrupts.take };
+    const interrupts = keepEarlyInterrupt(this.host.interrupts.take);
     const ending = other === undefined ? signal : AbortSignal.any([signal, other]);
     const onAbort = (): void => interrupts.onFirst(toReplabError(ending.reason));
     ending.addEventListener('abort', onAbort, { once: true });
@@ -372,6 +372,23 @@ class Line {
     ending.removeEventListener('abort', onAbort);
     return { exit, ...caught, ...(isOfLab && { brief }), document };
   }
+}
+
+/** A command listens only once its code is loaded. An interruption before that reaches it then. */
+function keepEarlyInterrupt(take: Interrupts['take']): Interrupts {
+  let early: ReplabError | null = null;
+  let listener: Interrupts['onFirst'] = (error) => void (early = error);
+  return {
+    take,
+    get onFirst() {
+      return listener;
+    },
+    set onFirst(next) {
+      const error = early;
+      [listener, early] = [next, null];
+      if (error !== null) queueMicrotask(() => next(error));
+    },
+  };
 }
 
 function refuseEndless(command: Command, input: AnyInput, { unattended }: Host): void {

@@ -50,6 +50,11 @@ export abstract class Sandbox {
     return this.#run?.runDir ?? null;
   }
 
+  /** Aborts at the next `interrupt`. */
+  get interruption(): AbortSignal {
+    return this.#interruption.signal;
+  }
+
   /** Replaces the learner's commands. The cluster stays as it is. */
   change(commands: readonly CommandLine[]): void {
     this.#commands = commands;

@@ -2,7 +2,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
 import { listLookingCommands } from '../../../src/app/lab/exercises/goal-parts.ts';
 import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
-import type { Lab } from '../../../src/app/lab/lab.ts';
+import { openLab } from '../../../src/app/lab/catalogue.ts';
+import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
 import { WhatIf } from '../../../src/app/lab/what-if.ts';
 import { LineEditor } from '../../../src/app/tui/task/line-editor.ts';
@@ -85,20 +86,20 @@ test.for(['heal', 'get x --save r', 'expect-exit 8 -- put x 1', 'lost --restore'
 );
 
 test('"what if" repeats a lab up to a line with its seed, and a typed line goes to the cluster of that line', async () => {
-  const blocks = "```replab\nup -c a\nup -c b\nput x 1 -c b\nput x 2 -c a\nexpect 'true' -c a\n```\n";
-  const lab = readLab('t', 't.md', `${head}${blocks}`);
+  const lab = openLab(null, 'failover-outside-world');
+  const commands = blocksOf(lab).flatMap((block) => block.commands);
+  const { line } = commands.find(({ text }) => text.startsWith('up -c cache'))!;
   const ran: string[] = [];
-  const whatIf = new WhatIf(lab, 9, script(null, ran));
+  const whatIf = new WhatIf(lab, line, script(null, ran));
   onTestFinished(() => whatIf.close());
   await whatIf.start();
-  expect(ran).toEqual([
+  expect(ran.map((one) => one.split(' --nodes')[0])).toEqual([
     `--seed 7 up -c ${whatIf.runDir!.cluster}`,
-    '--seed 7 up -c b',
-    '--seed 7 put x 1 -c b',
+    '--seed 7 up -c cache',
   ]);
   expect(whatIf.read('kill n1')).toMatchObject({
     kind: 'acts',
-    command: { words: ['kill', '-c', 'b', 'n1'] },
+    command: { words: ['kill', '-c', 'cache', 'n1'] },
   });
   expect(whatIf.read('watch')).toMatchObject({ kind: 'refused' });
 });

@@ -47,6 +47,8 @@ const moved =
     return null;
   };
 
+const canTry = (model: LabModel): boolean => !model.state.playing && model.reachedLine !== null;
+
 const always = (): boolean => true;
 
 /** The keys in the order of the footer. */
@@ -114,13 +116,13 @@ export const labKeys: readonly LabKey[] = [
   {
     keys: ['w'],
     footer: 'what if',
-    applies: (model) => !model.state.playing && model.reachedLine !== null,
+    applies: canTry,
     press: () => 'what-if',
   },
   {
     keys: ['w'],
     footer: '',
-    applies: always,
+    applies: (model) => !canTry(model),
     press(model) {
       // A second cluster would take processor time from a run whose checks depend on timing.
       model.notice = model.state.playing

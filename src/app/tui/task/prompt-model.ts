@@ -217,7 +217,7 @@ export abstract class PromptModel {
   }
 
   #cancel(key: 'ctrl-c' | 'esc'): void {
-    if (this.doing !== null && this.starting === null) {
+    if (key === 'ctrl-c' && this.doing !== null && this.starting === null) {
       this.#waiting = [];
       this.#sandbox.interrupt();
     } else if (this.editor.text !== '') this.editor.clear();
@@ -273,8 +273,10 @@ export abstract class PromptModel {
     if (read.kind === 'refused' || read.kind === 'empty') return;
     const { command, kind } = read;
     this.setDoing('running');
+    const { interruption } = this.#sandbox;
     // A look during a short command would take its messages from the film.
     await this.#looks.run(() => Promise.resolve(this.#lookLater()));
+    if (interruption.aborted) return await this.#takeBack(command, false);
     if (kind === 'acts') this.before = command.words[0] === 'reset' ? undefined : (this.now ?? undefined);
     const step = await this.#sandbox.run(command);
     if (step.verdict === 'interrupted') return await this.#takeBack(command, kind === 'acts');
