@@ -1,9 +1,11 @@
 import type { NodeId } from './node-id.ts';
 import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
 
-/** The facts about a mode that the picture of a cluster needs. Both functions get the fields of a node that has answered. */
+/** The facts about a mode that the picture of a cluster needs. A replica is one that has answered. */
 export interface ModePicture {
   sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
+  /** The notes that the settings give a follower, also one that does not answer. */
+  listSetNotes?(id: NodeId, options: ClusterReport['options']): readonly Cell[];
   /** Whether the replica has applied the write at this position, provided that it is not lost. Null: not known. */
   hasWrite?(replica: ShownReplica, at: string): boolean | null;
 }

@@ -10,7 +10,7 @@ function createEvent(node: string | null, name: string, fields: StoredEvent['fie
 test.for([
   ['n2 became the leader of epoch 2 (shard 0)', 'promoted', { epoch: '2@n2.1', shard: 0 }],
   ['n2 stepped down: it votes for epoch 3', 'stepped-down', { why: 'it votes for 3@n1' }],
-  ['n2 stepped down for n1', 'stepped-down', { for: 'n1' }],
+  ['replab made n2 step down for n1', 'stepped-down', { for: 'n1' }],
   [
     'n2 discarded an acknowledged write of NaN (entry 4)',
     'discarded',
@@ -18,7 +18,12 @@ test.for([
   ],
   ['n2 discarded entry 4', 'discarded', { at: '1@n2/4', key: null, acknowledged: null }],
   ['n2 began to stream from n1 after a full resync', 'subscribed', { from: 'n1', resync: 'full' }],
-  ['n2 rewound its log to match n1, with pg_rewind', 'rewound', { from: 'n1', by: 'pg_rewind', ms: 9 }],
+  ['replab made n2 follow n1', 'following', { leader: 'n1', by: 'replab' }],
+  [
+    'replab ran pg_rewind on n2, which rewound its log to match n1',
+    'rewound',
+    { from: 'n1', by: 'pg_rewind', ms: 9 },
+  ],
   [
     String.raw`The trap f1 dropped n2's reply to select pay(\u001b)`,
     'trap-fired',

@@ -90,3 +90,14 @@ export function identifyCopy({ values }: Pick<SeenCopy, 'values'>): string {
 export function findLastCommand({ operations }: Observation): SeenOperation | undefined {
   return operations.findLast(({ load }) => load === null);
 }
+
+/** True if nothing has happened between two looks that would make what the first one showed old news. */
+export function isSameEpisode(a: Observation, b: Observation): boolean {
+  const stamp = (seen: Observation): string =>
+    JSON.stringify([
+      findLastCommand(seen)?.startMs,
+      seen.snapshot.faults.map(({ id }) => id),
+      seen.snapshot.nodes.map(({ state }) => state),
+    ]);
+  return stamp(a) === stamp(b);
+}

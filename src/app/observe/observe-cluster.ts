@@ -57,6 +57,7 @@ export class ClusterObserver {
     const { keys: chosen = [], signal } = this.#options;
     const life = cluster.life();
     const known = this.#single?.operations;
+    if (this.#single?.stamp.startsWith(`${life} `) === false) this.#losses = null;
     // The operations come first, so that the snapshot and the values are at least as new.
     const single = this.#readSingle(life);
     const operations = [...single, ...readLoadOperations(cluster.dir, life)].toSorted(
@@ -135,7 +136,8 @@ export class ClusterObserver {
     const stamp = JSON.stringify([newest.startMs, health.facts['epoch'], 'lost' in health.facts, states]);
     if (this.#losses?.stamp === stamp) return this.#losses.writes;
     const report = await orUnknown(losses.find(this.#cluster, { progress() {}, describeBody: () => '' }));
-    if (report === null) return [];
+    // While a node rewinds, it cannot be asked, and what was lost stays lost.
+    if (report === null) return this.#losses?.writes ?? [];
     this.#losses = { stamp, writes: report.writes.filter(({ state }) => state !== 'undecided') };
     return this.#losses.writes;
   }

@@ -103,6 +103,7 @@ function listRecordedConflicts(
           region: node,
           user: write!.client,
           time: timestamp ?? 0,
+          timestamp,
           lost: isDiscarded,
         },
       ];

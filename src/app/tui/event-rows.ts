@@ -1,8 +1,9 @@
 import { formatFields, type ClusterEvent } from '../../model/event.ts';
 import { count } from '../../lib/text.ts';
 import { describeEvent, describeEventDetails } from '../../model/event-sentences/describe-event.ts';
-import { replayEvent, type NodeStates } from '../../model/node-states.ts';
+import { replayEvent, withRole, type NodeStates } from '../../model/node-states.ts';
 import { isNamed } from '../../replication/events/event.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
 
@@ -13,10 +14,14 @@ export interface EventRow {
   readonly before: NodeStates;
 }
 
-/** The rows of the events whose sentence, name or fields contain `filter`, oldest first. */
-export function eventRows(all: readonly ClusterEvent[], filter: string): readonly EventRow[] {
+/** The rows of the events whose sentence, name or fields contain `filter`, oldest first. `leaders` lead now. */
+export function eventRows(
+  all: readonly ClusterEvent[],
+  filter: string,
+  leaders: readonly NodeId[] = [],
+): readonly EventRow[] {
   return runsOf(
-    withLanes(all).filter(
+    withLanes(all, leaders).filter(
       ({ event }) =>
         filter === '' ||
         passes(
@@ -63,11 +68,29 @@ function describeDiscards(events: EventRow['events']): string {
   return `${events[0].node} discarded ${count(events.length, 'entry')}${harm}${named}`;
 }
 
-function withLanes(all: readonly ClusterEvent[]): readonly Laned[] {
+function withLanes(all: readonly ClusterEvent[], leaders: readonly NodeId[]): readonly Laned[] {
   let now: NodeStates = new Map();
-  return all.map((event) => {
+  return all.map((event, i) => {
     const before = now;
     now = replayEvent(before, event);
+    if (event.name === 'ready')
+      for (const id of listFirstLeaders(all.slice(i + 1), leaders)) {
+        const node = now.get(id);
+        if (node?.roles.size === 0) now = new Map(now).set(id, withRole(node, 0, { leads: true }));
+      }
     return { event, before };
   });
+}
+
+/** A server leads from its start without an event. It shows later: the node steps down or still leads, but was never promoted. */
+function listFirstLeaders(later: readonly ClusterEvent[], leaders: readonly NodeId[]): readonly NodeId[] {
+  const end = later.findIndex(({ name }) => name === 'ready' || name === 'reset');
+  const changes = (end < 0 ? later : later.slice(0, end)).filter(
+    isNamed('promoted', 'stepped-down', 'following'),
+  );
+  const byNode = Map.groupBy(changes, ({ node }) => node!);
+  return [
+    ...[...byNode].flatMap(([id, [first]]) => (first!.name === 'stepped-down' ? id : [])),
+    ...(end < 0 ? leaders.filter((id) => !byNode.has(id)) : []),
+  ];
 }

@@ -25,6 +25,8 @@ export interface ConflictVersion {
   readonly user: string | null;
   /** By the wall clock of that node, in ms. */
   readonly time: number;
+  /** The time that last-write-wins compared, in ms. A hybrid clock counts fractions. Null if no time has decided. */
+  readonly timestamp: number | null;
   /** The write was acknowledged, but the result does not show it. */
   readonly lost: boolean;
 }

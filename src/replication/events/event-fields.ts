@@ -112,7 +112,8 @@ export const leadershipFields = {
   /** Only built-in nodes have `at`. */
   promoted: { epoch: 'string', at: 'string?', after: 'string?', handover: 'boolean?', heldMs: 'number?' },
   'stepped-down': { epoch: 'string?', why: 'string?', for: 'string?' },
-  following: { leader: 'string', epoch: 'string?' },
+  /** `by` is absent if the node has found its leader itself. */
+  following: { leader: 'string', epoch: 'string?', by: 'string?' },
   'follow-failed': { reason: 'string' },
   /** The three phases of an automatic failover have ended, each after `ms`. */
   'failover-detected': { leader: 'string|null', epoch: 'string?', ms: 'number' },

@@ -10,6 +10,16 @@ function log(...all: readonly (readonly [string | null, string, Fields?])[]): re
 }
 
 describe('lanes', () => {
+  test('a server leads from the start if it steps down or still leads without a promotion', () => {
+    const leadsAtPause = (leader: string, ...later: Parameters<typeof log>) => {
+      const all = log(['n1', 'started'], ['n2', 'started'], [null, 'ready'], ['n2', 'paused'], ...later);
+      const { before } = eventRows(all, '', [leader])[3]!;
+      return [...before].flatMap(([id, { roles }]) => (roles.get(0)?.leads ? id : []));
+    };
+    expect(leadsAtPause('n1')).toEqual(['n1']);
+    expect(leadsAtPause('n2', ['n2', 'promoted', { epoch: '2@n2' }], ['n1', 'stepped-down'])).toEqual(['n1']);
+  });
+
   test('a node of which nothing was told has none', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events' });
     const line = model.frame().find((text) => text.includes('n1 became'));

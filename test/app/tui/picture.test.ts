@@ -1,6 +1,7 @@
 import { fc } from '../../support/property.ts';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
+import { markAnomalies } from '../../../src/app/observe/anomalies.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import { lineText } from '../../../src/app/tui/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
@@ -16,8 +17,47 @@ test.for([2, 3, 5, 9, 50])('a split brain of %i nodes shows both values and who 
   const seat = Array.from({ length: nodes }, (_, i) => (i === 0 ? 'Alice' : 'Bob'));
   for (const rows of [10, 19])
     expect(asText(draw(observationOf(twoLeaders(nodes, 20, 0), operations, { seat }), 80, rows))).toMatch(
-      /alice: put seat Alice → ok ✕ LOST.*bob: put seat Bob → ok.*Alice ≠.*✕.*Bob ≠.*! Two leaders/,
+      /alice: put seat Alice → ok ✕ LOST.*bob: put seat Bob → ok.*Alice ≠.*✕.*Bob.*! Two leaders/,
     );
+});
+
+test.for([
+  [
+    ['Alice', 'Bob'],
+    ['Alice ≠', 'Bob ≠'],
+  ],
+  [
+    ['Alice', 'Bob', 'Bob'],
+    ['Alice ≠', 'Bob', 'Bob'],
+  ],
+] as const)('equal values have the same mark: %s', ([seat, shown]) => {
+  const operations = operationsOf('alice write seat Alice n1 lost', 'bob write seat Bob n2');
+  const lines = draw(observationOf(twoLeaders(seat.length, 20, 0), operations, { seat }));
+  expect(lines.find((line) => line.includes('│ seat'))!.match(/(Alice|Bob)( ≠)?/g)).toEqual(shown);
+});
+
+test('a conflict shows the timestamps that decided, and is newer than a stale read before it', () => {
+  const operations = operationsOf('al write x A n1 a/1', 'bo write x B n2 b/1', 'cy read x A n1');
+  const version = { edit: null, region: '', time: 0 };
+  const versions = [
+    { ...version, at: 'a/1', value: 'A', node: 'n1', user: 'al', timestamp: 1000.001, lost: true },
+    { ...version, at: 'b/1', value: 'B', node: 'n2', user: 'bo', timestamp: 1000.002, lost: false },
+  ];
+  const apart = observationOf(behind(2, 9, 1, 0), operations, { x: ['A', 'B'] });
+  const conflict = {
+    key: 'x',
+    versions,
+    result: ['B'],
+    resolution: 'the last wins',
+    error: null,
+    seenBy: [],
+  };
+  const healed = observationOf(healthy(2, 9, 0), operations, { x: ['B', 'B'] });
+  const seen = markAnomalies({ ...healed, conflicts: [{ ...conflict, state: 'resolved' }] }, () => false);
+  expect(asText(draw(apart))).toContain('Stale read');
+  expect(asText(draw(seen))).toContain(
+    `al's "A" lost to bo's "B", stamped 00:00:01.000002 against 00:00:01.000001;`,
+  );
 });
 
 test.for([
@@ -43,6 +83,7 @@ test.for([
     'al write x 1, al delete x -, bo read x 1',
     'Stale read: bo got "1" from n1 for x, although its deletion was confirmed.',
   ],
+  ['al write x 0, al write x 2, al write x 1, bo read x 0 n3', `although al's "1" was already confirmed`],
   ['al write x 2 n1 lost', `Lost write: n1 confirmed al's "2" for x`],
   ['al write x 2 n3 fail', "Refused: al's write of x at n3 did not happen (not leader)."],
   [`al write x ${'a'.repeat(50)}0, al write x 1, al read x ${'a'.repeat(50)}0`, 'a…aaaaaaaaaaaa0" from n1'],

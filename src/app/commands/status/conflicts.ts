@@ -13,7 +13,13 @@ import { conflictPolicies } from '../../../replication/multi-leader/data/policie
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
-import { conflictPaints, describeWriter, describeWritten } from './conflict-words.ts';
+import {
+  conflictPaints,
+  describeWriter,
+  describeWritten,
+  formatDecidingTime,
+  formatTimestamp,
+} from './conflict-words.ts';
 import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../../../lib/style.ts';
@@ -32,7 +38,7 @@ export const conflictsCommand = defineCommand({
     )
       .map(([name, { summary }]) => `  ${name.padEnd(policyWidth)}  ${summary}`)
       .join('\n')}`,
-    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is refused if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
+    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is refused if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost against an earlier one. WRITTEN AT is the wall clock of the leader. Where a hybrid clock was ahead of it, TIMESTAMP has the times that decided.',
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
     'The handler runs at each leader in a process of its own, without files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
@@ -144,16 +150,21 @@ function tabulateConflict(
   style: Style,
   quote: typeof quoted,
 ): string {
-  const rows = versions.map((one): readonly TableCell[] => [
+  // A hybrid clock can be ahead of the wall clock, whose times then do not explain the outcome.
+  const stamps = versions.map((one) => formatDecidingTime(one, versions));
+  const hasStamps = versions.some(({ time }, i) => stamps[i] !== null && stamps[i] !== formatTimestamp(time));
+  const titles = ['WRITTEN BY', 'WRITTEN AT', ...(hasStamps ? ['TIMESTAMP'] : []), 'OUTCOME', 'VALUE'];
+  const rows = versions.map((one, i): readonly TableCell[] => [
     `  ${one.at}`,
     describeWriter(one),
-    new Date(one.time).toISOString().slice(-13, -1),
+    formatTimestamp(one.time),
+    ...(hasStamps ? [stamps[i]!] : []),
     one.lost ? { text: 'lost', paint: 'bad' } : 'kept',
     describeWritten(one, quote),
   ]);
   return [
     `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
-    table(['  VERSION', 'WRITTEN BY', 'WRITTEN AT', 'OUTCOME', 'VALUE'], rows, style),
+    table(['  VERSION', ...titles], rows, style),
     `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
     ...(error === null ? [] : [style.caution(`  ${escapeControls(error)}`)]),
   ].join('\n');

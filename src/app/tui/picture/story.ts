@@ -29,10 +29,12 @@ export interface PictureStory extends Observation {
   readonly nodes: readonly StoryNode[];
   readonly keys: readonly StoryKey[];
   readonly shards: readonly ShardHealth[];
-  /** In modes with one leader: the node that led in the observation before, or last before that. */
-  readonly formerLeader: NodeId | null;
+  /** In modes with one leader: the node that led in the observation before, or last before that, as it was then. */
+  readonly formerLeader: NodeView | null;
   /** The single commands that have begun or ended since the observation before; without one, the last command. */
   readonly news: readonly SeenOperation[];
+  /** The writes that were not known to be lost in the observation before. */
+  readonly newLosses: readonly SeenOperation[];
   /** The traps that have fired since the observation before; without one, all that have fired. */
   readonly firedTraps: readonly FaultView[];
   readonly hasBefore: boolean;
@@ -49,7 +51,7 @@ export interface StoryNode {
   readonly state: ShownState;
   /** It acts as a leader of the first shard, also if another node has replaced it. */
   readonly leads: boolean;
-  /** Empty if the node did not answer. */
+  /** It has only notes if the node did not answer. */
   readonly sketch: ReplicaSketch;
 }
 
@@ -77,6 +79,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     before?.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : [startMs])),
   );
   const news = before === undefined ? single.slice(-1) : single.filter(({ startMs }) => !known.has(startMs));
+  const oldLosses = new Set(before?.operations.flatMap(({ isLost, startMs }) => (isLost ? startMs : [])));
   const keys = seen.keys.map((key): StoryKey => {
     const old = before?.keys.find((one) => one.key === key.key)?.copies ?? {};
     const changed = listHomeCopies(key).filter(
@@ -90,12 +93,14 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     nodes,
     keys,
     news,
+    newLosses: single.filter(({ isLost, startMs }) => isLost && !oldLosses.has(startMs)),
     firedTraps: listFiredTraps(seen).filter(({ id }) => !listFiredTraps(before).some((old) => old.id === id)),
     hasBefore: before !== undefined,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
     wires: connectivity,
     shards: seen.snapshot.health.shards,
-    formerLeader: former?.writers[0] ?? former?.lastWriter ?? null,
+    formerLeader:
+      before?.snapshot.nodes.find(({ id }) => id === (former?.writers[0] ?? former?.lastWriter)) ?? null,
     selected: selected ?? null,
     ascii,
     glyphs: ascii ? asciiGlyphs : unicodeGlyphs,
@@ -115,11 +120,13 @@ function arrangeNodes(nodes: readonly StoryNode[], { groups }: Connectivity): re
 }
 
 function listStoryNodes({ kind: { face }, snapshot: whole }: Observation): readonly StoryNode[] {
-  const snapshot = ofShard(whole, 0);
+  const [snapshot, { picture }] = [ofShard(whole, 0), face.fields];
   return snapshot.nodes.map((view) => {
     const state = judgeState(view, snapshot, face, wholeUnits);
     const sketch =
-      view.role === null ? { notes: [] } : face.fields.picture.sketch({ ...view }, snapshot.options);
+      view.role === null
+        ? { notes: picture.listSetNotes?.(view.id, snapshot.options) ?? [] }
+        : picture.sketch({ ...view }, snapshot.options);
     const leadsOther =
       face.leaderPer === 'shard' &&
       state.sign === 'replica' &&
@@ -156,11 +163,9 @@ function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode
       nodes.some((node) => node.id === id && node.leads) &&
       findAuthor(seen, key.key, values)?.answer?.node === id,
   );
-  return copies
-    .filter(
-      (one) => !usual.includes(one) || (rivals.length > 1 && (leader === undefined || rivals.includes(one))),
-    )
-    .map(([id]) => id);
+  // Equal values get the same mark, so the value of the newest leader is the usual one once a follower has it.
+  const hasUsual = rivals.length < 2 || (leader !== undefined && usual.length > 1);
+  return copies.filter((one) => !hasUsual || !usual.includes(one)).map(([id]) => id);
 }
 
 /** The recorded write that left this one value. Undefined if there is none, or if several clients wrote the value. */

@@ -4,6 +4,7 @@ import { chooseBoxed } from './box-row.ts';
 import { rankOperations } from './clients.ts';
 import { countLanes } from './lanes.ts';
 import { listPictureLinks, type PictureLink } from './links.ts';
+import { listRecent } from './remarks/of-operations.ts';
 import type { Remark } from './remarks/phrases.ts';
 import { findRemark } from './remarks/remarks.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
@@ -29,7 +30,13 @@ export function chooseSubjects(
 ): PictureSubjects {
   const remark = findRemark(story);
   const about = remark.about ?? [];
-  const operations = rankOperations(story, about);
+  // On a live screen, further commands must not push the last lost write out at once.
+  const lost = isLive
+    ? listRecent(story)
+        .filter(({ isLost }) => isLost)
+        .slice(-1)
+    : [];
+  const operations = rankOperations(story, [...about, ...lost]);
   const boxed = chooseBoxed(story, size.columns, operations);
   const all = listPictureLinks(story, boxed, loads);
   const links =

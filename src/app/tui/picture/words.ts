@@ -36,3 +36,8 @@ export function nameSeenClient({ client, load }: SeenOperation, look: Look): str
   if (load !== null) return `load ${showText(load, 8, look)}`;
   return client === null ? 'client' : showText(client, 14, look);
 }
+
+/** The code of an error in words. A write that is `not-replicated` may well be on other nodes. */
+export function describeErrorCode(code: string): string {
+  return code === 'not-replicated' ? 'not confirmed in time' : code.replaceAll('-', ' ');
+}

@@ -1,11 +1,16 @@
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
-import { conflictPaints, describeWriter, describeWritten } from '../../commands/status/conflict-words.ts';
+import {
+  conflictPaints,
+  describeWriter,
+  describeWritten,
+  formatDecidingTime,
+} from '../../commands/status/conflict-words.ts';
 import { quoted } from '../../commands/shared/quoted.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { padCells } from '../../../lib/cells.ts';
 
-/** Two lines for each conflict: how it ended, and its versions side by side. */
+/** For each conflict: how it ended, its versions side by side, and the timestamps that decided. */
 export function conflictLines(
   conflicts: readonly ListedConflict[],
   { ascii, glyphs }: Scene,
@@ -29,6 +34,7 @@ export function conflictLines(
       );
       return one.lost ? ['bad', text] : text;
     });
+    const stamps = versions.flatMap((one) => formatDecidingTime(one, versions) ?? []);
     const outcome =
       state === 'replaced'
         ? resolution
@@ -36,6 +42,9 @@ export function conflictLines(
     return [
       [['bold', safe(key, ascii)], '  ', [conflictPaints[state], state], '  ', safe(outcome, ascii)],
       ['  ', ...cells],
+      ...(stamps.length === 0
+        ? []
+        : [['  ', ...stamps.map((one): Span => ['dim', padCells(`stamped ${one}`, width)])]]),
     ];
   });
 }

@@ -18,12 +18,19 @@ export const leadershipSentences: EventSentences<keyof typeof leadershipFields> 
     label: ({ epoch }) => `takes over in ${sayEpoch(epoch)}`,
   },
   'stepped-down': {
+    // A server does not notice its successor. replab does, and names it in `for`.
     sentence: (who, { why, for: successor }) =>
-      `${who} stepped down${sayIf(successor, ` for ${successor}`)}${sayIf(why, `: ${why?.replaceAll(/\d+@n[\d.]+/g, sayEpoch)}`)}`,
-    label: ({ why }) => (why === undefined ? 'steps down' : `steps down: ${why}`),
+      successor === undefined
+        ? `${who} stepped down${sayIf(why, `: ${why?.replaceAll(/\d+@n[\d.]+/g, sayEpoch)}`)}`
+        : `replab made ${who} step down for ${successor}`,
+    label: ({ why, for: successor }) =>
+      successor === undefined ? `steps down${sayIf(why, `: ${why}`)}` : 'replab makes it step down',
   },
-  following: (who, { leader, epoch }) =>
-    `${who} began to follow ${leader}${sayIf(epoch, ` in ${sayEpoch(epoch)}`)}`,
+  following: {
+    sentence: (who, { leader, epoch, by }) =>
+      `${by === undefined ? `${who} began to` : `${by} made ${who}`} follow ${leader}${sayIf(epoch, ` in ${sayEpoch(epoch)}`)}`,
+    details: ({ leader, epoch }) => `leader=${leader}${sayIf(epoch, ` epoch=${epoch}`)}`,
+  },
   'follow-failed': (who, { reason }) => `${who} could not follow the leader: ${reason}`,
   'failover-detected': {
     sentence: (who, { leader, ms }) =>

@@ -27,8 +27,9 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
   },
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from ?? 'another node'}`}${sayIf(reason, `: ${reason}`)}`,
+  // No server rewinds its log itself. `by` is the program that replab has run.
   rewound: (who, { entries, from, by }) =>
-    `${who} rewound its log ${entries === undefined ? `to match ${from ?? 'the leader'}` : `by ${sayCount(entries, 'entry')}`}${sayIf(by, `, with ${by}`)}`,
+    `${by === undefined ? `${who} rewound its log` : `replab ran ${by} on ${who}, which rewound its log`} ${entries === undefined ? `to match ${from ?? 'the leader'}` : `by ${sayCount(entries, 'entry')}`}`,
   discarded: {
     sentence: (who, { at, key, acknowledged }) => {
       const write = acknowledged ? 'an acknowledged write' : 'a write';

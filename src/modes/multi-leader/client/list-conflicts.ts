@@ -133,8 +133,13 @@ function describeConflict(
   const current = found.filter(({ record, stored }) => isCurrent(record, stored, settings));
   const { record, stored: now } = current[0] ?? found[0]!;
   const { losers, resolution } = record;
+  const { usesHandler, timeOf, ignoresCauses } = rowOfPolicy(settings.policy);
+  // A write survives a concurrent deletion whatever their times are, unless the policy ignores causes.
+  const isOrdered = versions.every(
+    ({ type, value }) => type === undefined && (value !== null || ignoresCauses === true),
+  );
   const differs =
-    rowOfPolicy(settings.policy).usesHandler === true &&
+    usesHandler === true &&
     versions.every(({ type }) => type === undefined) &&
     new Set(
       current.length > 0
@@ -162,6 +167,7 @@ function describeConflict(
       region: settings.regions.regionOfActor(one.actor),
       user: one.client === undefined ? null : userOfClient(one.client),
       time: one.wall,
+      timestamp: isOrdered ? (timeOf?.(one) ?? null) : null,
       // A loser shows again if the winner is deleted by a leader that has not seen the loser.
       lost:
         losers.includes(formatDot(one)) &&

@@ -91,7 +91,7 @@ export class Reconciler {
     if (staysOut && !(status.leads && steps.holdsReads === true))
       return await finishStep(status.leads ? steps.holdWrites(true) : steps.detach());
     recordFollower(this.#world, node.disk);
-    const fields = { leader: leader.id, epoch: epochOfServer(look, leader) };
+    const fields = { leader: leader.id, epoch: epochOfServer(look, leader), by: 'replab' };
     if (staysOut || (await finishStep(steps.follow(leader.id, isForked))) === 'restart')
       await node.restart(process);
     detached.delete(id);

@@ -52,7 +52,7 @@ export const conflictPolicies = {
     ignoresCauses: true,
   },
   priority: {
-    summary: 'the region with the highest-numbered first node wins',
+    summary: 'the highest-numbered node wins; a region counts as its first node',
     order: (a, b, { rankOf }) => rankOf(a.actor) - rankOf(b.actor),
   },
   merge: {

@@ -5,7 +5,10 @@ import type { LogReplicaReport } from './replica-view.ts';
 
 /** `unit`: what the log counts, such as `entry`. */
 export function createLeaderPicture(unit: string): ModePicture {
+  const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
+    (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
   return {
+    listSetNotes,
     sketch(replica, options) {
       const {
         role,
@@ -21,7 +24,6 @@ export function createLeaderPicture(unit: string): ModePicture {
         hasSubset,
         suspects,
       } = replica as unknown as LogReplicaReport;
-      const isNamed = (options['sync'] ?? '').split(/\W+/).includes(String(replica['id']));
       return {
         hasSubset,
         epoch: epoch.number,
@@ -35,7 +37,7 @@ export function createLeaderPicture(unit: string): ModePicture {
           ...noteIf(candidate, 'asks for votes'),
           ...noteIf(degraded, 'waits for no copy'),
           ...noteIf(keptOut, 'kept out'),
-          ...(isNamed && role !== 'leader' ? ['synchronous'] : []),
+          ...(role === 'leader' ? [] : listSetNotes(String(replica['id']), options)),
           ...(hasSubset ? ['has only a part'] : []),
         ],
       };

@@ -4,7 +4,7 @@ import { isAcknowledgedWrite } from '../../../observe/anomalies.ts';
 import { safe } from '../../line.ts';
 import type { PictureStory } from '../story.ts';
 import { tellFailure, tellLostWrite, tellStaleRead } from './of-operations.ts';
-import { nameNodes, nameSeenKey, nameWho, quoteWritten, type Remark } from './phrases.ts';
+import { describeFinding, nameNodes, nameSeenKey, nameWho, quoteWritten, type Remark } from './phrases.ts';
 
 export function tellSplitBrain(story: PictureStory): Remark | null {
   const leaders = story.nodes.filter(({ leads }) => leads).map(({ id }) => id);
@@ -44,18 +44,16 @@ export function tellHint({ nodes }: PictureStory): Remark | null {
 }
 
 export function tellTakeover({ nodes, formerLeader }: PictureStory): Remark | null {
-  const [now, former] = [nodes.find(({ leads }) => leads), nodes.find(({ id }) => id === formerLeader)];
+  const [now, former] = [nodes.find(({ leads }) => leads), nodes.find(({ id }) => id === formerLeader?.id)];
   if (now === undefined || former === undefined || now === former) return null;
-  const state =
-    former.view.state === 'running'
-      ? 'is running'
-      : former.state.sign === 'down'
-        ? 'is down'
-        : `is ${former.view.state}`;
-  return {
-    level: 'caution',
-    text: `New leader: ${now.id} has taken over from ${former.id}, which ${state}.`,
-  };
+  const { id, view, state } = former;
+  const head = `New leader: ${now.id} has taken over from ${id}`;
+  if (view.state !== 'running')
+    return { level: 'caution', text: `${head}, which is ${state.sign === 'down' ? 'down' : view.state}.` };
+  if (view.role === null) return { level: 'caution', text: `${head}.` };
+  const { state: oldState, boot } = formerLeader!;
+  const wasAway = oldState !== 'running' || boot !== view.boot;
+  return { level: 'caution', text: `${head}, and ${id} is ${wasAway ? 'back as' : 'now'} a follower.` };
 }
 
 export function tellHeldBack({ nodes }: PictureStory): Remark | null {
@@ -86,10 +84,14 @@ export function tellDownOrCut({ nodes, wires }: PictureStory): Remark | null {
   return clauses.length === 0 ? null : { level: 'caution', text: `${clauses.join(', and ')}.` };
 }
 
-export function tellFinding({ shards, ascii }: PictureStory, level: Remark['level']): Remark | null {
+export function tellFinding(story: PictureStory, level: Remark['level']): Remark | null {
+  const { shards, ascii } = story;
   const shard = shards.find(({ findings }) => findings.some((one) => one.level === level));
   if (shard === undefined) return null;
-  const { text } = shard.findings.find((one) => one.level === level)!;
+  const text = describeFinding(
+    shard.findings.find((one) => one.level === level)!,
+    story,
+  );
   // The name of a node keeps its small letter.
   const sentence = shards.length > 1 ? `Shard ${shard.shard}: ${text}` : beginSentence(text);
   return { level, text: `${safe(sentence, ascii)}.` };

@@ -1,7 +1,7 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
 import { beginSentence, count } from '../../../../lib/text.ts';
-import { shortDuration } from '../../../../lib/duration.ts';
 import { staleNames } from '../../../../verify/checkers/stale-reads.ts';
+import { formatDecidingTime } from '../../../commands/status/conflict-words.ts';
 import {
   findWritten,
   goesBack,
@@ -14,8 +14,9 @@ import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../obser
 import { safe } from '../../line.ts';
 import { sortByHarm } from '../../worst-news.ts';
 import type { PictureStory } from '../story.ts';
-import { showText } from '../words.ts';
+import { describeErrorCode, showText } from '../words.ts';
 import {
+  describeFinding,
   nameNodes,
   nameSeenKey,
   nameSeenWrite,
@@ -28,14 +29,32 @@ import {
 /** An event is no longer news after so many further commands. */
 const recentCommands = 4;
 
-function listRecent({ operations, news }: PictureStory): readonly SeenOperation[] {
+export function listRecent({ operations, news }: PictureStory): readonly SeenOperation[] {
   return operations.filter(({ load }) => load === null).slice(-Math.max(recentCommands, news.length));
+}
+
+/** The judge names the first write that a read has missed. The boxes show the last one. */
+function findNewestConfirmed(read: SeenOperation, { operations }: PictureStory): SeenOperation | undefined {
+  const got = listTexts(read.answer!.value);
+  return operations.slice(operations.indexOf(read.stale!.missed)).findLast((one) => {
+    const value = one.key === read.key && isAcknowledgedWrite(one) && !one.isLost ? findWritten(one) : null;
+    return value != null && !got.includes(value) && one.answer!.endMs < read.startMs;
+  });
+}
+
+/** True if a write has been lost since this read, as the new value of the node that answered shows. */
+function isOvertaken({ key, answer }: SeenOperation, { keys, newLosses }: PictureStory): boolean {
+  const copy = keys.find((one) => one.key === key)?.copies[answer!.node!];
+  const got = listTexts(answer!.value);
+  const hasMovedOn = copy !== undefined && identifyCopy(copy) !== identifyCopy({ values: got });
+  return hasMovedOn && newLosses.some((one) => one.key === key && got.includes(findWritten(one)!));
 }
 
 export function tellStaleRead(story: PictureStory): Remark | null {
   const read = story.news.findLast(({ stale }) => stale !== undefined);
-  if (read === undefined) return null;
-  const { kind, missed, before } = read.stale!;
+  if (read === undefined || isOvertaken(read, story)) return null;
+  const { kind, before } = read.stale!;
+  const missed = (kind === 'plain' ? findNewestConfirmed(read, story) : undefined) ?? read.stale!.missed;
   const [name, key, written] = [nameWho(read, story), nameSeenKey(read, story), quoteWritten(missed, story)];
   const got = `${quoteSeen(listTexts(read.answer!.value), story)} from ${nameNodes(read.answer!.replicas.length > 0 ? read.answer!.replicas : [read.answer!.node!])}`;
   const earlier = quoteSeen(listTexts(before?.answer?.value ?? null), story);
@@ -70,10 +89,16 @@ export function tellRepair(story: PictureStory): Remark | null {
     .map((one) => nameSeenKey(one, story))
     .join(' and ');
   const left = story.keys.filter(({ odd }) => odd.includes(node)).map((one) => nameSeenKey(one, story));
-  const rest = left.length === 0 ? '' : `; it still differs in ${left.slice(0, 2).join(' and ')}`;
+  // The picture may not show every key, so only the supervisor's comparison can say that nothing is left.
+  const rest =
+    left.length > 0
+      ? `gave it that write; it still differs in ${left.slice(0, 2).join(' and ')}`
+      : story.snapshot.divergence.state === 'equal'
+        ? 'brought it up to date'
+        : 'gave it that write';
   return {
     level: 'good',
-    text: `Read repair: ${node} had missed a write of ${keys}, and a read brought it up to date${rest}.`,
+    text: `Read repair: ${node} had missed a write of ${keys}, and a read ${rest}.`,
     about: reads,
     key: reads[0]!.key,
   };
@@ -106,9 +131,10 @@ export function tellConflict(story: PictureStory): Remark | null {
           : ` became ${quoteSeen(result, story)}`;
     return { level: error === null ? 'caution' : 'bad', text: `${head}: ${all}${end}.`, about, key };
   }
-  const lateMs = winner.time - loser.time;
+  const [low, high] = [loser, winner].map((one) => formatDecidingTime(one, versions));
   const wasFirst = about.length > 1 && about.at(-1)!.answer?.at === loser.at;
-  const stamp = wasFirst && lateMs > 0 ? `, written earlier but stamped ${shortDuration(lateMs)} later` : '';
+  const stamp =
+    low === null ? '' : `, ${wasFirst ? 'written earlier but ' : ''}stamped ${high} against ${low}`;
   return {
     level: 'bad',
     text: `${head}: ${name(loser)} lost to ${name(winner)}${stamp}; ${safe(resolution, story.ascii)}.`,
@@ -121,6 +147,7 @@ export function tellLostWrite(story: PictureStory): Remark | null {
   const asked = new Set(story.news.filter(({ f }) => f === 'read').map(({ key }) => key));
   const lost =
     story.operations.findLast(({ isLost, key }) => isLost && asked.has(key)) ??
+    (story.hasBefore ? story.newLosses.at(-1) : undefined) ??
     listRecent(story).findLast(({ isLost }) => isLost);
   if (lost === undefined) return null;
   const others = story.operations.filter(({ isLost }) => isLost).length - 1;
@@ -148,7 +175,11 @@ export function tellFailure(story: PictureStory): Remark | null {
   );
   // This code alone does not say which replicas are missing.
   const finding = answer!.error === 'unavailable' ? sortByHarm(findings)[0] : undefined;
-  const why = showText(finding?.text ?? answer!.error!.replaceAll('-', ' '), 100, story);
+  const why = showText(
+    finding ? describeFinding(finding, story) : describeErrorCode(answer!.error!),
+    120,
+    story,
+  );
   const text =
     answer!.outcome === 'info'
       ? `Unknown outcome: ${what} may or may not take effect`

@@ -3,9 +3,10 @@ import { decodeFault } from '../../../../faults/faults.ts';
 import type { TrapEffect } from '../../../../model/commit.ts';
 import type { FaultView } from '../../../../model/snapshot.ts';
 import { shortenStatement } from '../../../../model/trap-words.ts';
+import type { SeenOperation } from '../../../observe/observation.ts';
 import type { PictureStory } from '../story.ts';
 import { showText } from '../words.ts';
-import { nameWho, type Remark } from './phrases.ts';
+import { nameSeenKey, nameWho, quoteWritten, type Remark } from './phrases.ts';
 
 interface EffectWords {
   readonly will: string;
@@ -38,15 +39,14 @@ export function tellTrappedCommand(story: PictureStory): Remark | null {
   const isOnlyOne =
     story.operations.filter(({ answer }) => answer?.outcome === 'info').length <= story.firedTraps.length;
   if (fault === undefined || !(story.hasBefore || isOnlyOne)) return null;
-  const remark = tellHit(fault, nameWho(last, story), story);
+  const remark = tellHit(fault, story, last);
   return remark && { ...remark, about: [last], key: last.key };
 }
 
 export function tellTrap(story: PictureStory): Remark | null {
   const armed = story.snapshot.faults.findLast(({ trap }) => trap?.fired === null);
   const fired = story.firedTraps.at(-1);
-  if (fired !== undefined && fired.sinceMs >= (armed?.sinceMs ?? 0))
-    return tellHit(fired, 'the client', story);
+  if (fired !== undefined && fired.sinceMs >= (armed?.sinceMs ?? 0)) return tellHit(fired, story);
   const params = armed && decodeTrap(armed);
   if (!params) return null;
   const left = params.nth - armed.trap!.passed;
@@ -58,10 +58,17 @@ export function tellTrap(story: PictureStory): Remark | null {
   };
 }
 
-function tellHit(fault: FaultView, who: string, story: PictureStory): Remark | null {
+/** A command of replab is named as its row shows it, and not as the node got it. */
+function tellHit(fault: FaultView, story: PictureStory, command?: SeenOperation): Remark | null {
   const { node, statement } = fault.trap!.fired!;
   const params = decodeTrap(fault);
-  const shown = `"${showText(shortenStatement(statement), 60, story)}"`;
+  const [who, shown] =
+    command === undefined
+      ? ['the client', `"${showText(shortenStatement(statement), 60, story)}"`]
+      : [
+          command.client === null ? 'the client' : nameWho(command, story),
+          `${quoteWritten(command, story)} for ${nameSeenKey(command, story)}`,
+        ];
   return params && { level: 'caution', text: effectWords[params.effect].did(node, shown, who) };
 }
 

@@ -28,7 +28,9 @@ export function tellDifference(
   });
   const clauses = shown.map(({ clause }) => clause).join(groups.length === 2 ? ', but ' : '; ');
   const about = shown.flatMap(({ author }) => author ?? []);
-  return { level: 'caution', text: `${head} ${nameSeenKey(key, story)}: ${clauses}.`, about, key: key.key };
+  const others = keys.filter(({ odd }) => odd.length > 0).length > 1 ? ', among others' : '';
+  const text = `${head} ${nameSeenKey(key, story)}${others}: ${clauses}.`;
+  return { level: 'caution', text, about, key: key.key };
 }
 
 export function tellSiblings(story: PictureStory): Remark | null {

@@ -48,3 +48,8 @@ export function nameSeenWrite(write: SeenOperation, story: PictureStory): string
     ? written
     : `${nameWho(write, story)}'s ${written.replace(/^a /, '')}`;
 }
+
+/** Where each command can ask for its own quorum, a finding about refusals holds only for the cluster's. */
+export function describeFinding({ text, topic }: HealthFinding, { kind }: PictureStory): string {
+  return topic === 'refusal' && kind.rules.locateKey !== undefined ? `by default, ${text}` : text;
+}

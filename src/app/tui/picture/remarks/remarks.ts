@@ -22,6 +22,11 @@ import { tellTrap, tellTrappedCommand } from './of-traps.ts';
 import { tellDifference, tellDivergence, tellSiblings } from './of-values.ts';
 import type { Remark } from './phrases.ts';
 
+/** A loss that the observation before has shown gives way to what has happened since. */
+function hasOnlyOldLosses({ newLosses, operations }: PictureStory): boolean {
+  return newLosses.length === 0 && operations.some(({ isLost }) => isLost);
+}
+
 /** The first rule that finds something gives the sentence. */
 const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellSplitBrain,
@@ -31,6 +36,8 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellRepair,
   tellStaleRead,
   tellUnsteadyRead,
+  (story) =>
+    hasOnlyOldLosses(story) ? (tellTrappedCommand(story) ?? tellFailure(story) ?? tellTakeover(story)) : null,
   tellConflict,
   tellLostWrite,
   tellTrappedCommand,
