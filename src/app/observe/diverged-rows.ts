@@ -27,6 +27,7 @@ export function listDivergedRows({ nodes }: ClusterDiff, most: number): readonly
         key: column === null ? name : `${name} ${column}`,
         shard: 0,
         reason: 'found',
+        isRow: true,
         copies: Object.fromEntries(copies),
       };
     }),
@@ -45,6 +46,6 @@ function showCells(row: Row | null, column: string | null): SeenCopy {
   };
 }
 
-function formatCell(cell: Row[string] | undefined): string {
+export function formatCell(cell: Row[string] | undefined): string {
   return cell == null ? 'NULL' : typeof cell === 'object' ? Object.values(cell).join() : String(cell);
 }

@@ -12,9 +12,11 @@ import { outlineFault } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { nodeOfDisk } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
-import type { SeenCopy, SeenKey } from './observation.ts';
+import { identifyCopy, type SeenCopy, type SeenKey } from './observation.ts';
+import { listTableCells, mostTableRows, type ReadTable } from './table-rows.ts';
 
 /** The number of keys in an observation. */
 export const mostSeenKeys = 10;
@@ -67,7 +69,7 @@ export async function readNodeValues(
       return new Set(pages.map(({ page }) => page.get(key))).size > 1;
     });
     const keys = [...new Set([...wanted, ...differing, ...found])].slice(0, mostSeenKeys);
-    return await Promise.all(
+    const read = await Promise.all(
       keys.map(async (key): Promise<SeenKey> => {
         const [shard, homes] = [shardOf(key, spec.shards), findHomes(key)];
         const copies = await Promise.all(
@@ -84,10 +86,42 @@ export async function readNodeValues(
         };
       }),
     );
+    if (reason !== 'chosen') return read;
+    return (await Promise.all(read.map((key) => readDetails(key, readers, cluster, snapshot)))).flat();
   } finally {
     signal?.removeEventListener('abort', close);
     close();
   }
+}
+
+/** A chosen key is worth further reads: for its timestamps, or for the rows of the table that has its name. */
+async function readDetails(
+  seen: SeenKey,
+  readers: readonly ValueReader[],
+  { kind }: ClusterConnection,
+  snapshot: Snapshot,
+): Promise<readonly SeenKey[]> {
+  const copies = Object.entries(seen.copies);
+  if (
+    kind.face.accepted.operations.includes('query') &&
+    copies.every(([, { values }]) => values.length === 0)
+  ) {
+    const tables = (await Promise.all(readers.map((one) => one.readTable(seen.key)))).filter(
+      (one) => one !== null,
+    );
+    const cells = listTableCells(tables);
+    if (cells.length > 0) return cells;
+  }
+  const stamps = (await kind.rules.readTimestamps?.(snapshot, listReadable(snapshot), seen.key)) ?? [];
+  const stamped = copies.map(([id, copy]) => {
+    // The value may have changed between the two reads.
+    const own = stamps.find(
+      ({ node, value }) =>
+        node === id && identifyCopy(copy) === identifyCopy({ values: value === null ? [] : [value] }),
+    );
+    return [id, own === undefined ? copy : { ...copy, timestamp: own.timestamp }] as const;
+  });
+  return [{ ...seen, copies: Object.fromEntries(stamped) }];
 }
 
 /** Reads the own state of one node. Its methods give null if the node does not show it. */
@@ -99,6 +133,7 @@ class ValueReader {
   readonly #view: NodeView;
   readonly #connection: NodeConnection;
   #hints: Promise<Result | null> | undefined;
+  #tables: Promise<Result | null> | undefined;
 
   constructor(cluster: ClusterConnection, view: NodeView) {
     this.id = view.id;
@@ -130,7 +165,25 @@ class ValueReader {
     const versions = result?.kind === 'replicas' ? result.replicas[0]?.versions : null;
     if (versions == null) return null;
     const values = versions.flatMap(({ value }) => value ?? []);
-    return { state: values.length === 0 && versions.length > 0 ? 'deleted' : 'stored', values };
+    return {
+      state: values.length === 0 && versions.length > 0 ? 'deleted' : 'stored',
+      values,
+      versions: versions
+        .filter(({ value }) => value !== null || values.length === 0)
+        .map(({ at }) => ({ node: nodeOfDisk(at.epoch.disk), number: at.index })),
+    };
+  }
+
+  /** Only for a small table with a key, and with a name that needs no quotes on any engine. */
+  async readTable(name: string): Promise<ReadTable | null> {
+    const listed = await (this.#tables ??= this.#ask({ kind: 'tables' }, { local: true }));
+    const shape = listed?.kind === 'tables' ? listed.tables.find((one) => one.name === name) : undefined;
+    if (shape === undefined || shape.key.length === 0 || !/^\w+$/.test(name)) return null;
+    const sql = `SELECT * FROM ${name} LIMIT ${mostTableRows + 1}`;
+    const result = await this.#ask({ kind: 'query', sql }, { local: true });
+    const found = result?.kind === 'sql' ? result.statements[0] : undefined;
+    if (found === undefined || found.rows.length > mostTableRows) return null;
+    return { node: this.id, shape: { ...shape, columns: found.columns }, rows: found.rows };
   }
 
   close(): void {

@@ -16,6 +16,8 @@ export interface Observation {
   readonly keys: readonly SeenKey[];
   /** The conflicts of the first of these keys. For each key, the newest comes first. */
   readonly conflicts: readonly ListedConflict[];
+  /** The stores that `sink` fills inside the cluster's folder. Only labs read them. */
+  readonly stores?: readonly SeenStore[];
   /** The recent messages, and those that are under way. Absent if it is not known when the look was made. */
   readonly traffic?: SeenTraffic;
 }
@@ -61,6 +63,8 @@ export interface SeenKey {
   readonly shard: number;
   /** Why it was read: the caller has chosen it, a command has used it, or it was found at a node. */
   readonly reason: 'chosen' | 'used' | 'found';
+  /** It is a row of an SQL table, or a cell of one. Commands and messages do not name it. */
+  readonly isRow?: true;
   /** A node is absent if it was not read. */
   readonly copies: Readonly<Record<NodeId, SeenCopy>>;
 }
@@ -74,6 +78,17 @@ export interface SeenCopy {
   readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached';
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
+  /** The version of each value, in modes that number the versions of a key. */
+  readonly versions?: readonly { readonly node: NodeId; readonly number: number }[];
+  /** The time that last-write-wins compares, in ms. */
+  readonly timestamp?: number;
+}
+
+/** A store of documents outside the cluster. */
+export interface SeenStore {
+  readonly name: string;
+  /** The text of each document by its name, such as `users/1`. */
+  readonly documents: ReadonlyMap<string, string>;
 }
 
 /** The copies at the nodes that should have the key. */

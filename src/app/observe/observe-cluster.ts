@@ -10,8 +10,15 @@ import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
 import { listReadable, mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
-import type { Observation, SeenKey, SeenOperation } from './observation.ts';
+import {
+  identifyCopy,
+  listHomeCopies,
+  type Observation,
+  type SeenKey,
+  type SeenOperation,
+} from './observation.ts';
 import { readLoadOperations, readSingleOperations } from './operations.ts';
+import { readOutsideStores } from './outside-stores.ts';
 
 export interface ObserveOptions {
   /** The only keys that are read. Without them: those that were just used, those that differ, and the first ones. */
@@ -23,11 +30,13 @@ export interface ObserveOptions {
 }
 
 /** Looks at a cluster once, and changes nothing in it. */
-export function observeCluster(
+export async function observeCluster(
   cluster: ClusterConnection,
   options: ObserveOptions = {},
 ): Promise<Observation> {
-  return new ClusterObserver(cluster, options).look();
+  const seen = await new ClusterObserver(cluster, options).look();
+  // Stores are read whole, and only the steps of a lab show how they change.
+  return options.traffic === undefined ? seen : { ...seen, stores: await readOutsideStores(cluster) };
 }
 
 /** Conflicts are searched for so many keys, because each search reads all nodes. */
@@ -63,17 +72,24 @@ export class ClusterObserver {
     const operations = [...single, ...readLoadOperations(cluster.dir, life)].toSorted(
       (a, b) => a.startMs - b.startMs,
     );
-    const snapshot = recent !== undefined && single === known ? recent : await cluster.freshSnapshot();
+    let snapshot = recent !== undefined && single === known ? recent : await cluster.freshSnapshot();
     const addsKeys = chosen.length === 0;
     const diff = addsKeys ? await this.#compare(snapshot) : null;
     const wanted = addsKeys
       ? [...listUsedKeys(single).slice(0, mostUsedKeys), ...listDivergedKeys(diff)]
       : chosen;
-    const values = await readNodeValues(cluster, snapshot, wanted, {
+    const search = {
       reason: addsKeys ? 'used' : 'chosen',
       searches: addsKeys && this.#searches,
       signal,
-    });
+    } as const;
+    let values = await readNodeValues(cluster, snapshot, wanted, search);
+    // A write can arrive between the snapshot and the values. No later look corrects a single one.
+    if (recent === undefined && isSomeNodeBehind(snapshot) && values.every(isEqualEverywhere)) {
+      const later = await cluster.freshSnapshot();
+      if (stampContents(later) !== stampContents(snapshot))
+        [snapshot, values] = [later, await readNodeValues(cluster, later, wanted, search)];
+    }
     // The messages come directly after the values, so that both show the same moment.
     const traffic = this.#options.traffic?.read();
     this.#searches &&= !values.some(isLargeFind);
@@ -146,6 +162,14 @@ export class ClusterObserver {
 /** The key of the newest operation comes first. */
 export function listUsedKeys(operations: readonly SeenOperation[]): readonly string[] {
   return [...new Set(operations.toReversed().flatMap(listKeysOf))];
+}
+
+function isSomeNodeBehind({ nodes }: Snapshot): boolean {
+  return nodes.some(({ behind }) => (behind ?? 0) > 0);
+}
+
+function isEqualEverywhere(key: SeenKey): boolean {
+  return new Set(listHomeCopies(key).map(([, copy]) => identifyCopy(copy))).size < 2;
 }
 
 function isLargeFind({ reason, copies }: SeenKey): boolean {

@@ -70,6 +70,12 @@ export interface ClientRules {
    * won.
    */
   isOverruled(spec: ClusterSpec, op: WriteOp, answered: Answered): boolean;
+  /** The write that each of these nodes shows for a key. Empty unless timestamps explain which write stays. */
+  readTimestamps?(
+    snapshot: Snapshot,
+    nodes: readonly NodeView[],
+    key: string,
+  ): Promise<readonly StampedValue[]>;
   /** For modes with siblings: true if a deletion left values that its client has not seen. */
   leavesValues?(op: WriteOp, answered: Answered): boolean;
 }
@@ -115,6 +121,14 @@ interface RegionalRules {
   sendsTo(snapshot: Snapshot, from: NodeId, to: NodeId): boolean;
   /** True if `node` notices a silence of `from`. */
   expectsMessages(snapshot: Snapshot, node: NodeId, from: NodeId): boolean;
+}
+
+export interface StampedValue {
+  readonly node: NodeId;
+  /** Null for a deletion. */
+  readonly value: string | null;
+  /** In ms. */
+  readonly timestamp: number;
 }
 
 export interface LossSearch {

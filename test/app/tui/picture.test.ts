@@ -3,6 +3,7 @@ import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { markAnomalies } from '../../../src/app/observe/anomalies.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
+import { listTableCells } from '../../../src/app/observe/table-rows.ts';
 import { lineText } from '../../../src/app/tui/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { observationOf, operationsOf } from '../observe/seen.ts';
@@ -56,7 +57,7 @@ test('a conflict shows the timestamps that decided, and is newer than a stale re
   const seen = markAnomalies({ ...healed, conflicts: [{ ...conflict, state: 'resolved' }] }, () => false);
   expect(asText(draw(apart))).toContain('Stale read');
   expect(asText(draw(seen))).toContain(
-    `al's "A" lost to bo's "B", stamped 00:00:01.000002 against 00:00:01.000001;`,
+    `al's "A" lost to bo's "B", stamped (00:00:01.000002 against 00:00:01.000001);`,
   );
 });
 
@@ -91,6 +92,58 @@ test.for([
 ] as const)('the sentence for %s', ([lines, sentence]) => {
   const seen = observationOf(behind(3, 9, 1, 0), operationsOf(...lines.split(', ')), { x: ['1', '1', null] });
   expect(asText(draw(seen))).toContain(sentence);
+});
+
+/** The cells of the first box, from its first row. */
+const readFirstBox = (lines: readonly string[]) =>
+  lines.flatMap((line) => /^[^┌└▼]*?│ (.*?) *│/.exec(line)?.[1] ?? []);
+
+test('long siblings stand whole, each with its version', () => {
+  const values = ['eggs, milk, ham', 'milk, flour, eggs, bacon'];
+  const copy = {
+    state: 'stored',
+    values,
+    versions: [4, 5].map((number) => ({ node: 'n1', number })),
+  } as const;
+  const keys = [
+    { key: 'cart', shard: 0, reason: 'chosen', copies: { n1: copy, n2: copy, n3: copy } },
+  ] as const;
+  expect(readFirstBox(draw({ ...observationOf(healthy(3, 9, 0), []), keys })).slice(0, 3)).toEqual([
+    'eggs, milk, ham  v4',
+    'milk, flour, eggs,',
+    '  bacon  v5',
+  ]);
+});
+
+test('the rows of a table stand side by side in seven rows', () => {
+  const shape = { name: 'seats', columns: ['id', 'guest'], key: ['id'] };
+  const keys = listTableCells([
+    {
+      node: 'n1',
+      shape,
+      rows: [
+        [1, null],
+        [2, 'Al'],
+      ],
+    },
+    { node: 'n2', shape, rows: [[1, 'Al']] },
+  ]);
+  expect(asText(draw({ ...observationOf(healthy(2, 9, 0), []), keys }, 80, 7))).toMatch(
+    /seats 1 NULL │ │ seats 1 Al ≠ .* seats 2 Al │ │ seats 2 nothing ≠/,
+  );
+});
+
+test('stores outside the cluster have boxes in the step that changes them', () => {
+  const stores = ['Alice', 'Bob'].map((value, i) => ({
+    name: `s${i}`,
+    documents: new Map([['seat', value]]),
+  }));
+  const before = observationOf(healthy(3, 9, 0), []);
+  const seen = { ...before, stores };
+  expect(asText(draw(seen, 80, 12, { before }))).toMatch(
+    /store s0 .* store s1 .* seat Alice .* seat Bob .*! The stores differ in seat: s0 has "Alice", but s1 has "Bob"/,
+  );
+  expect(asText(draw(seen, 80, 12, { before: seen }))).not.toContain('store');
 });
 
 test('a single read can miss the write of a load', () => {

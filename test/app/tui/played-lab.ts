@@ -113,7 +113,7 @@ export function fakePlayer(lab: Lab, change = (step: LabStep): LabStep => step):
       onStep(step);
       if (step.verdict !== 'passed') return { verdict: step.verdict, right: null, after: [], texts };
       if (wish?.pictureLines?.has(line))
-        wish.onObserved?.(line, { snapshot: {}, line } as unknown as Observation);
+        wish.onObserved?.(line, { snapshot: {}, keys: [], line } as unknown as Observation);
     }
     const text = 'n3 was **cut off**.\n\n- a list\n- of `two`\n\n```\ncode\n```';
     const after = explanationsOf(chapter)

@@ -6,7 +6,7 @@ import type { LabModel } from './model.ts';
 import { listShownCommands, readAnswerOfItem, layOutStepText, type Brevity } from './step-text.ts';
 
 /** The rows of a picture, with the empty line above it. */
-const pictureRows = { least: 10, good: 13, best: 16 } as const;
+const pictureRows = { bare: 8, least: 10, good: 13, best: 16 } as const;
 /** The text takes at least this many rows if there is room, so that the picture stays in its place from step to step. */
 const steadyRows = 10;
 
@@ -18,9 +18,20 @@ export function stepPage(model: LabModel, screen: StepScreen, room: number): rea
   const text = fitText(model, screen, room);
   if (screen.isTextOnly) return text;
   const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
-  const picture = room - rows < pictureRows.least ? null : pictureLines(model, screen, room - rows - 1);
+  const picture =
+    room - rows < countLeastRows(model, screen) ? null : pictureLines(model, screen, room - rows - 1);
   if (picture === null) return text;
   return [...Array.from({ length: rows + 1 }, (_, i) => text[i] ?? []), ...picture];
+}
+
+/** Rows of tables and stores outside the cluster need neither clients nor links, and are what their step is about. */
+function countLeastRows(model: LabModel, screen: StepScreen): number {
+  return showsTables(model, screen) ? pictureRows.bare : pictureRows.least;
+}
+
+function showsTables(model: LabModel, screen: StepScreen): boolean {
+  const seen = screen.isTextOnly ? undefined : model.findPictured(screen)?.now;
+  return seen?.keys.some(({ isRow }) => isRow) === true || (seen?.stores?.length ?? 0) > 0;
 }
 
 function fitText(model: LabModel, screen: StepScreen, room: number): readonly Line[] {
@@ -46,7 +57,11 @@ function* listLayouts(
   const brief: Brevity = { ...whole, hasNotes: false };
   yield [whole, screen.isTextOnly ? room : room - pictureRows.best];
   yield [brief, room - pictureRows.least];
-  if (
+  if (showsTables(model, screen)) {
+    yield [brief, room - pictureRows.bare];
+    for (let hidden = 1; hidden < shown.length; hidden += 1)
+      yield [{ ...brief, hidden }, room - pictureRows.least];
+  } else if (
     screen.point === null &&
     !screen.isTextOnly &&
     !shown.some((item) => readAnswerOfItem(model, item).isLesson)

@@ -5,7 +5,7 @@ import type { FaultView } from '../../../model/snapshot.ts';
 import { isClientPlace } from '../../../model/place.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
-import { widthOf, widthOfLine, type Line, type Span } from '../line.ts';
+import { lineText, widthOf, widthOfLine, wrapLine, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
 import { findAuthor, type PictureStory, type StoryKey, type StoryNode } from './story.ts';
 import { showText, showSiblings } from './words.ts';
@@ -39,13 +39,13 @@ export function describeCopy(
     return [['dim', copy.values.length === 0 ? '?' : `(${showSiblings(copy.values, width - 2, story)})`]];
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
+  const label = (key.labels[node.id] ?? []).join(' ');
   const isOdd = key.odd.includes(node.id);
   const mark = isOdd ? ` ${story.glyphs.differs}` : '';
   const text =
     (copy.state === 'deleted' ? 'deleted' : showSiblings(copy.values, width - mark.length, story)) + mark;
-  const usual = key.changed.includes(node.id) ? 'bold' : copy.values.length === 0 ? 'dim' : null;
-  const paint = isOdd ? 'bad' : copy.values.length > 1 || isSibling ? 'caution' : usual;
-  const value: Span = paint === null ? text : [paint, text];
+  const value = paintCopy(text, key, node, isSibling);
+  const tail: Line = label !== '' && widthOf(`${text}  ${label}`) <= width ? [['dim', `  ${label}`]] : [];
   const nameAuthor = (values: readonly string[]): string => {
     const client = findAuthor(story, key.key, values)?.client;
     return client == null ? '' : ` by ${showText(client, 14, story)}`;
@@ -53,9 +53,49 @@ export function describeCopy(
   // An author in only some of the boxes would look like a difference.
   const fits = ([id, { values }]: readonly [string, SeenCopy]): boolean =>
     widthOf(showSiblings(values, width, story) + nameAuthor(values)) + (key.odd.includes(id) ? 2 : 0) <=
-    width;
+    width - widthOfLine(tail);
   const hasAuthor = (key.odd.length > 0 || isSibling) && listHomeCopies(key).every(fits);
-  return hasAuthor ? [value, ['dim', nameAuthor(copy.values)]] : [value];
+  return hasAuthor ? [value, ['dim', nameAuthor(copy.values)], ...tail] : [value, ...tail];
+}
+
+function paintCopy(text: string, key: StoryKey, { id }: StoryNode, isSibling: boolean): Span {
+  const { length } = key.copies[id]!.values;
+  const usual = key.changed.includes(id) ? 'bold' : length === 0 ? 'dim' : null;
+  const paint = key.odd.includes(id) ? 'bad' : length > 1 || isSibling ? 'caution' : usual;
+  return paint === null ? text : [paint, text];
+}
+
+const mostValueRows = 3;
+
+function countInk(line: Line): number {
+  return lineText(line).replaceAll(' ', '').length;
+}
+
+/** The values of a copy one below the other, each whole and with its label. Null if one of them is too long for that. */
+export function wrapCopy(
+  key: StoryKey,
+  node: StoryNode,
+  width: number,
+  story: PictureStory,
+): readonly Line[] | null {
+  const copy = key.copies[node.id];
+  if (copy?.state !== 'stored' || copy.values.length === 0) return null;
+  const lines: Line[] = [];
+  for (const [i, value] of copy.values.entries()) {
+    const mark = key.odd.includes(node.id) ? ` ${story.glyphs.differs}` : '';
+    const text = paintCopy(
+      showSiblings([value], (mostValueRows + 1) * width, story) + mark,
+      key,
+      node,
+      false,
+    );
+    const label = key.labels[node.id]?.[i];
+    const whole: Line = label === undefined ? [text] : [text, ['dim', `  ${label}`]];
+    const own = wrapLine(whole, width, mostValueRows, '');
+    if (countInk(own.flat()) < countInk(whole)) return null;
+    lines.push(...own);
+  }
+  return lines;
 }
 
 /** For a node that was not read: the newest recorded write that has reached it. Undefined if that is not known. */
@@ -104,7 +144,11 @@ function hasArrived(
 const mostLogCells = 12;
 
 /** The end of the log, one cell for each entry. The same entry has the same column in every box. */
-export function describeLog({ view, sketch: { log } }: StoryNode, width: number, story: PictureStory): Line {
+export function describeLog(
+  { view, sketch: { log } }: StoryNode,
+  width: number,
+  story: Pick<PictureStory, 'glyphs' | 'nodes'>,
+): Line {
   if (log === undefined) return [['dim', '?']];
   const { glyphs, nodes } = story;
   const behind = view.behind ?? 0;

@@ -76,8 +76,12 @@ export function placeBoxes(
     story.shards.length > 1 ? 4 : 3,
     ...keys.map(({ key }) => widthOf(showText(key, 24, story))),
   );
-  const values = keys.flatMap(({ copies }) => nodes.flatMap(({ id }) => copies[id] ?? []));
-  const valueWidth = Math.max(7, ...values.map((copy) => widthOf(showSiblings(copy.values, 60, story))));
+  const values = keys.flatMap(({ copies, labels }) =>
+    nodes.map(({ id }) =>
+      [showSiblings(copies[id]?.values ?? [], 60, story), ...(labels[id] ?? []).slice(0, 1)].join('  '),
+    ),
+  );
+  const valueWidth = Math.max(7, ...values.map((text) => widthOf(text)));
   // The frame, its padding, two blanks after the key, and the mark of a value that differs.
   const needed = keyWidth + valueWidth + 8;
   const hasMargin = nodes.length > 1 && shareOf(0) < Math.max(needed, boxWidths.usual);

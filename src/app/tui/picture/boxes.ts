@@ -2,7 +2,7 @@ import { count } from '../../../lib/text.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../line.ts';
 import { showState } from '../node-words.ts';
-import { describeCopy, describeLog, firstFitting, listNodeNotes } from './box-lines.ts';
+import { describeCopy, describeLog, firstFitting, listNodeNotes, wrapCopy } from './box-lines.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
 import { showSiblings, showText } from './words.ts';
@@ -28,26 +28,34 @@ export function countNoteRows(row: BoxRow, story: PictureStory): number {
   return Math.max(...row.boxes.map(({ node }) => listNodeNotes(node, innerWidth(row), story).length));
 }
 
-/** The further rows that a key needs if its siblings do not fit side by side. */
-export function countSiblingRows(key: StoryKey | undefined, row: BoxRow, story: PictureStory): number {
-  const room = innerWidth(row) - 2 - (row.hasMargin ? 0 : row.labelWidth + 2);
-  const all = row.boxes.map(({ node }) => key?.copies[node.id]?.values ?? []);
-  const isCut = all.some((values) => widthOf(showSiblings(values, 500, story)) > room);
-  return isCut ? Math.max(1, ...all.map(({ length }) => length)) - 1 : 0;
+/** The further rows that a key needs if its values do not fit into one. A live screen wraps none, so that its boxes stay in place. */
+export function countSiblingRows(
+  key: StoryKey | undefined,
+  row: BoxRow,
+  story: PictureStory,
+  isLive: boolean,
+): number {
+  if (key === undefined) return 0;
+  const width = innerWidth(row) - (row.hasMargin ? 0 : row.labelWidth + 2);
+  const all = row.boxes.map(({ node }) => key.copies[node.id]?.values ?? []);
+  const hasLabels = Object.values(key.labels).some(({ length }) => length > 0);
+  if (!hasLabels && all.every((values) => widthOf(showSiblings(values, 500, story)) <= width - 2)) return 0;
+  const wrapped = isLive ? [] : row.boxes.map(({ node }) => wrapCopy(key, node, width, story) ?? []);
+  return Math.max(1, ...[...all, ...wrapped].map(({ length }) => length)) - 1;
 }
 
 interface BoxContents {
   readonly keys: readonly StoryKey[];
   /** The key whose siblings stand one below the other, and the number of its further rows. */
   readonly stacked: { readonly key: StoryKey | undefined; readonly rows: number };
-  readonly hasLog: boolean;
+  readonly logs: number;
   readonly notes: number;
 }
 
 export function listBoxLines(
   row: BoxRow,
   story: PictureStory,
-  { keys, stacked, hasLog, notes }: BoxContents,
+  { keys, stacked, logs, notes }: BoxContents,
 ): readonly BoxLine[] {
   const role: BoxLine = { label: '', text: (node, width) => shortenRole(node, width, story) };
   const log: BoxLine = story.nodes.some(({ sketch }) => sketch.log !== undefined)
@@ -57,10 +65,22 @@ export function listBoxLines(
         text: (node, width) => describeLog(node, width, story),
       }
     : { label: '', text: ({ view }) => [['dim', view.keys === null ? '' : count(view.keys, 'key')]] };
+  const otherLogs = story.otherShards.map((nodes, i): BoxLine => ({
+    label: `log${i + 1}`,
+    isLog: true,
+    text: ({ id }, width) =>
+      nodes === null
+        ? [['dim', '?']]
+        : describeLog(
+            nodes.find((one) => one.id === id)!,
+            width,
+            { ...story, nodes },
+          ),
+  }));
   return [
     ...(hasRoleInTitle(row, story) ? [] : [role]),
     ...keys.flatMap((key) => listKeyLines(key, key === stacked.key ? stacked.rows : 0, row, story)),
-    ...(hasLog ? [log] : []),
+    ...[log, ...otherLogs].slice(0, logs),
     ...Array.from({ length: notes }, (_, i): BoxLine => ({
       label: '',
       text: (node, width) => listNodeNotes(node, width, story)[i] ?? [],
@@ -68,7 +88,7 @@ export function listBoxLines(
   ];
 }
 
-/** Each further row has one sibling, and the last one all that are left. */
+/** Long values go on in the further rows. If these are too few, each has one sibling, and the last one all that are left. */
 function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: PictureStory): readonly BoxLine[] {
   const name = showText(
     key.key === '' || key.key === 'log' ? `"${key.key}"` : key.key,
@@ -79,12 +99,23 @@ function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: Pictur
     label: i === 0 ? name : ' ',
     text(node, width) {
       const copy = key.copies[node.id];
+      const wrapped = further === 0 ? null : wrapCopy(key, node, width, story);
+      if (wrapped !== null && wrapped.length > copy!.values.length && wrapped.length <= further + 1)
+        return wrapped[i] ?? [];
       if (copy === undefined || copy.values.length < 2)
         return i === 0 ? describeCopy(key, node, width, story) : [];
-      const values = copy.values.slice(i, i === further ? undefined : i + 1);
+      const end = i === further ? undefined : i + 1;
+      const values = copy.values.slice(i, end);
+      const labels = { [node.id]: key.labels[node.id]?.slice(i, end) ?? [] };
       return values.length === 0
         ? []
-        : describeCopy({ ...key, copies: { [node.id]: { ...copy, values } } }, node, width, story, true);
+        : describeCopy(
+            { ...key, labels, copies: { [node.id]: { ...copy, values } } },
+            node,
+            width,
+            story,
+            true,
+          );
     },
   }));
 }

@@ -21,6 +21,7 @@ import { describeCrowd } from './crowd.ts';
 import { countLanes, drawLinks, layLinks } from './lanes.ts';
 import type { Remark } from './remarks/phrases.ts';
 import { shareRows, type PartRows } from './rows.ts';
+import { countStoreRows, drawStores } from './store-boxes.ts';
 import { tellStory, type PictureStory, type StoryNode, type StoryOptions } from './story.ts';
 
 export interface PictureOptions extends StoryOptions, TravelOptions {
@@ -51,7 +52,12 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   const widest = final.keys.filter(({ key }) => keys.some((one) => one.key === key));
   const row = placeBoxes(story, boxed, widest, size.columns);
   const stacked = { key: subjects.keys[0], rows: rows.siblings };
-  const lines = listBoxLines(row, story, { keys, stacked, hasLog: rows.log > 0, notes: rows.notes });
+  const otherShards = story === final ? final.otherShards : listSteadyShards(final, options);
+  const lines = listBoxLines(
+    row,
+    { ...story, otherShards },
+    { keys, stacked, logs: rows.log, notes: rows.notes },
+  );
   const top = rows.clients + rows.arrows + Number(hasRegions(story));
   const frameY = top + lines.length + 1;
   const laneY = frameY + 1 + rows.regions;
@@ -63,12 +69,24 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   drawLinks(canvas, story.glyphs, row, layLinks(links, rows.lanes), { frameY, laneY });
   const below: readonly Line[] = [
     ...describeCrowd(story, crowd, rows.crowd),
+    ...drawStores(story, size.columns, rows.stores),
     ...(rows.rest > 0 ? [[['dim', countHidden(story, subjects, rows)] as const]] : []),
     ...(rows.gap > 0 ? [[]] : []),
     ...(rows.remark > 0 ? wrapRemark(remark, story, size.columns, rows.remark, options.moment) : []),
   ];
   const all = [...canvas.lines(), ...below.map((line) => clipLine(line, size.columns, story.glyphs.more))];
   return all.slice(0, Math.max(0, size.rows));
+}
+
+/** A frame of slow motion follows only the log of the first shard. It knows another log if the step has not changed it. */
+function listSteadyShards(
+  final: PictureStory,
+  { before, ascii }: PictureOptions,
+): PictureStory['otherShards'] {
+  const earlier = before && tellStory(before, { ascii }).otherShards;
+  const stamp = (nodes?: readonly StoryNode[] | null): string =>
+    JSON.stringify(nodes?.map(({ sketch, view }) => [sketch.log, view.behind]));
+  return final.otherShards.map((nodes, i) => (stamp(nodes) === stamp(earlier?.[i]) ? nodes : null));
 }
 
 function planRows(story: PictureStory, subjects: PictureSubjects, options: PictureOptions): PartRows {
@@ -82,28 +100,37 @@ function planRows(story: PictureStory, subjects: PictureSubjects, options: Pictu
       : Math.min(operations.length, Math.max(4, stressed.size)),
     arrows: Number(!isFramed && (isLive || operations.length > 0)),
     keys: keys.length,
-    siblings: countSiblingRows(keys[0], narrowest, story),
+    siblings: countSiblingRows(keys[0], narrowest, story, isLive),
     // In place of a log, a box counts its keys if it does not show them all.
-    log: Number(
-      keys.length === 0 ||
-        boxed.some(({ sketch, view }) => sketch.log !== undefined || (view.keys ?? 0) > keys.length),
-    ),
+    log:
+      (1 + story.otherShards.length) *
+      Number(
+        keys.length === 0 ||
+          boxed.some(({ sketch, view }) => sketch.log !== undefined || (view.keys ?? 0) > keys.length),
+      ),
     notes: countNoteRows(narrowest, story),
     regions: Number(isFramed),
     lanes: countLanes(links),
     crowd: describeCrowd(story, crowd, Infinity).length,
+    stores: countStoreRows(story),
     rest: 0,
     gap: 1,
     remark: wrapRemark(remark, story, size.columns, 3).length,
   };
   const vital = {
-    siblings: 2,
+    siblings: isLive ? 2 : 4,
+    log: story.otherShards.length > 0 ? wanted.log : 0,
     keys: keys.filter(({ reason }) => reason === 'chosen').length,
     lanes: countLanes(links.filter(({ rank }) => rank <= 2)),
   };
+  const first = {
+    log: Number(keys.length === 0 && wanted.stores > 0),
+    stores: wanted.stores,
+    keys: keys.filter(({ isRow, odd }) => isRow && odd.length > 0).slice(0, 4).length,
+  };
   const room = measureRoom(story, subjects, options);
-  const rest = Number(countHidden(story, subjects, shareRows(wanted, vital, room)) !== '');
-  return shareRows({ ...wanted, rest }, vital, room);
+  const rest = Number(countHidden(story, subjects, shareRows(wanted, { first, vital }, room)) !== '');
+  return shareRows({ ...wanted, rest }, { first, vital }, room);
 }
 
 /** The rows that the frames of boxes and regions leave to the other parts. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import { ofShard } from '../../../model/shard-view.ts';
@@ -12,8 +13,10 @@ import {
   type Observation,
   type SeenKey,
   type SeenOperation,
+  type SeenStore,
 } from '../../observe/observation.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
+import { labelVersions } from './version-labels.ts';
 
 export interface StoryOptions {
   readonly ascii: boolean;
@@ -29,6 +32,10 @@ export interface PictureStory extends Observation {
   readonly nodes: readonly StoryNode[];
   readonly keys: readonly StoryKey[];
   readonly shards: readonly ShardHealth[];
+  /** The nodes as replicas of each further shard whose log is drawn. Null: not known. */
+  readonly otherShards: readonly (readonly StoryNode[] | null)[];
+  /** The stores outside the cluster, if any of them has changed since the observation before. */
+  readonly changedStores: readonly SeenStore[];
   /** In modes with one leader: the node that led in the observation before, or last before that, as it was then. */
   readonly formerLeader: NodeView | null;
   /** The single commands that have begun or ended since the observation before; without one, the last command. */
@@ -60,6 +67,8 @@ export interface StoryKey extends SeenKey {
   readonly odd: readonly NodeId[];
   /** The nodes that had another value in the observation before. */
   readonly changed: readonly NodeId[];
+  /** For each node, the version or the timestamp of each of its values. Empty if these would explain nothing. */
+  readonly labels: Readonly<Record<NodeId, readonly string[]>>;
 }
 
 export interface SeenRepair {
@@ -68,6 +77,9 @@ export interface SeenRepair {
   /** The reads that have caused it; empty if that is not known. */
   readonly reads: readonly SeenOperation[];
 }
+
+/** With more shards, the boxes show only the log of the first one. */
+const mostLogs = 3;
 
 export function tellStory(seen: Observation, { ascii, before, selected, wires }: StoryOptions): PictureStory {
   const snapshot = ofShard(seen.snapshot, 0);
@@ -85,8 +97,14 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     const changed = listHomeCopies(key).filter(
       ([id, copy]) => id in old && identifyCopy(old[id]!) !== identifyCopy(copy),
     );
-    return { ...key, odd: listOddNodes(key, seen, nodes), changed: changed.map(([id]) => id) };
+    return {
+      ...key,
+      labels: labelVersions(key, single),
+      odd: listOddNodes(key, seen, nodes),
+      changed: changed.map(([id]) => id),
+    };
   });
+  const { shards } = seen.snapshot.health;
   return {
     ...seen,
     snapshot,
@@ -98,7 +116,10 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     hasBefore: before !== undefined,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
     wires: connectivity,
-    shards: seen.snapshot.health.shards,
+    shards,
+    otherShards:
+      shards.length > mostLogs ? [] : shards.slice(1).map(({ shard }) => listStoryNodes(seen, shard)),
+    changedStores: isDeepStrictEqual(seen.stores, before?.stores) ? [] : (seen.stores ?? []),
     formerLeader:
       before?.snapshot.nodes.find(({ id }) => id === (former?.writers[0] ?? former?.lastWriter)) ?? null,
     selected: selected ?? null,
@@ -119,8 +140,8 @@ function arrangeNodes(nodes: readonly StoryNode[], { groups }: Connectivity): re
   ].flat();
 }
 
-function listStoryNodes({ kind: { face }, snapshot: whole }: Observation): readonly StoryNode[] {
-  const [snapshot, { picture }] = [ofShard(whole, 0), face.fields];
+function listStoryNodes({ kind: { face }, snapshot: whole }: Observation, shard = 0): readonly StoryNode[] {
+  const [snapshot, { picture }] = [ofShard(whole, shard), face.fields];
   return snapshot.nodes.map((view) => {
     const state = judgeState(view, snapshot, face, wholeUnits);
     const sketch =

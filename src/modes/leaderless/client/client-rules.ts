@@ -28,6 +28,7 @@ export const leaderlessClient: ClientRules = {
   whyNotKept,
   isOverruled,
   leavesValues,
+  readTimestamps: async (...asked) => (await import('./read-timestamps.ts')).readReplicaTimestamps(...asked),
 };
 
 /** True if nodes have different versions, and neither a hint nor a move of keys is about to change that. */

@@ -32,6 +32,7 @@ export const multiLeaderClient: ClientRules = {
     rowOfPolicy(policyIn(options)).ignoresCauses === true &&
     (op.kind === 'put' ? siblingsIn(answered) !== null : leavesValues(op, answered)),
   leavesValues,
+  readTimestamps: async (...asked) => (await import('./read-timestamps.ts')).readRegionTimestamps(...asked),
   regional: {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,

@@ -22,7 +22,11 @@ const namesFolder = '.names';
  * crash the next user of the store finishes it. Programs that read the files directly can see half of a transaction.
  * Nothing is forced to the disk, so this protects against the death of a process and not against a power failure.
  */
-export function openFolderStore(dir: string, { withinMs, creates }: StoreOpening, target = dir): SinkStore {
+export function openFolderStore(
+  dir: string,
+  { withinMs, creates }: Omit<StoreOpening, 'ownFolder'>,
+  target = dir,
+): SinkStore {
   if (!creates && !existsSync(dir)) throw new ReplabError('no-such-store', { target });
   const explain = (error: unknown): ReplabError =>
     error instanceof ReplabError ? error : storeFailure(dir, (error as Error).message);

@@ -1,7 +1,8 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
 import { beginSentence, count } from '../../../../lib/text.ts';
+import { shortDuration } from '../../../../lib/duration.ts';
 import { staleNames } from '../../../../verify/checkers/stale-reads.ts';
-import { formatDecidingTime } from '../../../commands/status/conflict-words.ts';
+import { formatDecidingTime, formatTimestamp } from '../../../commands/status/conflict-words.ts';
 import {
   findWritten,
   goesBack,
@@ -133,8 +134,11 @@ export function tellConflict(story: PictureStory): Remark | null {
   }
   const [low, high] = [loser, winner].map((one) => formatDecidingTime(one, versions));
   const wasFirst = about.length > 1 && about.at(-1)!.answer?.at === loser.at;
+  const lateMs = (winner.timestamp ?? 0) - (loser.timestamp ?? 0);
+  // Two times of day alone would mislead at midnight.
+  const later = lateMs >= 1 ? `${shortDuration(lateMs)} later ` : '';
   const stamp =
-    low === null ? '' : `, ${wasFirst ? 'written earlier but ' : ''}stamped ${high} against ${low}`;
+    low === null ? '' : `, ${wasFirst ? 'written earlier but ' : ''}stamped ${later}(${high} against ${low})`;
   return {
     level: 'bad',
     text: `${head}: ${name(loser)} lost to ${name(winner)}${stamp}; ${safe(resolution, story.ascii)}.`,
@@ -238,9 +242,11 @@ export function tellOverwrite(story: PictureStory): Remark | null {
       `Deleted, but back: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, although its deletion was confirmed.`,
       [last],
     );
+  const { timestamp } = listHomeCopies(key)[0]?.[1] ?? {};
+  const stamp = timestamp === undefined ? '' : `, stamped ${formatTimestamp(timestamp)}`;
   if (hasVanished(last, story))
     return tell(
-      `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}.`,
+      `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}${stamp}.`,
       [last],
     );
   const own = story.operations.filter((one) => one.key === key.key && one.startMs < last.startMs);

@@ -1,5 +1,7 @@
 import { identifyCopy, listHomeCopies } from '../../../observe/observation.ts';
+import { listStoreDocuments } from '../store-boxes.ts';
 import { findAuthor, type PictureStory, type StoryKey } from '../story.ts';
+import { showText } from '../words.ts';
 import { nameNodes, nameSeenKey, nameSeenWrite, quoteSeen, type Remark } from './phrases.ts';
 
 export function tellDivergence(story: PictureStory): Remark | null {
@@ -43,5 +45,21 @@ export function tellSiblings(story: PictureStory): Remark | null {
     text,
     about: values.flatMap((one) => findAuthor(story, key.key, [one]) ?? []),
     key: key.key,
+  };
+}
+
+export function tellStores(story: PictureStory): Remark | null {
+  const { changedStores: stores } = story;
+  const readAll = (name: string): readonly (readonly string[])[] =>
+    stores.map(({ documents }) => [documents.get(name) ?? []].flat());
+  const key = listStoreDocuments(story).find((name) => new Set(readAll(name).map(String)).size > 1);
+  if (key === undefined || stores.length !== 2) return null;
+  const [first, second] = readAll(key).map(
+    (values, i) => `${showText(stores[i]!.name, 20, story)} has ${quoteSeen(values, story)}`,
+  );
+  return {
+    level: 'bad',
+    text: `The stores differ in ${nameSeenKey({ key }, story)}: ${first}, but ${second}.`,
+    key,
   };
 }

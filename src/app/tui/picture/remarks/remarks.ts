@@ -19,7 +19,7 @@ import {
   tellUnsteadyRead,
 } from './of-operations.ts';
 import { tellTrap, tellTrappedCommand } from './of-traps.ts';
-import { tellDifference, tellDivergence, tellSiblings } from './of-values.ts';
+import { tellDifference, tellDivergence, tellSiblings, tellStores } from './of-values.ts';
 import type { Remark } from './phrases.ts';
 
 /** A loss that the observation before has shown gives way to what has happened since. */
@@ -29,6 +29,7 @@ function hasOnlyOldLosses({ newLosses, operations }: PictureStory): boolean {
 
 /** The first rule that finds something gives the sentence. */
 const rules: readonly ((story: PictureStory) => Remark | null)[] = [
+  tellStores,
   tellSplitBrain,
   tellDivergence,
   tellHeldBack,

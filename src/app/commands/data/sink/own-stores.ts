@@ -1,0 +1,29 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { decodeFileName } from '../../../../cluster/control/file-names.ts';
+import { paths } from '../../../../cluster/control/state-dir.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
+import { openFolderStore } from '../../../../modes/single-leader/sink/folder-store.ts';
+import { ownPrefix } from '../../../../modes/single-leader/sink/store-transaction.ts';
+import type { StoredText } from '../../../../modes/single-leader/sink/store.ts';
+
+const lockWaitMs = 1000;
+
+/** The stores `json:NAME` of a cluster, without the notes of `sink` itself. Throws ReplabError `sink-failed`. */
+export function readOwnStores(
+  cluster: ClusterConnection,
+): Promise<readonly { readonly name: string; readonly documents: readonly StoredText[] }[]> {
+  const folder = paths.sinks(cluster.dir, cluster.life());
+  return Promise.all(
+    tryOr(() => readdirSync(folder), []).map(async (file) => {
+      const all = await openFolderStore(join(folder, file), { withinMs: lockWaitMs, creates: false }).list(
+        null,
+      );
+      return {
+        name: decodeFileName(file),
+        documents: all.filter(({ collection }) => !collection.startsWith(ownPrefix)),
+      };
+    }),
+  );
+}

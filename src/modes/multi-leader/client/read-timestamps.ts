@@ -1,0 +1,24 @@
+import type { StampedValue } from '../../../cluster/client/client-rules.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import { viewKey } from '../../../replication/multi-leader/data/views.ts';
+import { readClusterRows } from './read-rows.ts';
+import { readRegionSettings } from './view.ts';
+
+/** While all clocks are right, timestamps only repeat the order in which the writes were made. */
+export async function readRegionTimestamps(
+  snapshot: Snapshot,
+  nodes: readonly NodeView[],
+  key: string,
+): Promise<readonly StampedValue[]> {
+  const settings = readRegionSettings(snapshot);
+  const { timeOf } = rowOfPolicy(settings.policy);
+  if (timeOf === undefined || !snapshot.faults.some(({ kind }) => kind === 'skew')) return [];
+  const { read } = await readClusterRows({ ...snapshot, nodes }, key);
+  return read.flatMap(({ node, keys }) => {
+    const stored = keys.get(key);
+    const [winner, other] = stored === undefined ? [] : viewKey(stored, settings).sources;
+    if (winner === undefined || other !== undefined || winner.type !== undefined) return [];
+    return { node, value: winner.value, timestamp: timeOf(winner) };
+  });
+}
