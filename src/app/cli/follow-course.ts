@@ -39,7 +39,7 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
   const askFor = (next: { readonly name: string } | null): LabAsked | null =>
     next === null
       ? null
-      : { ...asked, action: 'run', names: [next.name], dir: null, engines: [], report: null };
+      : { ...asked, action: 'run', names: [next.name], dir: null, engines: [], report: [] };
   let current = asked.action === 'next' ? askFor(findStanding(root, asked.tour).next) : asked;
   if (current === null) return await printLines(asked);
   let exit: number = exitCodes.ok;
@@ -48,7 +48,10 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
     const name = current.names[0]!;
     const opensTasks =
       current === asked
-        ? showTasks !== null && isForReader(asked) && asked.report === null && hasOnlyTasks(asked.dir, name)
+        ? showTasks !== null &&
+          isForReader(asked) &&
+          asked.report.length === 0 &&
+          hasOnlyTasks(asked.dir, name)
         : hasOnlyTasks(null, name) || areOnlyTasksLeft(root, openLab(null, name));
     if (!opensTasks) {
       const request = { kind: 'lab', context, asked: current } as const;

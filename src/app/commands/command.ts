@@ -312,7 +312,7 @@ export interface LabAsked {
   readonly tap: boolean;
   readonly junit: string | null;
   /** The file for the page of the run. */
-  readonly report: string | null;
+  readonly report: readonly string[];
   /** The number of the scene, if `report` is a slide. */
   readonly scene: number | null;
   readonly handout: boolean;

@@ -11,18 +11,17 @@ export interface LabReport {
   write(): Promise<string | null>;
 }
 
-/** Throws if the file cannot be written, so that the user does not wait for the labs first. */
+/** Throws if a file cannot be written, so that the user does not wait for the labs first. */
 export async function openLabReport(
-  file: string | null,
+  files: readonly string[],
   { signal }: Context,
   scene: number | null = null,
 ): Promise<LabReport | null> {
-  if (file === null && scene === null) return null;
+  if (files.length === 0 && scene === null) return null;
   const { describeRecordedRun } = await import('../commands/status/report-page.ts');
-  const { isSlideFile, requireReportFile, writeReportFile } =
+  const { isSlideFile, requireReportFiles, writeReportFile } =
     await import('../commands/status/report-file.ts');
-  requireReportFile('lab', file, scene);
-  if (file === null) return null;
+  requireReportFiles('lab', files, scene);
   const runs: PageRun[] = [];
   return {
     async add(dir) {
@@ -31,9 +30,12 @@ export async function openLabReport(
     },
     async write() {
       if (runs.length === 0) return null;
-      if (!isSlideFile(file)) return (await writeReportFile('lab', file, runs, null)).line;
       const lines: string[] = [];
-      for (const [i, name] of nameSlideFiles(file, runs).entries()) {
+      // The pages come first, because a slide can fail for a missing scene.
+      for (const file of files.filter((one) => !isSlideFile(one)))
+        lines.push((await writeReportFile('lab', file, runs, null)).line);
+      const slides = files.filter(isSlideFile).flatMap((file) => [...nameSlideFiles(file, runs).entries()]);
+      for (const [i, name] of slides) {
         try {
           lines.push((await writeReportFile('lab', name, [runs[i]!], scene)).line);
         } catch (error) {

@@ -22,7 +22,7 @@ export async function openPageOfPlayer(
   const file = join(context.root, '.lab-pages', `${player.lab.name}.html`);
   try {
     makePrivateDir(dirname(file));
-    const report = (await openLabReport(file, context))!;
+    const report = (await openLabReport([file], context))!;
     await player.lendRecording(predictions, report.add);
     if ((await report.write()) === null) return 'There is no run for a page.';
   } catch (error) {

@@ -56,7 +56,7 @@ export interface ServeOptions {
 
 /** The options that all commands with a program have. */
 export interface HostedOptions extends ServeOptions {
-  readonly report: string | null;
+  readonly report: readonly string[];
 }
 
 /** A part of a command's `DocumentResult`. */

@@ -134,17 +134,18 @@ export class Series {
     }
   }
 
-  /** Writes the files of `--junit` and `--report`. Returns the path of the page, if there is one. */
+  /** Writes the files of `--junit` and `--report`. Returns the paths of the pages that it has written. */
   async writeFiles(
     main: ProgramCluster,
     formatJunit: () => string,
     buildPage: () => Partial<PageRun>,
-  ): Promise<string | null> {
+  ): Promise<readonly string[]> {
     const { junit, report } = this.#options;
     if (junit !== null) await this.#writeOrWarn(() => replaceUserFile(this.#name, junit, formatJunit()));
-    return report !== null && (await this.#writeOrWarn(() => main.writePage(report, buildPage())))
-      ? resolve(report)
-      : null;
+    const pages: string[] = [];
+    for (const file of report)
+      if (await this.#writeOrWarn(() => main.writePage(file, buildPage()))) pages.push(resolve(file));
+    return pages;
   }
 
   /** Carries out `--accept`. */

@@ -39,9 +39,11 @@ export const drillCommand = defineCommand({
         choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames),
       ),
       ...seriesOptions,
-      report: withCompletion(
-        files,
-        text('FILE', 'write an HTML page with the probes of each scenario on a time line'),
+      report: repeated(
+        withCompletion(
+          files,
+          text('FILE', 'write an HTML page with the probes of each scenario on a time line'),
+        ),
       ),
       timeout: lasting(
         'the longest time for the set-up, and for each start of the server (default: 60s for the server)',
@@ -69,8 +71,9 @@ export const drillCommand = defineCommand({
       );
     if (options.within === 0)
       throw usageError('drill', '--within has to be more than 0, because each probe takes time.');
-    if (report !== null && !/\.html?$/i.test(report))
-      throw usageError('drill', `The page of a drill needs a name that ends in .html, unlike ${report}.`);
+    const misnamed = report.find((file) => !/\.html?$/i.test(file));
+    if (misnamed !== undefined)
+      throw usageError('drill', `The page of a drill needs a name that ends in .html, unlike ${misnamed}.`);
     const start = shapeCluster({ ...options, ...fixedValues });
     const host = await (
       await import('./program-cluster.ts')

@@ -54,8 +54,8 @@ async function checkProgram(
     throw usageError(command, `--${needless} needs a server. Add \`--serve 'COMMAND'\`.`);
   if (options.serve !== null && options.env.some(({ name }) => name === 'PORT'))
     throw usageError(command, '--env cannot set PORT, because --serve puts the port of your server there.');
-  if (options.report !== null)
-    (await import('../status/report-file.ts')).requireReportFile(command, options.report, null);
+  if (options.report.length > 0)
+    (await import('../status/report-file.ts')).requireReportFiles(command, options.report, null);
   // The set-up may build the program. A name with an option in it is no path, but a line in quotes.
   if (options.setup !== null && program.includes('/') && !/\s-/.test(program)) return;
   try {

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { flag, lasting, text, verbatim, withCompletion } from '../params.ts';
+import { flag, lasting, repeated, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { serveOptions } from './serve-options.ts';
@@ -9,7 +9,7 @@ import { readCheckOptions, requireCheckable } from './check-options.ts';
 const runOptions = {
   ...serveOptions,
   'leave-up': flag('if the command fails, keep the cluster running, so that you can look at it'),
-  report: withCompletion(files, text('FILE', 'write the page of the run, as `replab report` does')),
+  report: repeated(withCompletion(files, text('FILE', 'write the page of the run, as `replab report` does'))),
   timeout: lasting(
     'the longest time for the set-up, for the start of --serve, and for the command (default: 60s for the start, else no limit)',
   ),

@@ -59,7 +59,9 @@ export const sweepOptions = {
   'leave-up': flag(
     'stop at the first finding or failed clean run, and keep the cluster running with its data',
   ),
-  report: withCompletion(files, text('FILE', 'write the page of the sweep, as `replab report` does')),
+  report: repeated(
+    withCompletion(files, text('FILE', 'write the page of the sweep, as `replab report` does')),
+  ),
   timeout: lasting(
     'the longest time for the set-up, and for each run (default: only after a trap, three times a clean run plus 15s)',
   ),

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { defineCommand, labActions, type LabAction, type LabAsked } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
@@ -13,6 +14,7 @@ import {
   notOneOf,
   optional,
   parseWordOf,
+  repeated,
   several,
   text,
   UsageError,
@@ -38,9 +40,11 @@ const labOptions = {
   ci: flag('run: print lines, even in a terminal'),
   tap: flag('run: print the result in the Test Anything Protocol'),
   junit: withCompletion(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
-  report: withCompletion(
-    files,
-    text('FILE', 'run: also write the run as a page (.html), or one scene as a slide (.svg)'),
+  report: repeated(
+    withCompletion(
+      files,
+      text('FILE', 'run: also write the run as a page (.html), or one scene as a slide (.svg)'),
+    ),
   ),
   scene: integer(
     'N',
@@ -171,7 +175,8 @@ function checkAsked(
   { action, names, all, engines, coverage, tour, dir, report, junit }: LabAsked,
   options: Readonly<Record<Flag, unknown>>,
 ): void {
-  const isGiven = (name: Flag): boolean => options[name] !== labOptions[name].parse(undefined);
+  const isGiven = (name: Flag): boolean =>
+    !isDeepStrictEqual(options[name], labOptions[name].parse(undefined));
   const given = (Object.keys(options) as Flag[]).filter((name) => isGiven(name));
   const wrong = given.find(
     (name) => Object.values(flagsOf).flat().includes(name) && !flagsOf[action].includes(name),
@@ -179,7 +184,7 @@ function checkAsked(
   if (wrong !== undefined) throw usage(`--${wrong} is no option of \`lab ${action}\`.`);
   if (action !== 'run' && engines.length > 1) throw usage(`\`lab ${action}\` takes one engine.`);
   if (coverage && engines.length > 0) throw usage('Give --coverage or --engine, not both.');
-  if (report !== null && junit !== null && resolve(report) === resolve(junit))
+  if (junit !== null && report.some((file) => resolve(file) === resolve(junit)))
     throw usage('--report and --junit name the same file. Give each its own.');
   if (coverage && tour) throw usage('Give --coverage or --tour, not both.');
   if (dir !== null && (tour || action === 'status' || action === 'next'))

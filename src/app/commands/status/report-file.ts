@@ -22,13 +22,16 @@ export function isSlideFile(file: string): boolean {
   return /\.svg$/i.test(file);
 }
 
-/** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
-export function requireReportFile(command: string, file: string | null, scene: number | null): void {
-  if (scene !== null && !isSlideFile(file ?? '')) {
+/** Throws before the work, and not after it, if a file cannot be written. It leaves existing files as they are. */
+export function requireReportFiles(command: string, files: readonly string[], scene: number | null): void {
+  if (scene !== null && !files.some(isSlideFile)) {
     const option = command === 'lab' ? '--report' : '-o';
     throw usageError(command, `--scene needs a slide: \`${option} slide.svg\`. A page has all scenes.`);
   }
-  if (file === null) return;
+  for (const file of files) requireWritable(command, file);
+}
+
+function requireWritable(command: string, file: string): void {
   if (existsSync(file) && statSync(file).isDirectory())
     throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
   // A slip such as `-o notes.md` must not replace another kind of file.

@@ -44,8 +44,8 @@ export const reportCommand = defineCommand({
     });
     // Help and completion load this command too, and should not have to load the code that draws.
     const { describeRecordedRun } = await import('./report-page.ts');
-    const { requireReportFile, writeReportFile } = await import('./report-file.ts');
-    requireReportFile('report', options.output, options.scene);
+    const { requireReportFiles, writeReportFile } = await import('./report-file.ts');
+    requireReportFiles('report', options.output === null ? [] : [options.output], options.scene);
     // One line of progress is enough: in a pipe, each claim of each history would add another.
     const quiet = { ...context, progress() {} };
     context.progress('reading and checking the recording');

@@ -76,7 +76,7 @@ async function publishDrill(
 ): Promise<ProgramResult> {
   const main = series.clusters[0]!;
   const forFiles = hideInJson(report, series.hidePasswords);
-  const page = await series.writeFiles(
+  const pages = await series.writeFiles(
     main,
     () => formatDrillJunit(forFiles),
     () => buildDrillPage(forFiles),
@@ -87,12 +87,12 @@ async function publishDrill(
     ...program,
     failures: countFailures(report),
     ...report,
-    report: page,
+    report: pages.at(-1) ?? null,
   };
   return {
     kind: 'document',
     json,
-    text: (style, columns) => describeDrillEnd(report, style, columns, { page }),
+    text: (style, columns) => describeDrillEnd(report, style, columns, { pages }),
     exit: series.chooseExit(concludeDrill(report)),
   };
 }

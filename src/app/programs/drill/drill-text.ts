@@ -48,7 +48,7 @@ export function describeDrillEnd(
   report: DrillReport,
   style: Style,
   columns?: number,
-  { page = null, isOnPage = false }: { readonly page?: string | null; readonly isOnPage?: boolean } = {},
+  { pages = [], isOnPage = false }: { readonly pages?: readonly string[]; readonly isOnPage?: boolean } = {},
 ): string {
   const { title, runs, notTried, tookMs, doubts, warnings } = report;
   const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
@@ -67,7 +67,7 @@ export function describeDrillEnd(
     ...(tone === 'bad' && !isOnPage
       ? ['`replab help drills` has the settings with which common libraries pass.']
       : []),
-    ...(page === null ? [] : [`The page of the drill is ${page}.`]),
+    ...pages.map((page) => `The page of the drill is ${page}.`),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
   ].join('\n');
 }

@@ -43,7 +43,9 @@ interface Review {
   readonly summary: ProgramSummary | null;
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
+  /** The last of `pages`, which are the files of `--report` that were written. */
   readonly report: string | null;
+  readonly pages: readonly string[];
   /** Sentences about the parts that are missing. */
   readonly problems: readonly string[];
   /** The error of `--report` or `--accept`. */
@@ -65,7 +67,7 @@ export async function runOnNewCluster(
       title: `${basename(command[0]!)} on ${started.title}`,
       verdict: judgeEnd(ended),
     };
-    const { unwritten, ...review } = await reviewRun(
+    const { unwritten, pages, ...review } = await reviewRun(
       host,
       started,
       { ...ended, before, known },
@@ -105,7 +107,7 @@ export async function runOnNewCluster(
         describeAcceptedFile(review.staleReads?.acceptedFile).length === 0 &&
         verdict?.tone !== 'caution'
           ? ''
-          : describeEnd(started, json, style),
+          : describeEnd(started, { ...json, pages }, style),
       ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
     };
   } finally {
@@ -186,7 +188,7 @@ async function reviewRun(
     exit,
     timedOut,
   }: Ended & { readonly before: Snapshot; readonly known: AcceptedResults | null },
-  { report: file, accept }: RunValues,
+  { report: files, accept }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
   const problems: string[] = [];
@@ -223,19 +225,24 @@ async function reviewRun(
     }
   };
   const found = { summary, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
-  if (file === null) return { ...found, report: null, unwritten };
-  try {
-    const lines = describeFindings(found, plain, true);
-    await started.writePage(file, {
-      ...heading,
-      ...(found.staleReads !== undefined && { verdict: addReadVerdict(heading.verdict!, found.staleReads) }),
-      ...(isSpoiled(found) && { verdict: { text: 'not decided', tone: 'warn' } }),
-      ...(lines.length > 0 && { summary: lines.join('\n') }),
-    });
-    return { ...found, report: resolve(file), unwritten };
-  } catch (error) {
-    return { ...found, report: null, unwritten: addProblem(`replab did not write ${file}.`, error) };
+  const pages: string[] = [];
+  for (const file of files) {
+    try {
+      const lines = describeFindings(found, plain, true);
+      await started.writePage(file, {
+        ...heading,
+        ...(found.staleReads !== undefined && {
+          verdict: addReadVerdict(heading.verdict!, found.staleReads),
+        }),
+        ...(isSpoiled(found) && { verdict: { text: 'not decided', tone: 'warn' } }),
+        ...(lines.length > 0 && { summary: lines.join('\n') }),
+      });
+      pages.push(resolve(file));
+    } catch (error) {
+      unwritten = addProblem(`replab did not write ${file}.`, error);
+    }
   }
+  return { ...found, report: pages.at(-1) ?? null, pages, unwritten };
 }
 
 function addReadVerdict(
@@ -291,7 +298,7 @@ function describeEnd(
     ...(run.summary?.isUndecided ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
     ...describeServer(run, style),
     ...run.problems.map((line) => style.caution(line)),
-    ...(run.report === null ? [] : [`The page of the run is ${run.report}.`]),
+    ...run.pages.map((page) => `The page of the run is ${page}.`),
     ...(run.leftUp ? [style.caution(`The cluster ${started.name} is still up.`)] : []),
   ].join('\n');
 }

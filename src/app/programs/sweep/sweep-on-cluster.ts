@@ -83,7 +83,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   const report: SweepReport = Object.assign(result, { title, seed, strict, tookMs, acceptance, again });
   host.logLine(cluster);
   const forFiles = hideInReport(report, hide, (target) => formatTrapAgain(sweep, target, hide));
-  const page = await series.writeFiles(
+  const pages = await series.writeFiles(
     main,
     () => formatSweepJunit(forFiles),
     () => ({
@@ -101,12 +101,12 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
     command,
     ...listSweepFields(report),
     leftUp,
-    report: page,
+    report: pages.at(-1) ?? null,
   };
   return {
     kind: 'document',
     json,
-    text: (style, columns) => describeSweep(report, style, columns, page),
+    text: (style, columns) => describeSweep(report, style, columns, pages),
     exit: series.chooseExit(concludeSweep(result)),
     ...(leftUp && { next: ['env', 'down'].map((name) => advise(name, cluster)) }),
   };

@@ -42,7 +42,7 @@ export function describeSweep(
   report: SweepReport,
   style: Style,
   columns?: number,
-  page: string | null = null,
+  pages: readonly string[] = [],
 ): string {
   const { runs, plan, doubts, warnings, leftOut, seed } = report;
   const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
@@ -90,7 +90,7 @@ export function describeSweep(
       ),
     ],
     [
-      ...(page === null ? [] : [`The page of the sweep is ${page}.`]),
+      ...pages.map((page) => `The page of the sweep is ${page}.`),
       `${style[tone === 'warn' ? 'caution' : tone](text)}: ${describeExtent(report, columns === undefined ? '; ' : '\n')}`,
     ],
   ];
