@@ -53,6 +53,8 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
   const has = (fate: string, arrives: boolean): boolean =>
     messages.some((message) => message.fate === fate && (message.arrivedMs !== null) === arrives);
   const ends = (outcome: string): boolean => operations.some((operation) => operation.outcome === outcome);
+  const asked = counted.length === 0 ? operations.filter(({ node }) => node !== null) : [];
+  const isTimed = asked.some(({ answeredMs }) => typeof answeredMs === 'number');
   const entries: readonly (readonly [boolean, string, Sample])[] = [
     [counted.length > 0, 'operations (count)', bars('write')],
     [fates.size > 0, 'messages (count)', bars('delivered')],
@@ -77,10 +79,11 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
     ],
     [ends('refused'), 'refused', mark('mark refused', 'square')],
     [ends('unknown'), 'outcome unknown', mark('mark unknown', 'square')],
+    [asked.length > 0, isTimed ? 'request or reply' : 'request', arrow('request write')],
     [
-      operations.length > 0 && counted.length === 0,
-      'request or reply (timed at the client)',
-      arrow('request write'),
+      asked.some(({ toMs, answeredMs }) => toMs !== null && typeof answeredMs !== 'number'),
+      'reply, sent at some time in this span',
+      (pen) => pen.wedge('untimed write', [1, 18], [29, 2]),
     ],
     [has('delivered', true), 'message', arrow('message delivered')],
     [has('delayed', true), 'delayed', arrow('message delayed')],

@@ -36,6 +36,32 @@ export interface PageRun {
   readonly cases?: readonly PageCase[];
   /** The text of a lab in the order of reading; empty for other runs. */
   readonly story: readonly StoryPart[];
+  /** The screens of a lab, to click through. The runs that earlier releases have kept have none. */
+  readonly lesson?: readonly LessonScreen[];
+}
+
+/** A line of a terminal. A pair is the name of a style and its text. */
+export type PaintedLine = readonly (string | readonly [style: string, text: string])[];
+
+/** A question, a step or an explanation. */
+export interface LessonScreen {
+  /** For example `Question 1 of 2, step 3 of 5`. */
+  readonly place: string;
+  readonly heading: string;
+  readonly story: readonly StoryPart[];
+  readonly text: readonly PaintedLine[];
+  /** The cluster after the step. */
+  readonly picture: readonly PaintedLine[];
+  readonly motion: LessonMotion | null;
+}
+
+/** The frames that lead to a picture. They share most of their lines, so each is a list of indexes into `lines`. */
+export interface LessonMotion<Line = PaintedLine> {
+  readonly lines: readonly Line[];
+  readonly frames: readonly (readonly number[])[];
+  readonly frameMs: number;
+  /** One frame for each request, message and answer; empty if they are too many. */
+  readonly stops: readonly (readonly number[])[];
 }
 
 export interface PageCase {
@@ -121,7 +147,8 @@ export interface Timeline extends TimeRange {
   /** Parts that a reader may want to see one at a time, such as the times between two resets. May be empty. */
   readonly scenes: readonly PageScene[];
   readonly states: readonly LaneSpan[];
-  readonly faults: readonly (TimeRange & { readonly text: string })[];
+  /** `text` is the command, and `words` says on a slide what it does. */
+  readonly faults: readonly (TimeRange & { readonly text: string; readonly words?: string })[];
   /** Times in which the whole cluster is in trouble, such as `2 nodes lead: n1, n2`. */
   readonly alarms: readonly (TimeRange & { readonly text: string })[];
   readonly events: readonly PageEvent[];
@@ -180,6 +207,8 @@ export interface PageOperation {
   readonly fromMs: number;
   /** Null: no answer is recorded. */
   readonly toMs: number | null;
+  /** When the node answered; null if that is not recorded. All operations of a timeline have this field, or none. */
+  readonly answeredMs?: number | null;
   readonly kind: 'read' | 'write';
   readonly keys: readonly string[];
   /** With its value, such as `put seat-12 Alice` or `get seat-12 → Bob`. */

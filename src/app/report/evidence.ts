@@ -5,7 +5,7 @@ import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
 import { isDuring, type TimedOperation } from './operations.ts';
 import type { RunEvidence } from './result.ts';
-import { listOutages, listSplitBrains, type NamedRange, type NodeSpan } from './spans.ts';
+import { listOutages, listSplitBrains, type NodeSpan, type SplitBrain } from './spans.ts';
 
 /** All that happened in the time of a page, also what its diagram leaves out. */
 export interface TimelineContents {
@@ -56,7 +56,7 @@ export function gatherEvidence(
 }
 
 /** Two leaders do less harm if only one of them confirms writes, so the alarm says that. */
-function noteRefusals(split: NamedRange, operations: readonly TimedOperation[]): NamedRange {
+function noteRefusals(split: SplitBrain, operations: readonly TimedOperation[]): SplitBrain {
   const writes = operations
     .filter((one) => one.kind === 'write' && isDuring(one, split))
     .map(({ operation }) => operation);

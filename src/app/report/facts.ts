@@ -2,8 +2,8 @@ import type { MessageFate, RecordedMessage, Recording } from '../../cluster/reco
 import { requireKind } from '../../engines/engines.ts';
 import { count } from '../../lib/text.ts';
 import { formatRegions } from '../../model/regions.ts';
-import type { ClusterSpec } from '../../model/spec.ts';
 import type { PageFact, TimeRange } from '../page/page-data.ts';
+import { printInstant } from '../page/wording.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import type { TimedOperation } from './operations.ts';
 
@@ -14,9 +14,22 @@ export function listFacts(values: Readonly<Record<string, string | number | null
   );
 }
 
-/** The settings at `up`. The events `set` show later changes. */
-export function listSettings(spec: ClusterSpec): readonly PageFact[] {
-  const { mode, engine, nodes, shards, regions, durability, options } = spec;
+/** A setting that changes during this time has all its values, such as `manual; quorum from 1.250 s`. */
+export function listSettings(
+  { spec, snapshots }: Recording,
+  { fromMs, toMs }: TimeRange,
+): readonly PageFact[] {
+  const { mode, engine, nodes, shards, regions, durability } = spec;
+  const formatValues = (name: string): string | null => {
+    // A snapshot lacks a setting while no node answers for it.
+    const known = snapshots.filter(({ options, tMs }) => tMs <= toMs && typeof options[name] === 'string');
+    const first = known.findLast(({ tMs }) => tMs <= fromMs) ?? spec;
+    const changes = known
+      .filter(({ tMs }) => tMs > fromMs)
+      .filter(({ options }, i, later) => options[name] !== (later[i - 1] ?? first).options[name])
+      .map(({ options, tMs }) => `${options[name] || 'none'} from ${printInstant(tMs)}`);
+    return [first.options[name] || (changes.length > 0 ? 'none' : ''), ...changes].join('; ') || null;
+  };
   return listFacts({
     mode,
     engine,
@@ -24,9 +37,7 @@ export function listSettings(spec: ClusterSpec): readonly PageFact[] {
     shards: shards > 1 ? shards : null,
     regions: regions === undefined ? null : formatRegions(regions),
     durability,
-    ...Object.fromEntries(
-      Object.entries(options).map(([name, value]) => [name, value === '' ? null : value]),
-    ),
+    ...Object.fromEntries(Object.keys(spec.options).map((name) => [name, formatValues(name)])),
   });
 }
 

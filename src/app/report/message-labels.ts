@@ -4,6 +4,7 @@ import { precedes } from '../../verify/history/operation.ts';
 import { formatValue, registerValue, valuesIn } from '../../verify/history/value.ts';
 import { shortenForNote, type MessageGist } from '../../replication/message-notes.ts';
 import type { MessageLabel } from '../page/page-data.ts';
+import { copyClasses } from './message-words.ts';
 import type { TimedOperation } from './operations.ts';
 import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 import { showsWrite } from '../../verify/checkers/stale-reads.ts';
@@ -104,7 +105,7 @@ function isIdleCopy(
 
 /** The ordinary copies of a write, by their receiver. */
 function groupCopies(own: readonly RecordedMessage[]): ReadonlyMap<string, readonly RecordedMessage[]> {
-  const copies = own.filter((one) => ['append', 'changes', 'store'].includes(one.class) && !one.gist);
+  const copies = own.filter((one) => copyClasses.includes(one.class) && !one.gist);
   return Map.groupBy(copies, ({ to }) => to);
 }
 

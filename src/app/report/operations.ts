@@ -1,4 +1,5 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
+import { findAnswerMs, type NodeAnswer } from '../../cluster/recording/traffic.ts';
 import { compareText } from '../../lib/text.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
@@ -53,6 +54,20 @@ export function timeOperations(
 
 export function isDuring({ fromMs, toMs }: TimedOperation, range: TimeRange): boolean {
   return fromMs <= range.toMs && (toMs ?? fromMs) >= range.fromMs;
+}
+
+/** When its node answered an operation; null if that is not known. */
+export function findAnswerTime(
+  { operation, kind, fromMs, toMs }: TimedOperation,
+  answers: readonly NodeAnswer[],
+): number | null {
+  const [key] = listKeys(operation);
+  if (key === undefined || toMs === null) return null;
+  return findAnswerMs(
+    { key, isRead: kind === 'read', startMs: fromMs, endMs: toMs },
+    operation.node,
+    answers,
+  );
 }
 
 /** The typed commands whose requests a trap has lost. Their clients know only that no answer came. */

@@ -20,7 +20,7 @@ import {
   sayValue,
   sayWrite,
 } from './plain-words.ts';
-import type { NamedRange, Outage } from './spans.ts';
+import type { Outage, SplitBrain } from './spans.ts';
 import { sayStaleRead } from './stale-reads.ts';
 import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 
@@ -31,7 +31,7 @@ export interface RunEvidence {
   readonly settled: ReadonlySet<number>;
   readonly telling: readonly (readonly [RecordedMessage, TellingMessage])[];
   readonly hasLeaders: boolean;
-  readonly splitBrains: readonly NamedRange[];
+  readonly splitBrains: readonly SplitBrain[];
   readonly outages: readonly Outage[];
   /** The findings of checkers, each at the time of its last operation. */
   readonly violations: readonly {
@@ -77,7 +77,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const isNoticed = (findWorstStale(part.operations)?.kind ?? 'plain') !== 'plain';
   const worst = [loss, tellViolation(part, true), isNoticed ? stale : null, tellOutages(part)];
   // Refusals and stale reads are side effects then, and would hide the loss.
-  if (loss !== null) return worst;
+  if (loss !== null) return [...worst, tellRestartedLeader(part)];
   const failures = tellFailures(part);
   const hadTrouble = part.outages.length > 0 || failures !== null;
   const staleMs = part.operations.find((one) => one.stale !== null)?.fromMs ?? -Infinity;
@@ -87,7 +87,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const findings = [
     ...worst,
     tellDoubts(part) ?? (hadTrouble ? tellSafety(part) : null),
-    failures ?? tellSplitBrains(part),
+    failures ?? tellRestartedLeader(part) ?? tellSplitBrains(part),
     failures === null ? tellFiredTraps(part) : null,
     tellMessages(part, 'overtaking', 'warn'),
     tellConflict(part) ?? tellOverwritten(part),
@@ -249,7 +249,15 @@ function tellOutages({ outages }: RunEvidence): News {
   return ['warn', `${who} had no leader for ${bound}${sayElapsed(toMs - fromMs)}${until}${among}`];
 }
 
-/** An old leader that restarts has its role for a moment. That is news only if a client could have met it. */
+/** The diagram warns of two leaders, also if that lasts only until the old one has heard of the new one. */
+function tellRestartedLeader({ splitBrains }: RunEvidence): News {
+  const [only, another] = splitBrains;
+  if (only?.restarted === undefined || another !== undefined) return null;
+  const elapsed = sayElapsed(only.toMs - only.fromMs);
+  return ['warn', `after its restart, ${only.restarted} kept its old role of leader for ${elapsed}`];
+}
+
+/** A moment with two leaders is news only if a client could have met it. */
 function tellSplitBrains({ splitBrains, operations }: RunEvidence): News {
   const longest = findLongest(
     splitBrains.filter(

@@ -24,6 +24,9 @@ export type NodeSpan = NamedRange &
 /** A time without a leader. `shard` is null in a cluster with one shard, and `next` if no node took over. */
 export type Outage = NamedRange & { readonly shard: number | null; readonly next: string | null };
 
+/** `restarted`: the old leader whose restart began this time. */
+export type SplitBrain = NamedRange & { readonly restarted?: string };
+
 /** Ranges of time by name, which begin and end one by one. */
 class OpenRanges<T extends object> {
   readonly #open = new Map<string, T & { readonly fromMs: number }>();
@@ -122,16 +125,29 @@ function addSeenRoles(nodes: NodeStates, { nodes: views, tMs }: Snapshot, mode: 
 }
 
 /** The times in which several nodes lead the same shard. */
-export function listSplitBrains(spans: readonly NodeSpan[], shards: number): readonly NamedRange[] {
+export function listSplitBrains(spans: readonly NodeSpan[], shards: number): readonly SplitBrain[] {
   const leads = spans.filter(({ kind }) => kind === 'leads');
   return [...Map.groupBy(leads, ({ shard }) => shard)].flatMap(([shard, own]) => {
     const times = [...new Set(own.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].toSorted((a, b) => a - b);
     return times.slice(0, -1).flatMap((fromMs, i) => {
       const nodes = own.filter((one) => one.fromMs <= fromMs && fromMs < one.toMs).map(({ node }) => node);
       const text = `${nodes.length} nodes lead${shards > 1 ? ` shard ${shard}` : ''}: ${nodes.join(', ')}`;
-      return nodes.length > 1 ? [{ fromMs, toMs: times[i + 1]!, text }] : [];
+      if (nodes.length < 2) return [];
+      const range = { fromMs, toMs: times[i + 1]! };
+      const restarted = own.find((one) => one.fromMs === fromMs && isAfterRestart(one, spans))?.node;
+      return restarted === undefined
+        ? [{ ...range, text }]
+        : [{ ...range, text: `${restarted} restarts with its old role; ${text}`, restarted }];
     });
   });
+}
+
+/** The node led until it went down, and now leads again without a new epoch. */
+function isAfterRestart(lead: NodeSpan, spans: readonly NodeSpan[]): boolean {
+  const earlier = spans.filter(({ node, toMs }) => node === lead.node && toMs <= lead.fromMs);
+  const down = earlier.findLast(({ kind }) => kind === 'down');
+  const last = earlier.findLast(({ kind, shard }) => kind === 'leads' && shard === lead.shard);
+  return down !== undefined && last?.toMs === down.fromMs && last.text.startsWith(lead.text);
 }
 
 /** The times between two leaders of a shard. `reset`, `down` and `up` end such a time, and begin none. */

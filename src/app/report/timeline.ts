@@ -1,17 +1,19 @@
 import { requireKind } from '../../engines/engines.ts';
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
-import { messageClasses } from '../../replication/message-class.ts';
+import { regionNames } from '../../model/regions.ts';
 import type { PageEvent, PageResult, TimeRange, Timeline } from '../page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed } from './contradictions.ts';
 import { describePageEvent, listResetScenes } from './events.ts';
 import { gatherEvidence, type TimelineContents } from './evidence.ts';
+import { describeFault } from './fault-words.ts';
 import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
 import {
   describeTimed,
   findLostRequests,
+  findAnswerTime,
   listClientLanes,
   timeOperations,
   type TimedOperation,
@@ -19,7 +21,7 @@ import {
 import { plotGauge, plotOperations } from './plots.ts';
 import { tellResult, type RunEvidence } from './result.ts';
 import { listFaultRanges, listNodeSpans } from './spans.ts';
-import { messageMeanings } from './message-words.ts';
+import { sortMessages } from './sort-messages.ts';
 
 export interface TimelineRequest extends TimeRange {
   readonly recording: Recording;
@@ -72,7 +74,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     tell,
     scenes: diagram.scenes.map((scene) => ({ ...scene, ...tell(scene) })),
     title: spec.name,
-    settings: listSettings(spec),
+    settings: listSettings(recording, range),
     totals: listTotals(counts),
     notes: [...recording.gaps, ...notes, ...describeEnd(request), ...diagram.notes].map((note) =>
       note.replaceAll('`', ''),
@@ -115,9 +117,8 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
   );
   const lostRequests = findLostRequests(drawn.operations, recording.events);
   const telling = new Map(evidence.telling);
-  const classes = [...new Set(drawn.messages.map((one) => one.class))].toSorted(
-    (a, b) => messageClasses[a].number - messageClasses[b].number,
-  );
+  const answers = recording.readAnswers();
+  const classes = sortMessages(drawn.messages, contents.operations);
   return {
     notes: drawn.notes,
     lanes: [
@@ -133,7 +134,14 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       fromMs: span.fromMs,
       toMs: span.toMs,
     })),
-    faults: clip(listFaultRanges(recording), request),
+    faults: clip(listFaultRanges(recording), request).map((fault) => ({
+      ...fault,
+      words: describeFault(
+        fault.text,
+        listMembers(recording, fault.fromMs),
+        regionNames(recording.spec.regions),
+      ),
+    })),
     alarms: clip([...evidence.splitBrains, ...evidence.outages], request).toSorted(
       (a, b) => a.fromMs - b.fromMs,
     ),
@@ -142,13 +150,10 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       ...describeTimed(one),
       lane: clients.findLane(one.operation),
       node: findNodeLane(one.operation.node),
+      ...(answers.length > 0 && { answeredMs: findAnswerTime(one, answers) }),
       ...(lostRequests.size > 0 && { isRequestLost: lostRequests.has(one) }),
     })),
-    messageClasses: classes.map((name) => ({
-      name,
-      means: messageMeanings[name],
-      isRoutine: 'isRoutine' in messageClasses[name],
-    })),
+    messageClasses: classes.all,
     messages: drawn.messages.map((one) => ({
       sentMs: one.sentMs,
       arrivedMs: one.arrivedMs,
@@ -157,7 +162,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       label: telling.get(one)?.label ?? null,
       from: findNodeLane(one.from)!,
       to: findNodeLane(one.to)!,
-      class: classes.indexOf(one.class),
+      class: classes.findClass(one),
       operations: one.operations.flatMap(
         ({ history, operation }) => byId.get(`${history} ${operation}`) ?? [],
       ),
@@ -189,6 +194,10 @@ function listContradictions(
 function listNodes({ spec, events }: Recording): readonly string[] {
   const nodes = new Set([...spec.nodes, ...events.flatMap(({ node }) => node ?? [])]);
   return [...nodes].toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
+}
+
+function listMembers({ spec, snapshots }: Recording, atMs: number): readonly string[] {
+  return snapshots.find(({ tMs }) => tMs >= atMs)?.nodes.map(({ id }) => id) ?? spec.nodes;
 }
 
 function clip<T extends TimeRange>(ranges: readonly T[], { fromMs, toMs }: TimeRange): readonly T[] {

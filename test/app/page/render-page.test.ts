@@ -198,3 +198,44 @@ test('no text is cut inside an emoji', () => {
   for (let length = 5; length < 16; length += 1)
     expect([clipText(text, length), fitLabel(text, length * 7)]).toEqual(['key=…', 'key=…']);
 });
+
+describe('the lines of a diagram', () => {
+  const [write] = sampleTimeline.operations;
+  const range = { fromMs: 999, toMs: 1003 };
+  /** Draws the first write alone, and returns the ends of the lines of a style. */
+  function draw(more: Partial<Timeline>) {
+    const timeline = { ...sampleTimeline, operations: [write!], messages: [], contradictions: [], ...more };
+    const view = buildFirstView(timeline, buildEvenAxis(range), 1200);
+    const { markup } = drawFigure(view).svg;
+    const readLine = (style: string) => {
+      const steps = new RegExp(`class="${style}" d="([^"]*)`).exec(markup)?.[1]!.match(/-?\d+/g);
+      const [x, y, dx, dy] = steps?.map(Number) ?? [];
+      return steps ? { fromX: x!, toX: x! + dx!, toY: y! + dy! } : null;
+    };
+    const laneYs = [...markup.matchAll(/class="lane node"><line[^>]* y1="([\d.]+)/g)].map(([, y]) =>
+      Number(y),
+    );
+    return { readLine, laneYs, toX: (ms: number) => Math.round(buildViewport(view).toX(ms)) };
+  }
+
+  test('a reply starts when its node answered, and is a span if that is not known', () => {
+    const timed = draw({ operations: [{ ...write!, answeredMs: 1000.5 }] });
+    expect(timed.readLine('request reply write')).toMatchObject({
+      fromX: timed.toX(1000.5),
+      toX: timed.toX(1002),
+    });
+    expect(timed.readLine('untimed write')).toBeNull();
+    const untimed = draw({});
+    expect(untimed.readLine('request reply write')).toBeNull();
+    expect(untimed.readLine('untimed write')).toMatchObject({ toX: untimed.toX(1002) });
+  });
+
+  test.for([
+    ['lost', null],
+    ['held', 9000],
+  ] as const)('a %s message to n3 passes n2, and stops before n3', ([fate, arrivedMs]) => {
+    const { readLine, laneYs } = draw({ messages: [{ ...sampleTimeline.messages[2]!, fate, arrivedMs }] });
+    const { toY } = readLine(`message ${fate}`)!;
+    expect(laneYs.map((y) => y < toY)).toEqual([true, true, false]);
+  });
+});

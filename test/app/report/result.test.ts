@@ -49,6 +49,7 @@ function tell(
     gaps: [],
     histories: [{ name: 'manual', text, history: readHistory(text), beganMs: 0 }],
     readMessages: () => messages,
+    readAnswers: () => [],
     ...more,
   } as unknown as Recording;
   const request = {
@@ -277,4 +278,43 @@ test("a trap that hit a user's program is the news, and its band ends there", as
   );
   expect(result).toEqual({ tone: 'warn', text: "The trap f1 dropped n1's reply to select pay($1)." });
   expect(faults).toMatchObject([{ fromMs: 2000, toMs: 3000 }]);
+});
+
+test('a reply has the time at which its node answered, if exactly one answer fits', async () => {
+  const answer = { node: 'n1', key: 'x', isRead: false, refusal: null };
+  const readAnswers = () => [1010, 2010, 2020].map((atMs) => ({ ...answer, atMs }));
+  const lines = ['alice write x a n1', 'alice write x b n1', 'alice read x b n1'];
+  const { operations } = await tell('single-leader', lines, [], [], { readAnswers });
+  expect(operations.map(({ answeredMs }) => answeredMs)).toEqual([1010, null, null]);
+});
+
+test('the round in which a write asks for versions is hidden at first, unlike that of a read', async () => {
+  const fetch = { from: 'n1', to: 'n3', class: 'fetch', fate: 'delivered', text: 'x' };
+  const messages = [0, 1].map((operation) => {
+    const sentMs = operation * 1000 + 1010;
+    return { ...fetch, sentMs, arrivedMs: sentMs + 1, operations: [{ history: 0, operation }] };
+  });
+  const lines = ['alice write x a n1', 'alice read x a n1'];
+  const timeline = await tell('leaderless', lines, [], messages as unknown as RecordedMessage[]);
+  expect(timeline.messages.map((one) => timeline.messageClasses[one.class]!.isRoutine)).toEqual([
+    true,
+    false,
+  ]);
+});
+
+test('the result explains the moment in which a restarted leader has its old role', async () => {
+  const { result, alarms } = await tell(
+    'single-leader',
+    [],
+    [
+      [0, 'n1', 'promoted', { epoch: '1@n1' }],
+      [1000, 'n1', 'killed'],
+      [2000, 'n2', 'promoted', { epoch: '2@n2' }],
+      [3000, 'n1', 'started'],
+      [3010, 'n1', 'promoted', { epoch: '1@n1' }],
+      [3030, 'n1', 'stepped-down'],
+    ],
+  );
+  expect(result.text).toContain('After its restart, n1 kept its old role of leader for 20 ms.');
+  expect(alarms.at(-1)!.text).toBe('n1 restarts with its old role; 2 nodes lead: n2, n1');
 });

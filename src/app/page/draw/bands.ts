@@ -49,7 +49,7 @@ export function drawTroubles(timeline: Timeline, viewport: Viewport): { bars: Ma
     const sign = band.subject.list === 'alarms' ? '! ' : '';
     const [left, sceneEnd] = viewport.findRoom(band.left);
     const right = Math.max(sceneEnd, band.left + band.width);
-    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, right - left - 16)));
+    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(420, right - left - 16)));
     const textWidth = measureLabel(text) + 8;
     const textLeft = Math.min(band.left, right - textWidth);
     const end = Math.max(band.left + band.width, textLeft + textWidth);

@@ -8,6 +8,7 @@ export interface LaneFlag {
   readonly text: string;
   /** A second part, which is never struck through. */
   readonly remark: string;
+  readonly isLeftOfPole?: boolean;
   readonly style: string;
   /** One of `flagPriorities`. */
   readonly priority: number;
@@ -62,7 +63,7 @@ export function placeFlags(flags: readonly LaneFlag[], viewport: Viewport, rowsM
     const text = fitLabel(flag.text, end - start - 8 - measureLabel(flag.remark));
     if (text === '') return false;
     const width = measureLabel(text + flag.remark) + 8;
-    const left = Math.max(start, Math.min(flag.x, end - width));
+    const left = Math.max(start, Math.min(flag.isLeftOfPole ? flag.x - width : flag.x, end - width));
     for (let row = 0; row < limit; row += 1) {
       const others = (rows[row] ??= []);
       if (others.some((other) => left < other.left + other.width + 3 && other.left < left + width + 3))

@@ -17,13 +17,15 @@ export function styleOperation({ loss, outcome, kind, remark }: PageOperation): 
   return outcome === 'ok' ? kind : outcome;
 }
 
-/** The x at which a request reaches its node and the reply leaves it. A history has only the client's times. */
-export function findTurn({ fromMs, toMs }: PageOperation, viewport: Viewport): readonly [number, number] {
+/** The x at which a request reaches its node and the reply leaves it. Without the time of the answer, the latest x. */
+export function findTurn(
+  { fromMs, toMs, answeredMs }: PageOperation,
+  viewport: Viewport,
+): readonly [number, number] {
   const start = viewport.toX(fromMs);
   if (toMs === null) return [start + 5, start + 5];
-  const end = viewport.toX(toMs);
-  const slant = Math.min(5, (end - start) / 2);
-  return [start + slant, end - slant];
+  const leaves = viewport.toX(answeredMs ?? toMs);
+  return [start + Math.min(5, (leaves - start) / 2), leaves];
 }
 
 /** Returns the flags of each lane. One more list at the end has those of the whole cluster. */
@@ -83,6 +85,8 @@ function listMessageFlags(
       x: viewport.toX(ms),
       text: label.text,
       remark: '',
+      // An arrow that rises from here would pass behind a label on its right.
+      isLeftOfPole: lane === from && to < from,
       style: `telling is-${label.tone}${visible.followedMessages.has(index) ? ' followed' : ''}`,
       priority: flagPriorities[label.tone === 'plain' ? 'read' : 'finding'],
       subject: { list: 'messages', index },

@@ -62,6 +62,16 @@ export class Pen {
     this.#findPath(`${style} solid`).addLine([findCorner(0.36), to, findCorner(-0.36)]);
   }
 
+  /** A triangle whose base lies on a lane, from `left` to the x of its tip. */
+  wedge(style: string, [left, y]: PixelPoint, tip: PixelPoint): void {
+    const clamp = (x: number): number => Math.max(this.#viewport.left, Math.min(this.#viewport.right, x));
+    this.#findPath(style).addLine([
+      [clamp(left), y],
+      [clamp(tip[0]), y],
+      [clamp(tip[0]), tip[1]],
+    ]);
+  }
+
   mark(style: string, mark: PenMark, at: PixelPoint, subject?: PageSubject): void {
     if (!this.#has(at)) return;
     const [outline, offset] = marks[mark];

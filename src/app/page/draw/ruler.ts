@@ -57,13 +57,16 @@ export function explainRuler({ axis }: FigureView, { fromMs, toMs }: Viewport): 
 }
 
 /** Round times get a label first. On a stretched axis, finer ones fill the wide gaps. */
-function chooseTimes({ axis, width }: FigureView, viewport: Viewport): { x: number; text: string }[] {
+function chooseTimes(
+  { axis, width, labelRoom = 0 }: FigureView,
+  viewport: Viewport,
+): { x: number; text: string }[] {
   const chosen: { x: number; text: string }[] = [];
   const offer = (ms: number): void => {
     const [x, text] = [viewport.toX(ms), `${Number((ms / 1000).toFixed(6))} s`];
     const half = measureLabel(text) / 2;
     const isFree = chosen.every((other) => Math.abs(other.x - x) > half + measureLabel(other.text) / 2 + 22);
-    if (isFree && x >= viewport.left - 0.5 && x + half <= width) chosen.push({ x, text });
+    if (isFree && x >= viewport.left - 0.5 && x + half <= width - labelRoom) chosen.push({ x, text });
   };
   ticks(viewport.fromMs, viewport.toMs, (viewport.right - viewport.left) / 110).forEach(offer);
   if (!axis.isStretched) return chosen;

@@ -36,9 +36,14 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
   // Within a load, the width of an outage has to show how long it lasted.
   const spans = hasLoad ? [] : [...states, ...timeline.faults, ...timeline.alarms];
   const moments = [
-    ...[...single].flatMap((i) => [timeline.operations[i]!.fromMs, timeline.operations[i]!.toMs]),
+    ...[...single].flatMap((i) => {
+      const { fromMs, answeredMs = null, toMs } = timeline.operations[i]!;
+      return [fromMs, answeredMs, toMs];
+    }),
     ...timeline.messages
-      .filter(({ operations }) => operations.some((i) => single.has(i)))
+      .filter(
+        (one) => !timeline.messageClasses[one.class]!.isRoutine && one.operations.some((i) => single.has(i)),
+      )
       .flatMap(({ sentMs, arrivedMs }) => [sentMs, arrivedMs]),
     ...spans.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
   ];
@@ -46,7 +51,8 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
     (a, b) => a - b,
   );
   const gaps = pairs(times, (a, b) => b - a);
-  const weights = gaps.map((gap) => Math.log1p(gap / 0.5));
+  // Even the shortest gap gets some width, because an answer and a copy can be microseconds apart.
+  const weights = gaps.map((gap) => 0.7 + Math.log1p(gap / 0.5));
   const [weightTotal, msTotal] = [sum(weights), sum(gaps)];
   // A load has no moments of its own here, so it needs its width from the time that it took.
   const evenPart = hasLoad ? Math.max(0.5, 1 - single.size * 0.05) : 0.12;

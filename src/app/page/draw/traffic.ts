@@ -29,14 +29,19 @@ export function drawMessageLines({ timeline, viewport, visible, laneYs, pen, fro
     const subject = { list: 'messages', index } as const;
     const own = visible.followedMessages.has(index) ? frontPen : pen;
     const toY = laneYs[message.to]!;
-    if (message.arrivedMs !== null) {
-      own.arrow(style, from, [viewport.toX(message.arrivedMs), toY], subject);
+    const { arrivedMs } = message;
+    if (arrivedMs !== null && viewport.shows(arrivedMs, null)) {
+      own.arrow(style, from, [viewport.toX(arrivedMs), toY], subject);
       continue;
     }
-    // The line stops early, so that it cannot seem to reach a lane in between.
-    const end: PixelPoint = [from[0] + 9, from[1] + Math.sign(toY - from[1]) * 26];
+    // A line without an arrival in view stops just before its receiver, so that it cannot seem to aim at another lane.
+    const shortY = toY > from[1] ? toY - 10 : toY + 22;
+    const end: PixelPoint = [
+      arrivedMs === null ? from[0] + Math.abs(shortY - from[1]) / 5 : viewport.right,
+      shortY,
+    ];
     own.line(style, from, end, subject);
-    own.mark(`${style} end`, chooseEndMark(message), end);
+    if (arrivedMs === null) own.mark(`${style} end`, chooseEndMark(message), end);
   }
 }
 
@@ -64,7 +69,9 @@ export function drawOperationLines({ timeline, viewport, visible, laneYs, pen, f
         own.mark('message lost end', 'cross', stop);
       } else if (isFollowed || visible.operations.crowd.length === 0) {
         own.arrow(`request ${style}`, start, [arrives, y], subject);
-        if (toMs !== null) own.arrow(`request reply ${style}`, [leaves, y], end, subject);
+        if (typeof operation.answeredMs === 'number')
+          own.arrow(`request reply ${style}`, [leaves, y], end, subject);
+        else if (toMs !== null) own.wedge(`untimed ${style}`, [arrives, y], end);
       }
       if (loss !== null) own.mark('mark gone', 'bigCross', [arrives, y], subject);
     }

@@ -16,6 +16,8 @@ export interface FigureView {
   readonly width: number;
   /** The height that the diagram should fill. Without it, the diagram takes what it needs, up to a screen. */
   readonly height?: number;
+  /** The pixels to the right of the axis that only labels use. */
+  readonly labelRoom?: number;
   /** Null: all keys. */
   readonly keys: ReadonlySet<string> | null;
   readonly hiddenClasses: ReadonlySet<number>;
@@ -44,10 +46,16 @@ export function buildFirstView(timeline: Timeline, axis: TimeAxis, width: number
   return { timeline, axis, shares: [0, 1], width, keys: null, hiddenClasses, selected: null, singleMax };
 }
 
-export function buildViewport({ timeline, axis, shares: [from, to], width }: FigureView): Viewport {
+export function buildViewport({
+  timeline,
+  axis,
+  shares: [from, to],
+  width,
+  labelRoom = 0,
+}: FigureView): Viewport {
   const longestName = Math.max(7, ...timeline.lanes.map(({ name }) => name.length));
   const left = Math.min(longestName, width < 600 ? 7 : 14) * 7.3 + 14;
-  const right = width - 10;
+  const right = width - 10 - labelRoom;
   const scale = (right - left) / (to - from);
   const [fromMs, toMs] = [axis.toMs(from), axis.toMs(to)];
   const toX = (ms: number): number => left + (axis.toShare(ms) - from) * scale;
@@ -64,7 +72,10 @@ export function buildViewport({ timeline, axis, shares: [from, to], width }: Fig
     toMs,
     toX,
     dividers,
-    findRoom: (x) => [dividers.findLast((one) => one <= x) ?? 0, dividers.find((one) => one > x) ?? right],
+    findRoom: (x) => [
+      dividers.findLast((one) => one <= x) ?? 0,
+      dividers.find((one) => one > x) ?? right + labelRoom,
+    ],
     toTime: (x) => axis.toMs(from + (x - left) / scale),
     shows: (startMs, endMs) => startMs <= toMs + 1e-6 && (endMs ?? startMs) >= fromMs - 1e-6,
   };

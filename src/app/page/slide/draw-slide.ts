@@ -1,4 +1,5 @@
 import { drawDiagram, type DrawnDiagram } from '../draw/diagram.ts';
+import { measureLabel } from '../draw/flags.ts';
 import { drawRuler } from '../draw/ruler.ts';
 import { buildStretchedAxis } from '../draw/time-axis.ts';
 import { buildFirstView, buildViewport, type FigureView } from '../draw/view.ts';
@@ -110,7 +111,8 @@ function drawSigns(view: FigureView): SlidePart {
 
 function fitDiagram(first: FigureView, free: number): { markup: Markup; unlabelled: number } {
   const draw = (scale: number): DrawnDiagram & { scale: number; view: FigureView; fits: boolean } => {
-    const view = { ...first, width: Math.floor(room / scale), height: free / scale - rulerHeight };
+    const sized = { ...first, width: Math.floor(room / scale), height: free / scale - rulerHeight };
+    const view = { ...sized, labelRoom: measureLabelRoom(sized) };
     const diagram = drawDiagram(view, buildViewport(view));
     return { ...diagram, scale, view, fits: diagram.height <= view.height };
   };
@@ -124,6 +126,17 @@ function fitDiagram(first: FigureView, free: number): { markup: Markup; unlabell
     draw(free / (tried.at(-1)!.height + rulerHeight + 1));
   const ruler = move(0, view.height!, 1, sheetToGroup(drawRuler(view, buildViewport(view))));
   return { markup: move(0, 0, scale, [sheetToGroup(svg), ruler]), unlabelled };
+}
+
+/** Without this room, the label of a message that arrives near the right edge would move left, and cover its arrow. */
+function measureLabelRoom(view: FigureView): number {
+  const viewport = buildViewport(view);
+  const overhangs = view.timeline.messages.map(({ label, arrivedMs }) =>
+    label?.at === 'end' && arrivedMs !== null && viewport.shows(arrivedMs, null)
+      ? viewport.toX(arrivedMs) + measureLabel(label.text) + 8 - viewport.right
+      : 0,
+  );
+  return Math.min(view.width / 4, 1.2 * overhangs.reduce((a, b) => Math.max(a, b), 0));
 }
 
 /** Slide programs place a group more reliably than an SVG within an SVG. */

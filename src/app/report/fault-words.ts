@@ -1,0 +1,72 @@
+import { decodeFault } from '../../faults/faults.ts';
+import type { FaultParams, ParamsOf } from '../../faults/fault.ts';
+import { exactDuration } from '../../lib/duration.ts';
+import { describeBytes } from '../../lib/size.ts';
+import { joinWithAnd } from '../../lib/text.ts';
+import type { Place } from '../../model/place.ts';
+import { printAmount } from '../page/wording.ts';
+import { copyClasses } from './message-words.ts';
+
+/** What a fault does while it is in force, for readers who do not know its command. `text` is that command. */
+export function describeFault(text: string, nodes: readonly string[], regions: readonly string[]): string {
+  const fault = decodeFault(text, nodes, regions);
+  return typeof fault === 'string' ? text : describeEffect(fault);
+}
+
+const trapEffects = {
+  'lose-request': 'a commit will be lost',
+  'lose-reply': 'the reply to a commit will be lost',
+  hang: 'a commit will get no reply',
+} as const;
+
+function describeEffect(fault: FaultParams): string {
+  switch (fault.kind) {
+    case 'partition':
+      return `the network is split: ${fault.groups.map((group) => group.join(', ')).join(' | ')}`;
+    case 'cut':
+      return `the link ${formatEnds(fault)} is cut`;
+    case 'isolate':
+      return `${fault.node} is cut off from the other nodes`;
+    case 'link':
+      return describeLink(fault);
+    case 'lag': {
+      const { target, delayMs } = fault;
+      const named = { '@followers': 'the followers', '@all': 'all nodes' };
+      const who = typeof target === 'string' ? named[target] : joinWithAnd(target);
+      return `replication to ${who} is ${delayMs === null ? 'paused' : `${exactDuration(delayMs)} late`}`;
+    }
+    case 'skew': {
+      const { node, offsetMs, driftPercent, monotonicDriftPercent } = fault;
+      const offset = `is ${exactDuration(Math.abs(offsetMs))} ${offsetMs > 0 ? 'ahead' : 'behind'}`;
+      const drifts = driftPercent !== 0 || monotonicDriftPercent !== 0;
+      return `the clock of ${node} ${joinWithAnd([...(offsetMs === 0 ? [] : [offset]), ...(drifts ? ['drifts'] : [])])}`;
+    }
+    case 'limit':
+      return `${fault.node} serves at most ${printAmount(fault.perS)} requests per second`;
+    case 'disk':
+      return `the disk of ${fault.node} ${fault.trouble === 'lose-unsynced' ? 'loses unsynced data in a crash' : `is ${fault.trouble}`}`;
+    case 'trap':
+      return trapEffects[fault.effect];
+  }
+}
+
+function formatEnds({ from, to }: Readonly<Record<'from' | 'to', readonly Place[]>>): string {
+  return `from ${joinWithAnd(from)} to ${joinWithAnd(to)}`;
+}
+
+function describeLink(link: ParamsOf<'link'>): string {
+  const { classes, lanes, both, delayMs, jitterMs, latency, bytesPerSecond } = link;
+  const kinds = classes.length > 0 ? classes : lanes;
+  const areCopies = classes.length > 0 && classes.every((one) => copyClasses.includes(one));
+  const what = areCopies ? 'copies' : `${joinWithAnd(kinds)} messages`.trim();
+  const chances = { lost: link.loss, duplicated: link.duplicate, reordered: link.reorder };
+  const effects = [
+    ...(delayMs > 0 ? [`${exactDuration(delayMs)} late`] : []),
+    ...(jitterMs > 0 || latency !== undefined ? ['delayed at random'] : []),
+    ...(bytesPerSecond === null ? [] : [`limited to ${describeBytes(bytesPerSecond)}/s`]),
+    ...Object.entries(chances).flatMap(([effect, chance]) =>
+      chance === 0 ? [] : `${effect}${chance < 1 ? ` (${printAmount(chance * 100)}%)` : ''}`,
+    ),
+  ];
+  return `${what} ${formatEnds(link)}${both ? ' and back' : ''} are ${joinWithAnd(effects)}`;
+}
