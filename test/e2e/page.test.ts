@@ -39,13 +39,26 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
     { timeout: 120_000 },
     async () => {
       const file = join(tempDir(), 'out.html');
-      await shell().ok('lab', 'run', 'split-brain', '--ci', '--report', file);
+      const slide = file.replace(/html$/, 'svg');
+      await shell().ok('lab', 'run', 'split-brain', '--ci', '--report', slide, '--report', file);
+      expect(readFileSync(slide, 'utf8')).toMatch(/^<\?xml[^]*(cut off|network is split)/);
       for (const javaScriptEnabled of [true, false]) {
         const viewport = { width: 1280, height: 720 };
         const { page, problems } = await openPage(browser, file, { javaScriptEnabled, viewport });
         expect(await page.locator('.result:visible').textContent()).toMatch(/Alice.*Bob/);
         const { y, height } = (await page.locator('.diagram:visible').boundingBox())!;
-        expect(y + height).toBeLessThanOrEqual(viewport.height);
+        const top = (await page.locator('.timeline').boundingBox())!.y;
+        expect(top).toBeGreaterThanOrEqual(viewport.height);
+        expect(y + height - top).toBeLessThanOrEqual(viewport.height);
+        const screens = (await page.locator('.screen').allTextContents()).join('\n');
+        expect(screens).toMatch(/Predict[^]*n1 ★ leader[^]*✓ this happened[^]*Explain/);
+        if (javaScriptEnabled) {
+          expect(await page.locator('.screen:visible').innerText()).not.toContain('✓');
+          const replay = page.getByRole('button', { name: 'Replay' });
+          for (let i = 0; i < 5 && (await replay.isDisabled()); i += 1)
+            await page.keyboard.press('ArrowRight');
+          expect(await replay.isEnabled()).toBe(true);
+        }
         const alarms = await page.locator('.diagram .band.alarms').allTextContents();
         expect(alarms[0]).toMatch(/2 nodes lead: n1, n[23]/);
         expect(await readLabels(page, 'bob', '.write')).toEqual([expect.stringMatching(/seat-12.Bob → ok/)]);

@@ -49,6 +49,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/lab',
       'app/observe',
       'app/commands',
+      'app/page',
       'cluster/recording',
       'cluster/client',
       ...kinds,

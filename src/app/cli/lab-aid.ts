@@ -35,6 +35,7 @@ export function labAid(
     isInteractive: process.stdout.isTTY && process.stdin.isTTY && process.env['CI'] !== 'true',
     width,
     draw: process.env['INK_SCREEN_READER'] === 'true' ? undefined : drawAsText,
+    drawLesson: async (played) => (await import('../tui/lab/lesson.ts')).drawLesson(played),
     readable: (markdown) => readable(markdown, width, wantsColour(process.stdout, process.env)),
   };
 }

@@ -1,6 +1,7 @@
 import type { Observation } from '../observe/observation.ts';
 import type { LineFault } from './check-lines.ts';
 import type { TaskWork } from './exercises/task-work.ts';
+import type { LessonDrawer } from './lesson.ts';
 
 /** The lines that a user types. */
 export interface TypedLines {
@@ -48,6 +49,7 @@ export interface LabAid {
   readonly width: number;
   /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */
   readable(markdown: string): string;
+  readonly drawLesson?: LessonDrawer;
   /** Absent or null where tasks are asked in lines. */
   readonly showTasks?: TaskScreen | null;
   /** The picture of a cluster as text. Absent where a picture is of no use, as for a screen reader. */

@@ -2,6 +2,7 @@ import type { Observation } from '../observe/observation.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { chaptersOf, explanationsOf, type Chapter, type Lab, type Section } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
+import { listPictureLines } from './lesson.ts';
 import { filledText, playChapter } from './play.ts';
 import { errorStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
@@ -137,7 +138,12 @@ export class LabPlayer {
   ): Promise<Omit<ChapterResult, 'verdict'>> {
     const isPart = wish.untilLine !== undefined;
     if (this.#run === null || this.#next !== index || isPart) await this.#restart();
-    while (this.#next < index) if (!(await this.#runCommands(this.#next, add, {}))) return noResult;
+    // The page of the run also shows the pictures and the answers of the earlier chapters.
+    const forPage = { pictureLines: listPictureLines(this.lab), onObserved() {} };
+    for (let earlier = this.#next; earlier < index; earlier += 1) {
+      if (!(await this.#runCommands(earlier, add, forPage))) return noResult;
+      await this.#finishChapter(earlier, () => {});
+    }
     if (!(await this.#runCommands(index, add, wish)) || isPart) return noResult;
     return await this.#finishChapter(index, add);
   }

@@ -21,6 +21,7 @@ import {
   type Lab,
   type Question,
 } from './lab.ts';
+import type { LessonDrawer } from './lesson.ts';
 import { mistake } from './mistake.ts';
 import { findClusterName, findFirstCluster, renameCluster } from './named-clusters.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
@@ -60,6 +61,7 @@ export interface RunSettings {
   readonly meter?: MachineMeter;
   /** With `--report`: gets the folder of a run that has ended, before it is removed. */
   readonly onRecorded?: ((dir: string) => Promise<void>) | undefined;
+  readonly drawLesson?: LessonDrawer | undefined;
 }
 
 /** The result of one command or question of a lab. */
@@ -255,11 +257,13 @@ export class LabRun {
     keep: boolean,
     ending?: LabEnding,
   ): Promise<{ readonly dir: string | null; readonly left: string | null }> {
-    const { seed, again } = this.#settings;
+    const { seed, again, drawLesson } = this.#settings;
     const onRecorded = ending && this.#settings.onRecorded;
     if (keep || onRecorded) this.runDir.collect();
-    if (ending && (keep || onRecorded))
-      this.runDir.write(labPageFile, JSON.stringify(this.#transcript.describe(ending, seed, again)));
+    if (ending && (keep || onRecorded)) {
+      const page = this.#transcript.describe(ending, seed, again);
+      this.runDir.write(labPageFile, await this.#transcript.formatPage(page, ending, drawLesson));
+    }
     const reasons: string[] = [];
     for (const cluster of this.runDir.clusters()) {
       const reason = await this.#takeDown(cluster);
@@ -320,18 +324,20 @@ export class LabRun {
     const { TrafficReader } = await import('../observe/motion/seen-traffic.ts');
     const own = this.runDir.cluster;
     const name = findClusterName(renameCluster(words, findFirstCluster(this.lab), own)) ?? own;
-    return await this.#ask(name, (cluster) => {
+    const observation = await this.#ask(name, (cluster) => {
       // A lab can take a cluster down, and start another one with the same name.
       const life = `${name} ${cluster.life()}`;
       const traffic = this.#traffic.get(life) ?? new TrafficReader(cluster.dir, 'steps');
       this.#traffic.set(life, traffic);
       return observeCluster(cluster, { keys: findShownKeys(this.lab, line), traffic });
     });
+    this.#transcript.observations.set(line, observation);
+    return observation;
   }
 
   /** Gives `use` a folder with a copy of the run so far, from which it can make a page. The clusters stay up. */
   async lendRecording(ending: LabEnding, use: (dir: string) => Promise<void>): Promise<void> {
-    const { seed, again } = this.#settings;
+    const { seed, again, drawLesson } = this.#settings;
     const [copy, formers] = [join(this.runDir.dir, 'so-far'), join(this.runDir.dir, 'clusters')];
     try {
       makePrivateDir(copy);
@@ -339,8 +345,11 @@ export class LabRun {
       this.runDir.collect(copy);
       const page = this.#transcript.describe(ending, seed, again);
       const verdict =
-        ending.verdict === 'interrupted' ? { text: 'not finished yet', tone: 'plain' } : page.verdict;
-      this.runDir.write(join('so-far', labPageFile), JSON.stringify({ ...page, verdict }));
+        ending.verdict === 'interrupted'
+          ? ({ text: 'not finished yet', tone: 'plain' } as const)
+          : page.verdict;
+      const text = await this.#transcript.formatPage({ ...page, verdict }, ending, drawLesson);
+      this.runDir.write(join('so-far', labPageFile), text);
       await use(copy);
     } finally {
       removeTree(copy);

@@ -134,7 +134,7 @@ async function removeAbandonedRuns(root: string): Promise<void> {
 function settingsOf(
   { asProcesses: isApart, paceMs }: LabAsked,
   context: Context,
-  { self }: LabAid,
+  { self, drawLesson }: LabAid,
   signal = context.signal,
 ) {
   const inThisProcess: Invoke = (words, elsewhere, early) =>
@@ -147,6 +147,7 @@ function settingsOf(
     seed: context.chance.seed,
     signal,
     paceMs,
+    drawLesson,
     invoke: isApart ? asProcesses(self) : inThisProcess,
   };
 }

@@ -1,7 +1,8 @@
 import type { FaultyLab } from './catalogue.ts';
 import { proveTasks } from './exercises/prove-tasks.ts';
-import { chaptersOf, type Chapter, type Lab, type LabHead } from './lab.ts';
+import { chaptersOf, type Chapter, type CommandLine, type Lab, type LabHead } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
+import { listPictureLines } from './lesson.ts';
 import { filledText, listLabFindings, playChapter } from './play.ts';
 import { errorStep, noStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
@@ -104,9 +105,14 @@ class ChapterRun {
   /** Returns the explanations. */
   async run(): Promise<readonly string[]> {
     const explained: string[] = [];
-    const { withoutFix, signal } = this.#options;
+    const { withoutFix, signal, onRecorded } = this.#options;
+    // Only a page needs pictures.
+    const pictureLines = onRecorded && listPictureLines(this.#run.lab);
+    const after = async (command: CommandLine): Promise<void> => {
+      if (pictureLines?.has(command.line)) await this.#run.observe(command);
+    };
     for (const chapter of chaptersOf(this.#run.lab)) {
-      const played = await playChapter(this.#run, chapter, { withoutFix, signal, add: this.add });
+      const played = await playChapter(this.#run, chapter, { withoutFix, signal, add: this.add, after });
       if (played === 'stopped') return [];
       if (played === 'unfixed') this.#isFixLeftOut = true;
       // Without the fix neither the answers nor the explanation need be right.

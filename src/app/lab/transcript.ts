@@ -1,10 +1,23 @@
 import packageJson from '../../../package.json' with { type: 'json' };
 import { formatDuration } from '../../lib/duration.ts';
+import type { Observation } from '../observe/observation.ts';
 import type { StoryCommand, StoryPart, TimeRange, Tone } from '../page/page-data.ts';
 import { formatWallTime, listFacts } from '../report/facts.ts';
 import type { LabPage } from '../report/lab-page.ts';
-import { chaptersOf, engineOfLab, type Block, type CommandLine, type Lab, type LabPart } from './lab.ts';
+import {
+  blocksOf,
+  chaptersOf,
+  engineOfLab,
+  explanationsOf,
+  type Block,
+  type Chapter,
+  type CommandLine,
+  type Lab,
+  type LabPart,
+} from './lab.ts';
+import type { ChapterResult } from './lab-player.ts';
 import type { LabStep } from './lab-run.ts';
+import type { LessonDrawer } from './lesson.ts';
 import { blankOut, valueText } from './placeholders.ts';
 import type { LabVerdict } from './verdict.ts';
 import { withoutLabTitle } from './lab-syntax.ts';
@@ -29,6 +42,7 @@ export class LabTranscript {
   readonly texts = new Map<number, string>();
   /** The right answers of a question, by the line of its first answer. */
   readonly answers = new Map<number, readonly number[]>();
+  readonly observations = new Map<number, Observation | null>();
 
   constructor(lab: Lab) {
     this.#lab = lab;
@@ -39,6 +53,34 @@ export class LabTranscript {
     const toMs = Date.now() + 1;
     this.#commands.set(step.line, { step, during: { fromMs: toMs - step.ms - 2, toMs } });
     return step;
+  }
+
+  /** The page of the run as JSON. It has a lesson only with `draw`. */
+  async formatPage(page: LabPage, { predictions }: LabEnding, draw?: LessonDrawer): Promise<string> {
+    const lab = this.#lab;
+    const steps = [...this.#commands.values()].map(({ step }) => step);
+    const results = chaptersOf(lab).map((chapter) => this.#findResult(chapter));
+    const lesson = await draw?.({ lab, steps, observations: this.observations, results, predictions });
+    return JSON.stringify(lesson?.length ? { ...page, lesson } : page);
+  }
+
+  /** Null unless all commands have passed, and the question is decided. */
+  #findResult(chapter: Chapter): ChapterResult | null {
+    const { question } = chapter;
+    const asked = question?.answers[0]!.line ?? 0;
+    const right = question === null ? [] : this.answers.get(asked);
+    const hasPassed = blocksOf(chapter)
+      .flatMap(({ commands }) => commands)
+      .every(({ line }) => this.#commands.get(line)?.step.verdict === 'passed');
+    if (!hasPassed || right === undefined) return null;
+    if (question !== null && question.isPlain !== true && right.length !== 1) return null;
+    const after = explanationsOf(chapter)
+      .filter(({ line }) => line > asked)
+      .map(({ heading, parts }) => ({
+        heading: heading!,
+        text: parts.flatMap((part) => (part.kind === 'text' && this.texts.get(part.line)) || []).join('\n\n'),
+      }));
+    return { verdict: 'passed', right: right[0] ?? null, after, texts: this.texts };
   }
 
   describe({ verdict, failures, measures, predictions }: LabEnding, seed: number, again: string): LabPage {

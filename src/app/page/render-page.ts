@@ -12,6 +12,7 @@ import { drawFigure } from './draw/figure.ts';
 import { buildFirstView } from './draw/view.ts';
 import { buildStretchedAxis } from './draw/time-axis.ts';
 import { writeLegend } from './legend.ts';
+import { writeLesson } from './lesson.ts';
 import { linkScenes, writeResult } from './scene-head.ts';
 import {
   findOpeningScene,
@@ -35,7 +36,7 @@ const staticSingleMax = { operations: 120, messages: 300, events: 100 };
 /** The longest strings that a page keeps. A value can have a megabyte, and occur in thousands of messages. */
 const lengthMax = { inTimeline: 500, elsewhere: 20_000 };
 
-const storyTitle = 'The lab, step by step';
+const storyTitle = 'The lab with all its output';
 
 /** Returns one HTML document that needs no other file. */
 export async function renderPage(data: PageData): Promise<string> {
@@ -120,7 +121,8 @@ function writeContents(title: string, runs: readonly PageRun[]): Markup {
       ' ',
       writeVerdict(run),
       ' ',
-      run.result?.text ?? null,
+      // The result of a lab would give its answers away.
+      run.lesson === undefined ? (run.result?.text ?? null) : null,
     ),
   );
   return tag('nav', {}, tag('h1', {}, title), tag('ol', {}, items));
@@ -136,6 +138,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
     { id },
     // A green "passed" above a lost write would read as good news.
     tag('h1', {}, title, ' ', verdict?.tone !== 'good' && writeVerdict(run)),
+    run.lesson !== undefined && writeLesson(run.lesson, writePacked),
     run.summary !== undefined && tag('pre', { class: 'summary' }, run.summary),
     run.cases?.map(writeCase) ?? (timelines.length === 0 && about),
     timelines.map((timeline, i) =>
@@ -156,7 +159,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
 function writeAbout(run: PageRun, id: string, nameFigure: (timeline: number) => string): MarkupChild {
   const { verdict, facts, again, timelines, story } = run;
   return [
-    writeIdea(story),
+    run.lesson === undefined && writeIdea(story),
     tag(
       'nav',
       { class: 'sections', 'aria-label': 'Sections' },
@@ -183,7 +186,6 @@ function writeTimeline(
   hasTitle: boolean,
   about: MarkupChild,
 ): Markup {
-  const packed = deflateSync(JSON.stringify(packTimeline(timeline))).toString('base64');
   const totals = writeFacts('totals', timeline.totals);
   const isLoad = showsLoad(timeline, timeline);
   return tag(
@@ -196,8 +198,13 @@ function writeTimeline(
     about,
     writeTables(timeline, id),
     !isLoad && totals && tag('details', {}, tag('summary', {}, 'Counters'), totals),
-    tag('script', { type: 'text/plain' }, packed),
+    writePacked(packTimeline(timeline)),
   );
+}
+
+/** Data for the script of the page. */
+function writePacked(data: unknown): Markup {
+  return tag('script', { type: 'text/plain' }, deflateSync(JSON.stringify(data)).toString('base64'));
 }
 
 /** The figures for readers without scripts. The style shows the one that the URL names. */

@@ -52,9 +52,18 @@ export function addLabPage(
     const title = timelines.length === 1 ? 'The cluster' : (scenes[0]?.title ?? `Cluster ${i + 1}`);
     return { ...timeline, title, scenes: scenes.length > 1 ? scenes : timeline.scenes };
   });
-  const { title, verdict, facts, again } = lab;
+  const { title, verdict, facts, again, lesson } = lab;
   const result = chooseWorstResult(timelines.map((one) => one.result));
-  return { title, ...(result && { result }), verdict, facts, again, story, timelines: withScenes };
+  return {
+    title,
+    ...(result && { result }),
+    verdict,
+    facts,
+    again,
+    story,
+    ...(lesson && { lesson }),
+    timelines: withScenes,
+  };
 }
 
 type LabScene = Timeline['scenes'][number];

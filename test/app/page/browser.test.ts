@@ -110,6 +110,32 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     await expect.poll(() => readLabels(page, 'alice'), { timeout: 20_000 }).toHaveLength(6);
   });
 
+  test('a lesson shows one screen at a time, and plays its motion unless the reader wants none', async () => {
+    const plain = { place: '', heading: '', story: [], text: [], picture: [], motion: null };
+    // The first frame stays for longer than the test.
+    const motion = { lines: [['<b>first'], ['second']], frames: [[0]], frameMs: 1e6, stops: [[0], [1]] };
+    const lesson = [
+      { ...plain, story: [{ kind: 'text', markdown: 'Who wins?' }] },
+      { ...plain, picture: [[['bad', 'end']]], motion },
+    ] as const;
+    const page = await open(
+      { viewport: { width: 1280, height: 720 } },
+      makePage(sampleTimeline, { lesson }),
+      '',
+    );
+    const press = async (key: string): Promise<string> => {
+      await page.keyboard.press(key);
+      return (await page.locator('.screen:visible').innerText()).trim();
+    };
+    expect((await page.locator('.timeline').boundingBox())!.y).toBeGreaterThanOrEqual(720);
+    const seen = [];
+    for (const key of ['ArrowLeft', 'Space', 'n', 'n', 'n', 'm', 'ArrowLeft']) seen.push(await press(key));
+    expect(seen).toEqual(['Who wins?', '<b>first', '<b>first', 'second', 'end', '<b>first', 'Who wins?']);
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await page.getByRole('button', { name: 'Next →' }).click();
+    expect(await press('ArrowRight')).toBe('end');
+  });
+
   test('keys zoom, move and follow, without a click before them', async () => {
     const page = await open();
     const press = async (selector: string, ...keys: string[]): Promise<string> => {

@@ -1,18 +1,24 @@
+import type { PackedMotions } from '../lesson.ts';
 import { unpackTimeline, type PackedTimeline } from '../packing.ts';
-import type { Timeline } from '../page-data.ts';
 import type { ScenePlace } from '../scenes.ts';
 import { connectControls } from './controls.ts';
 import { listenForKeys } from './keys.ts';
+import { Lesson, listenForLessonKeys } from './lesson.ts';
 import { connectPointer } from './pointer.ts';
 import { connectScenes } from './scene-bar.ts';
 import { Viewer } from './viewer.ts';
 
 addThemeSwitch();
 openListsForPrint();
+const lessons: Lesson[] = [];
+listenForLessonKeys(lessons);
+for (const section of document.querySelectorAll<HTMLElement>('.lesson'))
+  lessons.push(new Lesson(section, await readPacked<PackedMotions>(section)));
 const viewers: Viewer[] = [];
 listenForKeys(viewers);
 for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
-  const viewer = new Viewer(section.querySelector('.viewer')!, await readTimeline(section));
+  const timeline = unpackTimeline(await readPacked<PackedTimeline>(section));
+  const viewer = new Viewer(section.querySelector('.viewer')!, timeline);
   connectControls(viewer);
   connectScenes(viewer, JSON.parse(section.dataset['place']!) as ScenePlace);
   connectPointer(viewer);
@@ -22,11 +28,11 @@ for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
 // The figures have replaced the element to which the browser had scrolled.
 document.getElementById(location.hash.slice(1))?.scrollIntoView();
 
-async function readTimeline(section: HTMLElement): Promise<Timeline> {
+async function readPacked<Data>(section: HTMLElement): Promise<Data> {
   const text = atob(section.querySelector('script')!.textContent);
   const bytes = new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
   const stream = new Response(bytes).body!.pipeThrough(new DecompressionStream('deflate'));
-  return unpackTimeline((await new Response(stream).json()) as PackedTimeline);
+  return (await new Response(stream).json()) as Data;
 }
 
 function addThemeSwitch(): void {
