@@ -2,9 +2,10 @@ import { Pen, type PenMark } from './draw/pen.ts';
 import { buildViewport, type FigureView } from './draw/view.ts';
 import { chooseVisible } from './draw/visible.ts';
 import { tag, type Markup } from './markup.ts';
-import type { TimeRange } from './page-data.ts';
+import type { PageOperation, TimeRange } from './page-data.ts';
 
 type Sample = (pen: Pen) => void;
+type Sign = readonly [isUsed: boolean, name: string, sample: Sample];
 
 const mark =
   (style: string, shape: PenMark): Sample =>
@@ -53,9 +54,7 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
   const has = (fate: string, arrives: boolean): boolean =>
     messages.some((message) => message.fate === fate && (message.arrivedMs !== null) === arrives);
   const ends = (outcome: string): boolean => operations.some((operation) => operation.outcome === outcome);
-  const asked = counted.length === 0 ? operations.filter(({ node }) => node !== null) : [];
-  const isTimed = asked.some(({ answeredMs }) => typeof answeredMs === 'number');
-  const entries: readonly (readonly [boolean, string, Sample])[] = [
+  const entries: readonly Sign[] = [
     [counted.length > 0, 'operations (count)', bars('write')],
     [fates.size > 0, 'messages (count)', bars('delivered')],
     [
@@ -79,12 +78,7 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
     ],
     [ends('refused'), 'refused', mark('mark refused', 'square')],
     [ends('unknown'), 'outcome unknown', mark('mark unknown', 'square')],
-    [asked.length > 0, isTimed ? 'request or reply' : 'request', arrow('request write')],
-    [
-      asked.some(({ toMs, answeredMs }) => toMs !== null && typeof answeredMs !== 'number'),
-      'reply, sent at some time in this span',
-      (pen) => pen.wedge('untimed write', [1, 18], [29, 2]),
-    ],
+    ...listRequestSigns(counted.length === 0 ? operations : []),
     [has('delivered', true), 'message', arrow('message delivered')],
     [has('delayed', true), 'delayed', arrow('message delayed')],
     [has('held', true), 'held, then delivered', arrow('message held')],
@@ -110,4 +104,17 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
       draw(pen);
       return { name, sample: pen.finish() };
     });
+}
+
+function listRequestSigns(operations: readonly PageOperation[]): readonly Sign[] {
+  const asked = operations.filter(({ node }) => node !== null);
+  const isTimed = asked.some(({ answeredMs }) => typeof answeredMs === 'number');
+  return [
+    [asked.length > 0, isTimed ? 'request or reply' : 'request', arrow('request write')],
+    [
+      asked.some(({ toMs, answeredMs }) => toMs !== null && typeof answeredMs !== 'number'),
+      'reply, sent at some time in this span',
+      (pen) => pen.wedge('untimed write', [1, 18], [29, 2]),
+    ],
+  ];
 }
