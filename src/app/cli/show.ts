@@ -43,7 +43,8 @@ export async function show(
     return true;
   }
   const { showScreen } = await import('../tui/screen.ts');
-  const why = await showScreen(result, io);
+  const { wantsMotion } = await import('../tui/slow-motion.ts');
+  const why = await showScreen(result, { ...io, hasMotion: wantsMotion(env) });
   if (!output.quiet) output.err(`${output.style.dim(withCommand(why, called))}\n`);
   return true;
 }

@@ -16,6 +16,7 @@ import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
+import { LiveMotion } from './live-motion.ts';
 
 export interface ModelOptions {
   readonly kind: ClientKind;
@@ -27,6 +28,8 @@ export interface ModelOptions {
   readonly size: Size;
   /** The local time when the snapshot arrived, in ms. */
   readonly nowMs: number;
+  /** Messages move by themselves. */
+  readonly hasMotion?: boolean;
 }
 
 /** The result of a command that a key has run. */
@@ -56,12 +59,14 @@ export class ScreenModel {
   #newest: RunningCommand | null = null;
   /** The number of buckets of history on the screen. */
   #buckets = 0;
+  readonly #motion: LiveMotion;
 
   constructor(options: ModelOptions) {
     const { view, size, nowMs } = options;
     const [snapshot, ...others] = eachShard(options.snapshot) as [Snapshot, ...Snapshot[]];
     this.#options = options;
     this.#size = size;
+    this.#motion = new LiveMotion(options.hasMotion === true);
     this.#skewMs = nowMs - snapshot.tMs;
     this.#state = initialState(view, snapshot.health.shards[0]?.writers[0] ?? snapshot.nodes[0]?.id ?? '');
     this.#seen = {
@@ -94,7 +99,7 @@ export class ScreenModel {
     const sameFaults = sameIds(before.faults, snapshot.faults) && sameIds(before.nodes, snapshot.nodes);
     const wires = sameFaults ? this.#seen.wires : connectivityOf(snapshot);
     const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
-    this.#seen = { ...this.#seen, ...nowSeen };
+    this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.lookAt(nowMs) };
   }
 
   add(events: readonly ClusterEvent[]): void {
@@ -113,8 +118,11 @@ export class ScreenModel {
     this.#seen = seen;
   }
 
-  observed(now: Observation): void {
+  /** `nowMs` is the local time. */
+  observed(now: Observation, nowMs = 0): void {
     const old = this.#seen.observed;
+    this.#motion.observed(old?.now, now, nowMs);
+    this.#seen = { ...this.#seen, ...this.#motion.lookAt(nowMs) };
     const isSame = findLastCommand(now)?.startMs === (old && findLastCommand(old.now)?.startMs);
     this.#seen = { ...this.#seen, observed: { now, before: isSame ? old?.before : old?.now } };
   }
@@ -127,7 +135,7 @@ export class ScreenModel {
   tick(nowMs: number): void {
     const clusterMs = Math.max(this.#seen.nowMs, nowMs - this.#skewMs);
     const history = advance(this.#seen.history, clusterMs);
-    this.#seen = { ...this.#seen, nowMs: clusterMs, history };
+    this.#seen = { ...this.#seen, nowMs: clusterMs, history, ...this.#motion.lookAt(nowMs) };
   }
 
   /** For how long the supervisor has not answered; null while it does. */
@@ -139,11 +147,22 @@ export class ScreenModel {
   get isMoving(): boolean {
     // The time of a replay moves only with its playback.
     if (this.#seen.replay !== undefined) return false;
-    return this.#held === null && isMoving(this.#seen.history, this.#seen.nowMs, this.#buckets);
+    return (
+      this.#held === null &&
+      (isMoving(this.#seen.history, this.#seen.nowMs, this.#buckets) || this.#motion.showsRate(this.#seen))
+    );
+  }
+
+  /** True if a message moves in the picture, which needs frames in quick succession. */
+  get hasMovingMessage(): boolean {
+    const { view, zoomed } = this.#state;
+    return this.#held === null && view === 'map' && !zoomed && this.#motion.isMoving(this.#seen);
   }
 
   /** Handles a key. Returns the action that the caller has to carry out, or null. */
   press(name: string): KeyEffect | null {
+    this.#motion.skip();
+    this.#seen = { ...this.#seen, moment: undefined };
     const { state, effect } = press(this.scene(), name);
     if (state.paused !== this.#state.paused) this.#held = state.paused ? this.#seen : null;
     this.#state = state;

@@ -8,6 +8,7 @@ import { painterOf } from './painter.ts';
 import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
 import { requestEvents } from '../../cluster/control/client.ts';
+import { TrafficReader } from '../observe/motion/seen-traffic.ts';
 
 /** One frame of a view as text, cut to `size`, and without the lines for keys. */
 export async function frameOnce(
@@ -16,7 +17,7 @@ export async function frameOnce(
   { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
 ): Promise<string> {
   try {
-    const observation = await observeCluster(cluster);
+    const observation = await observeCluster(cluster, { traffic: new TrafficReader(cluster.dir, 'live') });
     const { snapshot } = observation;
     const model = new ScreenModel({
       kind: cluster.kind,

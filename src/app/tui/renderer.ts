@@ -6,9 +6,11 @@ import type { KeyEffect } from './view-state.ts';
 const togetherMs = 15;
 /** The time between frames while the screen changes although no new data arrive. */
 const tickMs = 500;
+/** The time between frames while a message moves. */
+const movingTickMs = 110;
 
 /**
- * Connects the model with Ink. Draws at most once in `everyMs`, but at once after a key, and only if a line has
+ * Connects the model with Ink. Draws at most once in `everyMs`, but at once after a key or for a moving message, and only if a line has
  * changed. A timer runs only while the screen changes by itself.
  */
 export class Renderer extends ScreenSource {
@@ -18,6 +20,7 @@ export class Renderer extends ScreenSource {
   #drawnAt = Number.NEGATIVE_INFINITY;
   #draw: NodeJS.Timeout | null = null;
   #tick: NodeJS.Timeout | null = null;
+  #isTickQuick = false;
   #stopped = false;
 
   constructor(model: ScreenModel, everyMs: number, onEffect: (effect: KeyEffect | null) => void) {
@@ -57,11 +60,18 @@ export class Renderer extends ScreenSource {
     this.#draw = null;
     this.#drawnAt = performance.now();
     this.setLines(this.#model.frame());
-    if (!this.#model.isMoving) return;
-    this.#tick ??= setTimeout(() => {
-      this.#tick = null;
-      this.#model.tick(performance.now());
-      this.changed();
-    }, tickMs);
+    const isQuick = this.#model.hasMovingMessage;
+    if ((!isQuick && !this.#model.isMoving) || (this.#tick !== null && (this.#isTickQuick || !isQuick)))
+      return;
+    clearTimeout(this.#tick ?? undefined);
+    this.#isTickQuick = isQuick;
+    this.#tick = setTimeout(
+      () => {
+        this.#tick = null;
+        this.#model.tick(performance.now());
+        this.changed(isQuick);
+      },
+      isQuick ? movingTickMs : tickMs,
+    );
   }
 }

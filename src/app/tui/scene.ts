@@ -10,6 +10,7 @@ import type { TimelineMark } from './replay/timeline.ts';
 import type { PlaybackState } from './replay/playback.ts';
 import type { ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
+import type { PictureMoment } from './slow-motion.ts';
 
 export interface Size {
   readonly columns: number;
@@ -37,6 +38,10 @@ export interface SeenCluster {
   readonly diff: DiffView;
   /** The last look at clients and values, and the one before the newest command. Absent until the first look. */
   readonly observed?: { readonly now: Observation; readonly before: Observation | undefined };
+  /** The time since that look, in which messages have moved on. */
+  readonly lookAgeMs?: number;
+  /** A frame of the slow motion that leads to the last look. */
+  readonly moment?: PictureMoment | undefined;
   /** The time since `up` in this frame. It is later than that of the snapshot if no newer one has arrived. */
   readonly nowMs: number;
   /** For how long the supervisor has not answered; null while it does. */

@@ -30,6 +30,8 @@ export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<st
       painter: painterOf(io.colour),
       size: sizeOf(io.stdout),
       nowMs: performance.now(),
+      // A user who asks for few frames wants a calm screen.
+      hasMotion: io.hasMotion === true && options.everyMs <= 500,
     });
     return await new Screen(screen, io, model, snapshot).show();
   } finally {
@@ -60,7 +62,7 @@ class Screen {
     });
     this.#observer = new LiveObserver(screen.cluster, {
       seen: (observation) => {
-        model.observed(observation);
+        model.observed(observation, performance.now());
         this.#stage.changed();
       },
       failed: (error) => this.#terminal.fail(error),

@@ -20,7 +20,7 @@ export const motionFrameMs = 60;
 const filmMs = 2400;
 const beatMs = 400;
 /** More happenings than these would pass too fast to be seen. */
-const mostHappenings = 24;
+export const mostHappenings = 24;
 
 /** `REPLAB_MOTION=off` lets nothing move by itself. */
 export function wantsMotion(env: NodeJS.ProcessEnv): boolean {

@@ -37,7 +37,9 @@ export class Film {
     const fromMs = before?.traffic?.atMs ?? (now.operations[0]?.startMs ?? Infinity) - 1;
     if (now.traffic.wholeFromMs > fromMs) return null;
     const { messages, phases } = now.traffic;
-    const copies = messages.filter(({ count, sentMs }) => count > 0 && sentMs > fromMs);
+    const copies = messages.filter(
+      ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
+    );
     if (messages.length === 0 || copies.length > mostCopies) return null;
     if (now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs)) return null;
     const film = new Film(before, now, listPhases(phases ?? [], before, now, fromMs), fromMs);
@@ -77,7 +79,15 @@ export class Film {
       ...key,
       copies: Object.fromEntries(running.map(({ id }) => [id, inferCopy(key, id, done, this.#evidence)])),
     }));
-    const seen = { kind: now.kind, snapshot, operations: this.#listOperations(past), keys, conflicts: [] };
+    const traffic = { ...now.traffic!, messages: [] };
+    const seen = {
+      kind: now.kind,
+      snapshot,
+      operations: this.#listOperations(past),
+      keys,
+      conflicts: [],
+      traffic,
+    };
     return { seen, logShifts, standing: this.#listStanding(snapshot, done, atMs) };
   }
 

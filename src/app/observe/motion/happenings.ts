@@ -58,13 +58,39 @@ export function listHappenings(
     .filter(({ atMs }) => atMs > fromMs)
     .toSorted((a, b) => a.atMs - b.atMs);
   // A request that is answered at once, with nothing in between, is one happening.
-  return sorted.filter((one, i) => {
-    const next = sorted[i + 1];
+  return joinBacklogs(sorted).filter((one, i, joined) => {
+    const next = joined[i + 1];
     return (
       one.kind !== 'request' ||
       (next?.kind !== 'answer' && next?.kind !== 'try') ||
       next.command !== one.command
     );
+  });
+}
+
+/** More messages than these that have waited on one link arrive as one. */
+const mostOfBacklog = 3;
+
+/** Joins the messages of a link that were all on their way when the first arrived, unless a command or a change came between. */
+function joinBacklogs(all: readonly Happening[]): readonly Happening[] {
+  const backlogs: PassingMessage[][] = [];
+  const open = new Map<string, PassingMessage[]>();
+  for (const one of all) {
+    if (!('message' in one)) open.clear();
+    if (one.kind !== 'arrive' || one.message.count === 0) continue;
+    const { from, to, shard, sentMs } = one.message;
+    const link = `${from} ${to} ${shard}`;
+    if (sentMs > (open.get(link)?.[0]!.arrivedMs ?? 0)) open.set(link, backlogs[backlogs.push([]) - 1]!);
+    open.get(link)!.push(one.message);
+  }
+  const long = backlogs.filter(({ length }) => length > mostOfBacklog);
+  const backlogOf = new Map(long.flatMap((backlog) => backlog.map((one) => [one, backlog] as const)));
+  return all.flatMap((one): readonly Happening[] => {
+    const backlog = one.kind === 'arrive' ? backlogOf.get(one.message) : undefined;
+    if (one.kind !== 'arrive' || backlog === undefined) return [one];
+    if (one.message !== backlog.at(-1)) return [];
+    const count = backlog.reduce((sum, message) => sum + message.count, 0);
+    return [{ ...one, message: { ...backlog[0]!, count, writes: backlog.flatMap(({ writes }) => writes) } }];
   });
 }
 
@@ -145,7 +171,8 @@ function listOfMessages(
     const arrivedMs = message.arrivedMs !== null && message.arrivedMs <= toMs ? message.arrivedMs : null;
     const arrival: readonly Happening[] =
       arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message }];
-    if (arrivedMs !== null && !breaks.some((ms) => ms > sentMs && ms < arrivedMs)) return arrival;
+    const isOvertaken = (endMs: number): boolean => breaks.some((ms) => ms > sentMs && ms < endMs);
+    if (arrivedMs !== null && (message.count === 0 || !isOvertaken(arrivedMs))) return arrival;
     // A sender repeats a message that gets no answer.
     const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;
     const isRepeated = departed.has(contents) || sentMs <= fromMs;

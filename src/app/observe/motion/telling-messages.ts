@@ -112,7 +112,8 @@ function listNews(
   const [start, end] = [phases[0]!.first, phases.at(-1)!.last];
   return end.nodes.flatMap(({ id }) => {
     const leader = findLeader(end, id);
-    if (leader === null || leader === findLeader(start, id)) return [];
+    if (leader === null || leader === (findLeader(start, id) ?? start.health.shards[0]!.writers[0]))
+      return [];
     return heartbeats.find(({ from, to }) => from === leader && to === id) ?? [];
   });
 }

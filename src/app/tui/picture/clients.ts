@@ -5,6 +5,8 @@ import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import type { NodeAnswer } from '../../../cluster/recording/traffic.ts';
+import { listTries } from '../../observe/motion/happenings.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
 import { nameSeenClient, showText, showSiblings } from './words.ts';
@@ -21,7 +23,7 @@ const commandNames = new Map([
  * the others from new to old. A load gets few rows, because it would push all single commands out.
  */
 export function rankOperations(
-  { operations, news, keys }: PictureStory,
+  { operations, news, keys, traffic }: PictureStory,
   about: readonly SeenOperation[],
 ): readonly SeenOperation[] {
   const single = operations.filter(({ load }) => load === null);
@@ -32,7 +34,20 @@ export function rankOperations(
   );
   const byNode = new Map(loads.map((one) => [one.answer?.node, one]));
   const first = [...news.slice(-1), ...about, ...news.toReversed()];
-  return [...new Set([...first, ...[...byNode.values()].slice(-2), ...single.filter(isShown).toReversed()])];
+  const all = new Set([...first, ...[...byNode.values()].slice(-2), ...single.filter(isShown).toReversed()]);
+  return [...all].flatMap((one) => [
+    one,
+    ...(news.includes(one) ? listRefusedTries(one, traffic?.answers ?? []) : []),
+  ]);
+}
+
+/** A client that was turned away has asked another node. Its history has only the last answer, but the picture has each try. */
+function listRefusedTries(command: SeenOperation, answers: readonly NodeAnswer[]): readonly SeenOperation[] {
+  const { stale: _stale, isLost: _isLost, ...plain } = command;
+  return listTries(command, answers).map(({ node, atMs, refusal }) => ({
+    ...plain,
+    answer: { outcome: 'fail', value: null, endMs: atMs, node, at: null, replicas: [], error: refusal },
+  }));
 }
 
 interface ClientArea {
@@ -53,11 +68,14 @@ export function drawClients(
   { row, stressed, gone, endY, arrowY }: ClientArea,
 ): void {
   const { box: signs, more } = story.glyphs;
-  const sorted = operations.toSorted((a, b) => a.startMs - b.startMs);
+  const sorted = operations.toSorted(
+    (a, b) => a.startMs - b.startMs || (a.answer?.endMs ?? 0) - (b.answer?.endMs ?? 0),
+  );
+  const stressedMs = new Set([...stressed].map(({ startMs }) => startMs));
   const stems = new Set<number>();
   for (const [i, operation] of sorted.entries()) {
     const y = endY - sorted.length + i;
-    const shade = (line: Line): Line => (stressed.has(operation) ? line : line.map(makePale));
+    const shade = (line: Line): Line => (stressedMs.has(operation.startMs) ? line : line.map(makePale));
     const mark: Line = gone.includes(operation) ? [' ', ['alarm', ` ${story.glyphs.cut} GONE `]] : [];
     const box = row.boxes.find(({ node }) => node.id === findNode(operation));
     if (box === undefined) {

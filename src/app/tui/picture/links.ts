@@ -134,9 +134,17 @@ function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
     const brief = labelDirections(
       ends,
       story,
-      (from, to) => wires.shapeOf(from, to).flatMap(listEffects)[0] ?? '',
+      (from, to) =>
+        wires.shapeOf(from, to).map((part) => listEffects(part)[0] + describeClasses(part))[0] ?? '',
     );
-    return { ...flow, paint: 'caution', labels: [...slow.slice(0, -1), ...brief, glyphs.busy], rank: 2 };
+    const parts = [...wires.shapeOf(a.id, b.id), ...wires.shapeOf(b.id, a.id)];
+    const word = parts.some(({ loss }) => loss > 0) ? 'lossy' : 'slow';
+    return {
+      ...flow,
+      paint: 'caution',
+      labels: [...slow.slice(0, -1), ...brief, word, glyphs.busy],
+      rank: 2,
+    };
   }
   const carried = labelDirections(ends, story, (from, to) => loads.labelCarried(from, to));
   if (carried.length > 0)
@@ -220,8 +228,12 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, lo
 }
 
 function describeShape(shape: ShapePart): string {
-  const { only } = shape;
-  return `${listEffects(shape).join(', ')}${only === null ? '' : ` of ${only.length === 1 ? only[0] : 'some'} messages`}`;
+  return listEffects(shape).join(', ') + describeClasses(shape);
+}
+
+/** Without this, a label would say that heartbeats are lost or late too. */
+function describeClasses({ only }: ShapePart): string {
+  return only === null ? '' : only.length > 2 ? ' (some messages)' : ` (only ${only.join(', ')})`;
 }
 
 function listEffects({ delayMs, loss, bytesPerSecond, duplicate, reorder }: ShapePart): readonly string[] {

@@ -15,7 +15,7 @@ import { showSiblings, showText } from './words.ts';
 
 /** The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. */
 const jobs: Readonly<Partial<Record<MessageClass, readonly [word: string, deed: string]>>> = {
-  heartbeat: ['heartbeat', 'sends $ its first heartbeat as their leader'],
+  heartbeat: ['heartbeat', 'tells $ in a heartbeat that it leads'],
   ack: ['got it', 'confirms the write to $'],
   have: ['got it', 'confirms the write to $'],
   stored: ['got it', 'confirms the write to $'],
@@ -108,7 +108,7 @@ function describeAnswer(command: SeenOperation, holders: readonly NodeId[], stor
   if (outcome === 'fail' || node === null)
     return `${beginWith(who, command)} gets no "ok" for ${nameRequest(command, story)}${why}.`;
   if (command.f === 'read')
-    return `${node} answers ${who}: ${nameSeenKey(command, story)} has ${quoteSeen(listTexts(value), story)}.`;
+    return `${node} answers ${who}'s read of ${nameSeenKey(command, story)}: ${quoteSeen(listTexts(value), story)}.`;
   const having = [...new Set(holders)].toSorted(compareNodes);
   const state =
     having.length === 1
@@ -164,7 +164,7 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {
   const { gist, text, writes, class: name } = message;
   if (gist?.kind === 'answer') return `tells ${to} that it has ${quoteSeen(gist.values, story)}`;
-  if (name === 'fetch') return `asks ${to} for ${showText(text, 24, story)}`;
+  if (name === 'fetch') return `asks ${to} for the stored version of ${showText(text, 24, story)}`;
   if (message.count === 0)
     return jobs[name]?.[1].replace('$', to) ?? `answers ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameWrites(writes, message.count, story)} to ${to}`;

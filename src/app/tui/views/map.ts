@@ -25,6 +25,8 @@ export const mapView: View = (scene, { columns, rows }) => {
     before: observed?.before,
     selected: state.selected,
     isLive: true,
+    ageMs: scene.lookAgeMs ?? 0,
+    moment: scene.moment,
   });
   const faults = faultLines(scene, columns - 1).map((line): Line => [' ', ...line]);
   const top = [...picture, ...legend];
@@ -40,7 +42,7 @@ export const mapView: View = (scene, { columns, rows }) => {
 
 /** Snapshots come more often than looks at the values, so the newest of both are joined. The filter chooses keys. */
 function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Observation {
-  const { operations = [], keys = [], conflicts = [] } = observed?.now ?? {};
+  const { operations = [], keys = [], conflicts = [], traffic } = observed?.now ?? {};
   const isChosen = ({ key }: { readonly key: string | null }): boolean => passes(filter, key ?? '');
   return {
     kind,
@@ -48,5 +50,6 @@ function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Obse
     operations: operations.filter(isChosen),
     keys: keys.filter(isChosen),
     conflicts: conflicts.filter(isChosen),
+    ...(traffic && { traffic }),
   };
 }
