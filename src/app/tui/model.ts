@@ -6,7 +6,7 @@ import type { ViewName } from '../commands/status/watch.ts';
 import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
-import { findLastCommand, type Observation } from '../observe/observation.ts';
+import { isSameEpisode, type Observation } from '../observe/observation.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
@@ -123,7 +123,7 @@ export class ScreenModel {
     const old = this.#seen.observed;
     this.#motion.observed(old?.now, now, nowMs);
     this.#seen = { ...this.#seen, ...this.#motion.lookAt(nowMs) };
-    const isSame = findLastCommand(now)?.startMs === (old && findLastCommand(old.now)?.startMs);
+    const isSame = old !== undefined && isSameEpisode(old.now, now);
     this.#seen = { ...this.#seen, observed: { now, before: isSame ? old?.before : old?.now } };
   }
 

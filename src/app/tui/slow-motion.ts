@@ -7,8 +7,8 @@ export interface PictureMoment extends Pick<FilmState, 'seen' | 'logShifts'> {
   readonly travellers: readonly Traveller[];
   /** The happenings of this frame: one, or several messages that travel at the same time. */
   readonly happenings: readonly Happening[];
-  /** After the answer to a write: the nodes that have it. */
-  readonly holders: readonly string[];
+  /** It is the answer to a write that no other node has yet. */
+  readonly isOnlyCopy: boolean;
   /** The number of the last of these happenings, from 1, and the number of all. */
   readonly number: number;
   readonly total: number;
@@ -89,7 +89,7 @@ export class SlowMotion {
       logShifts,
       travellers: [...moving, ...standing.filter((one) => !moving.some((other) => sharesWrite(one, other)))],
       happenings,
-      holders: first.kind === 'answer' ? this.#film.listHolders(first.command, done) : [],
+      isOnlyCopy: first.kind === 'answer' && this.#film.isOnlyAtOrigin(first.command, done),
       number: to,
       total: this.total,
     };

@@ -7,6 +7,9 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { CarriedWrite } from '../../../replication/message-notes.ts';
 import { listPossibleWrites, listTexts } from '../anomalies.ts';
 import { identifyCopy, type Observation, type SeenCopy, type SeenKey } from '../observation.ts';
+import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { outlineFault } from '../../../faults/faults.ts';
+import type { FaultView } from '../../../model/snapshot.ts';
 import type { Happening } from './happenings.ts';
 
 /** The data that a happening has brought to a node. `writes` is empty if they have no record, as in a copy of all data. */
@@ -24,25 +27,52 @@ export interface CopyEvidence {
   readonly now: Observation;
   readonly happenings: readonly Happening[];
   readonly deliveries: readonly Delivery[];
+  /** A load has run, whose writes are not among the happenings. */
+  readonly isLoaded: boolean;
 }
 
-export function listDeliveries(happenings: readonly Happening[]): readonly Delivery[] {
+export function listDeliveries(happenings: readonly Happening[], now: Observation): readonly Delivery[] {
   return happenings.flatMap((one, i): readonly Delivery[] => {
     if (one.kind === 'store')
       return [{ done: i + 1, node: one.node, shard: one.shard, writes: [one.write], isWhole: true }];
     if (one.kind !== 'arrive') return [];
     const { to, shard, writes, count, class: name } = one.message;
     const isCopy = name === 'snapshot' || name === 'state';
-    return count > 0 || isCopy
-      ? [{ done: i + 1, node: to, shard, writes, isWhole: !isCopy && count === writes.length }]
-      : [];
+    if (!isCopy && (count === 0 || !isAccepted(one.message, now))) return [];
+    return [{ done: i + 1, node: to, shard, writes, isWhole: !isCopy && count === writes.length }];
   });
+}
+
+/** A log ignores the entries of a replaced leader, and those after a gap. Its acknowledgement or its value shows that it has not. */
+function isAccepted(
+  { from, to, shard, writes, arrivedMs }: PassingMessage,
+  { kind, traffic, keys }: Observation,
+): boolean {
+  const { mark, key, value } = writes.at(-1)!;
+  if (!kind.rules.hasCommonLog || mark === undefined) return true;
+  const reply = traffic!.messages.find(
+    (one) =>
+      one.confirms !== undefined &&
+      one.from === to &&
+      one.to === from &&
+      one.shard === shard &&
+      one.sentMs >= arrivedMs! &&
+      one.confirms.some(([sequence, index]) => sequence === mark[0] && index >= mark[1]),
+  );
+  return (
+    reply !== undefined ||
+    keys.some((one) => one.key === key && one.copies[to]?.values[0] === (value ?? undefined))
+  );
 }
 
 /** `late`: a fault lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
 export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
   const faults = [...(before?.snapshot.faults ?? []), ...now.snapshot.faults];
-  if (faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(node))) return 'late';
+  const isSlow = ({ kind, text, lag }: FaultView): boolean =>
+    kind === 'disk'
+      ? outlineFault(text).groups.flat().includes(node)
+      : lag?.by === 'apply' && lag.nodes.includes(node);
+  if (faults.some(isSlow)) return 'late';
   const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
   const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';
@@ -58,13 +88,27 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
   const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
   const touches = own.filter((one) => mayChange(one, key.key));
   const initial = findInitial(key, node, evidence) ?? (touches.length === 0 ? final : undefined);
+  if (evidence.isLoaded)
+    return initial !== undefined && final !== undefined && identifyCopy(initial) === identifyCopy(final)
+      ? final
+      : unknownCopy;
+  // Messages do not name the rows of tables, so a row is known only before and after all that a node gets.
+  if (key.isRow === true) {
+    const isOver = done >= (own.at(-1)?.done ?? 0) && applying !== 'late';
+    return (
+      (isOver ? final : done < (own[0]?.done ?? 0) ? findInitial(key, node, evidence) : undefined) ??
+      unknownCopy
+    );
+  }
   const lastDone = (applying === 'ordered' && touches.length > 0 ? own : touches).at(-1)?.done;
   if (final !== undefined && done >= findFirstRead(key, node, lastDone ?? 0, evidence)) return final;
   const past = touches.filter((one) => one.done <= done);
-  if (past.length === 0 || applying === 'late') return initial ?? unknownCopy;
+  if (past.length === 0) return initial ?? unknownCopy;
   const last = past.at(-1)!;
   const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
   const values = value == null ? [] : [value];
+  const isOwn = evidence.happenings[last.done - 1]!.kind === 'store';
+  if (applying === 'late' && !isOwn) return { state: 'reached', values };
   // A log can still discard the write, so its last value need not be the final one.
   if (now.kind.rules.hasCommonLog && value !== undefined) return { state: 'stored', values };
   if (final !== undefined && done >= lastDone!) return final;

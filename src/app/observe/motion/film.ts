@@ -10,7 +10,14 @@ import type { Observation, SeenOperation } from '../observation.ts';
 import { findApplying, inferCopy, listDeliveries, type CopyEvidence } from './copies.ts';
 import { listHappenings, type Happening } from './happenings.ts';
 import { isSamePhase, type ClusterPhase } from './phases.ts';
-import { identifyWrite, listUnderWay, placeMessage, waitingPlace, type Traveller } from './under-way.ts';
+import {
+  identifyWrite,
+  listUnderWay,
+  placeMessage,
+  waitingPlace,
+  isWriteOf,
+  type Traveller,
+} from './under-way.ts';
 
 /** The cluster at one point of a film. */
 export interface FilmState {
@@ -21,7 +28,7 @@ export interface FilmState {
   readonly standing: readonly Traveller[];
 }
 
-/** More messages with writes than these come from a load, and links count them instead. */
+/** More messages with writes than these come from a load. A film then has only the elections. */
 const mostCopies = 500;
 
 export class Film {
@@ -31,18 +38,13 @@ export class Film {
   readonly #fromMs: number;
   readonly #slow: readonly PassingMessage[];
 
-  /** Null if no message between nodes is recorded in this time, or if a load has run in it. */
+  /** Null if no message or write is recorded in this time. */
   static between(before: Observation | undefined, now: Observation): Film | null {
     if (now.traffic === undefined) return null;
+    const { messages, phases = [], wholeFromMs } = now.traffic;
     const fromMs = before?.traffic?.atMs ?? (now.operations[0]?.startMs ?? Infinity) - 1;
-    if (now.traffic.wholeFromMs > fromMs) return null;
-    const { messages, phases } = now.traffic;
-    const copies = messages.filter(
-      ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
-    );
-    if (messages.length === 0 || copies.length > mostCopies) return null;
-    if (now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs)) return null;
-    const film = new Film(before, now, listPhases(phases ?? [], before, now, fromMs), fromMs);
+    if (messages.length === 0 || wholeFromMs > fromMs) return null;
+    const film = new Film(before, now, listPhases(phases, before, now, fromMs), fromMs);
     return film.happenings.some((one) => 'message' in one || one.kind === 'store' || one.kind === 'try')
       ? film
       : null;
@@ -54,9 +56,15 @@ export class Film {
     phases: readonly ClusterPhase[],
     fromMs: number,
   ) {
-    const happenings = listHappenings(now, phases, fromMs);
+    const copies = now.traffic!.messages.filter(
+      ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
+    );
+    const isLoaded =
+      copies.length > mostCopies ||
+      now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs);
+    const happenings = listHappenings(now, phases, { fromMs, isLoaded });
     this.happenings = happenings;
-    this.#evidence = { before, now, happenings, deliveries: listDeliveries(happenings) };
+    this.#evidence = { before, now, happenings, isLoaded, deliveries: listDeliveries(happenings, now) };
     this.#phases = phases;
     this.#fromMs = fromMs;
     const earlier = before === undefined ? [] : listUnderWay(before, connectivityOf(before.snapshot));
@@ -64,7 +72,7 @@ export class Film {
       one.kind === 'leave' && one.message.count > 0 ? [one.message] : [],
     );
     const unsent = listUnderWay(now, connectivityOf(now.snapshot)).filter(({ text }) => text === '');
-    this.#slow = [...earlier, ...recorded, ...unsent];
+    this.#slow = isLoaded ? [] : [...earlier, ...recorded, ...unsent];
   }
 
   /** The state after the first `done` happenings. */
@@ -83,7 +91,7 @@ export class Film {
     const seen = {
       kind: now.kind,
       snapshot,
-      operations: this.#listOperations(past),
+      operations: this.#listOperations(past, atMs),
       keys,
       conflicts: [],
       traffic,
@@ -91,16 +99,12 @@ export class Film {
     return { seen, logShifts, standing: this.#listStanding(snapshot, done, atMs) };
   }
 
-  /** The nodes that have got a write after the first `done` happenings. Empty unless its command is in this film. */
-  listHolders(command: SeenOperation, done: number): readonly NodeId[] {
-    const own = this.happenings
-      .slice(0, done)
-      .findLast((one) => one.kind === 'store' && one.atMs >= command.startMs);
-    if (own?.kind !== 'store' || own.write.key !== command.key) return [];
-    const id = identifyWrite(own.write, own.shard);
-    return this.#evidence.deliveries
-      .filter((one) => one.done <= done && one.writes.some((write) => identifyWrite(write, one.shard) === id))
-      .map(({ node }) => node);
+  /** True if a write of this film is stored, and no message has brought it to another node after `done` happenings. */
+  isOnlyAtOrigin(command: SeenOperation, done: number): boolean {
+    const past = this.happenings.slice(0, done);
+    const store = past.findLast((one) => one.kind === 'store' && isWriteOf(command, one.write, one.shard));
+    if (store?.kind !== 'store' || store.node !== command.answer?.node) return false;
+    return !past.some((one) => one.kind === 'arrive' && one.message.count > 0 && one.atMs > store.atMs);
   }
 
   /** A node looks as at the beginning of its phase, until the last thing in this phase has reached it. */
@@ -166,7 +170,7 @@ export class Film {
   }
 
   /** A write of this film is marked as lost only at its end, because that is known only there. */
-  #listOperations(past: readonly Happening[]): readonly SeenOperation[] {
+  #listOperations(past: readonly Happening[], atMs: number): readonly SeenOperation[] {
     const { before, now } = this.#evidence;
     const wasLost = new Set(before?.operations.flatMap(({ isLost, startMs }) => (isLost ? [startMs] : [])));
     return now.operations.flatMap((command): readonly SeenOperation[] => {
@@ -174,7 +178,7 @@ export class Film {
       if ((command.answer?.endMs ?? 0) <= this.#fromMs)
         return [wasLost.has(command.startMs) || !command.isLost ? command : plain];
       const last = past.findLast((one) => 'command' in one && one.command === command);
-      if (last === undefined) return [];
+      if (last === undefined) return command.load === null && command.answer!.endMs <= atMs ? [plain] : [];
       if (last.kind === 'answer') return [command.isLost ? plain : command];
       const node = last.kind === 'try' ? last.answer.node : command.answer!.node;
       return [{ ...plain, answer: null, ...(node !== null && { waitsAt: node }) }];
@@ -183,12 +187,13 @@ export class Film {
 
   #listStanding(snapshot: Snapshot, done: number, atMs: number): readonly Traveller[] {
     const wires = connectivityOf(snapshot);
+    const arrivals = this.happenings
+      .slice(0, done)
+      .flatMap((one) => (one.kind === 'arrive' ? [one.message] : []));
     const delivered = new Set(
-      this.#evidence.deliveries
-        .filter((one) => one.done <= done)
-        .flatMap(({ node, shard, writes }) =>
-          writes.map((write) => `${node} ${identifyWrite(write, shard)}`),
-        ),
+      arrivals.flatMap(({ from, to, shard, writes }) =>
+        writes.map((write) => `${from} ${to} ${identifyWrite(write, shard)}`),
+      ),
     );
     const isUp = (id: NodeId): boolean =>
       snapshot.nodes.some((one) => one.id === id && (one.state === 'running' || one.state === 'paused'));
@@ -196,7 +201,10 @@ export class Film {
       this.happenings.slice(done).some((one) => one.kind === 'leave' && one.message === message);
     return this.#slow
       .filter((one) => isUnderWay(one, atMs) && isUp(one.from) && isUp(one.to) && !isToLeave(one))
-      .filter(({ to, shard, writes }) => !delivered.has(`${to} ${identifyWrite(writes.at(-1)!, shard)}`))
+      .filter(
+        ({ from, to, shard, writes }) =>
+          !delivered.has(`${from} ${to} ${identifyWrite(writes.at(-1)!, shard)}`),
+      )
       .map(
         (message) =>
           placeMessage(message, atMs, snapshot, wires) ?? { message, place: waitingPlace, state: 'moving' },

@@ -27,7 +27,12 @@ export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'try'; readonly command: SeenOperation; readonly answer: NodeAnswer }
   | { readonly kind: 'store'; readonly node: NodeId; readonly write: CarriedWrite; readonly shard: number }
   | { readonly kind: 'answer'; readonly command: SeenOperation }
-  | { readonly kind: 'leave' | 'arrive' | 'lose'; readonly message: PassingMessage }
+  /** `isLate`: something else has begun since the message left. */
+  | {
+      readonly kind: 'leave' | 'arrive' | 'lose';
+      readonly message: PassingMessage;
+      readonly isLate?: boolean;
+    }
   | { readonly kind: 'change'; readonly before: Snapshot; readonly after: Snapshot }
 );
 
@@ -38,22 +43,22 @@ const justBeforeMs = 0.0005;
 export function listHappenings(
   now: Observation,
   phases: readonly ClusterPhase[],
-  fromMs: number,
+  { fromMs, isLoaded }: { readonly fromMs: number; readonly isLoaded: boolean },
 ): readonly Happening[] {
   const { messages: all, answers, atMs: toMs } = now.traffic!;
   const commands = now.operations.filter(
-    ({ load, answer }) => load === null && (answer?.endMs ?? 0) > fromMs,
+    ({ load, answer }) => !isLoaded && load === null && (answer?.endMs ?? 0) > fromMs,
   );
   const messages = all
     .filter(({ sentMs, arrivedMs, goneMs }) => sentMs <= toMs && (arrivedMs ?? goneMs ?? Infinity) > fromMs)
-    .map((one) => nameWrites(one, now.operations));
+    .map((one) => (isLoaded ? one : nameWrites(one, now.operations)));
   const ofCommands = commands.flatMap((command) => listOfCommand(command, now, messages, answers));
   const changes = phases.slice(1).map((phase, i) => timeChange(phases[i]!, phase, messages));
   const breaks = [...ofCommands.filter(({ kind }) => kind === 'request'), ...changes].map(({ atMs }) => atMs);
   const waits = ofCommands.flatMap((one) =>
     one.kind === 'answer' ? [{ fromMs: one.command.startMs, toMs: one.atMs }] : [],
   );
-  const told = chooseTelling(messages, { fromMs, waits, phases, kind: now.kind });
+  const told = chooseTelling(messages, { fromMs, waits, phases, isLoaded, kind: now.kind });
   const sorted = [...ofCommands, ...changes, ...listOfMessages(told, breaks, fromMs, toMs)]
     .filter(({ atMs }) => atMs > fromMs)
     .toSorted((a, b) => a.atMs - b.atMs);
@@ -68,7 +73,7 @@ export function listHappenings(
   });
 }
 
-/** More messages than these that have waited on one link arrive as one. */
+/** More messages than these that have waited on one link arrive as one, and so do repeated ones. */
 const mostOfBacklog = 3;
 
 /** Joins the messages of a link that were all on their way when the first arrived, unless a command or a change came between. */
@@ -83,15 +88,31 @@ function joinBacklogs(all: readonly Happening[]): readonly Happening[] {
     if (sentMs > (open.get(link)?.[0]!.arrivedMs ?? 0)) open.set(link, backlogs[backlogs.push([]) - 1]!);
     open.get(link)!.push(one.message);
   }
-  const long = backlogs.filter(({ length }) => length > mostOfBacklog);
+  const long = backlogs.filter(
+    (backlog) =>
+      backlog.length > mostOfBacklog ||
+      listDistinctWrites(backlog).length < backlog.flatMap(({ writes }) => writes).length,
+  );
   const backlogOf = new Map(long.flatMap((backlog) => backlog.map((one) => [one, backlog] as const)));
   return all.flatMap((one): readonly Happening[] => {
     const backlog = one.kind === 'arrive' ? backlogOf.get(one.message) : undefined;
     if (one.kind !== 'arrive' || backlog === undefined) return [one];
     if (one.message !== backlog.at(-1)) return [];
-    const count = backlog.reduce((sum, message) => sum + message.count, 0);
-    return [{ ...one, message: { ...backlog[0]!, count, writes: backlog.flatMap(({ writes }) => writes) } }];
+    const writes = listDistinctWrites(backlog);
+    const count = backlog.reduce(
+      (sum, message) => sum + message.count - message.writes.length,
+      writes.length,
+    );
+    return [{ ...one, message: { ...backlog[0]!, count, writes } }];
   });
+}
+
+function listDistinctWrites(messages: readonly PassingMessage[]): readonly CarriedWrite[] {
+  return [
+    ...new Map(
+      messages.flatMap(({ writes, shard }) => writes.map((one) => [identifyWrite(one, shard), one])),
+    ).values(),
+  ];
 }
 
 /** The nodes that have refused a command before another node answered it. */
@@ -144,7 +165,7 @@ function listOfCommand(
   return [...own, store];
 }
 
-/** The supervisor hears of a new leader only after that node has sent its first entry. */
+/** The supervisor hears of a new leader only after that node has sent its first messages. */
 function timeChange(
   before: ClusterPhase,
   { fromMs, first }: ClusterPhase,
@@ -152,8 +173,12 @@ function timeChange(
 ): Happening {
   const [old, now] = [before.last, first].map(({ health }) => health.shards[0]!.writers);
   const firstAct = messages.find(
-    ({ from, sentMs, count, shard }) =>
-      count > 0 && shard === 0 && sentMs > before.last.tMs && now!.includes(from) && !old!.includes(from),
+    ({ from, sentMs, count, shard, class: name }) =>
+      (count > 0 || name === 'heartbeat') &&
+      shard === 0 &&
+      sentMs > before.last.tMs &&
+      now!.includes(from) &&
+      !old!.includes(from),
   );
   const atMs = Math.min(fromMs, firstAct?.sentMs ?? Infinity) - justBeforeMs;
   return { kind: 'change', atMs, before: before.last, after: first };
@@ -169,10 +194,11 @@ function listOfMessages(
   return messages.flatMap((message): readonly Happening[] => {
     const { from, to, shard, sentMs, writes, text, isDropped } = message;
     const arrivedMs = message.arrivedMs !== null && message.arrivedMs <= toMs ? message.arrivedMs : null;
+    const isLate =
+      message.count > 0 && (sentMs <= fromMs || breaks.some((ms) => ms > sentMs && ms < (arrivedMs ?? 0)));
     const arrival: readonly Happening[] =
-      arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message }];
-    const isOvertaken = (endMs: number): boolean => breaks.some((ms) => ms > sentMs && ms < endMs);
-    if (arrivedMs !== null && (message.count === 0 || !isOvertaken(arrivedMs))) return arrival;
+      arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message, isLate }];
+    if (arrivedMs !== null && !isLate) return arrival;
     // A sender repeats a message that gets no answer.
     const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;
     const isRepeated = departed.has(contents) || sentMs <= fromMs;

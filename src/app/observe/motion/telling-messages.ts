@@ -49,6 +49,8 @@ const showing: Readonly<
 interface TellingTime {
   readonly kind: ClientKind;
   readonly fromMs: number;
+  /** Under load, the writes and the messages of commands are too many. */
+  readonly isLoaded: boolean;
   /** The times in which a command waited for its answer. */
   readonly waits: readonly { readonly fromMs: number; readonly toMs: number }[];
   readonly phases: readonly ClusterPhase[];
@@ -66,12 +68,12 @@ export function chooseTelling(
   const hasElection = arrived.some((one) => one.class === 'ask-vote');
   const repeated = [...having('once'), ...(hasElection ? having('before-vote') : [])];
   const chosen = new Set([
-    ...others.filter((one) => showing[one.class] === 'always'),
+    ...others.filter((one) => !time.isLoaded && showing[one.class] === 'always'),
     ...new Map(repeated.map((one) => [`${one.from} ${one.to} ${one.class}`, one])).values(),
     ...listAwaited(having('awaited'), messages, time),
     ...listNews(having('news'), time),
   ]);
-  return messages.filter((one) => one.count > 0 || chosen.has(one));
+  return messages.filter((one) => (one.count > 0 && !time.isLoaded) || chosen.has(one));
 }
 
 /** A follower also acknowledges heartbeats, so only the first acknowledgement that covers a write counts. */

@@ -9,7 +9,7 @@ import type { NodeAnswer } from '../../../cluster/recording/traffic.ts';
 import { listTries } from '../../observe/motion/happenings.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
-import { nameSeenClient, showText, showSiblings } from './words.ts';
+import { nameSeenClient, showText, showSiblings, describeErrorCode } from './words.ts';
 
 const commandNames = new Map([
   ['write', 'put'],
@@ -189,6 +189,6 @@ function describeAnswer(
 }
 
 function describeDetail(f: string, { error, replicas }: SeenAnswer): string {
-  if (error !== null) return ` (${error.replaceAll('-', ' ')})`;
+  if (error !== null) return ` (${describeErrorCode(error)})`;
   return replicas.length === 0 ? '' : ` (${f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;
 }

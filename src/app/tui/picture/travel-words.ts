@@ -3,15 +3,15 @@ import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { MessageClass } from '../../../replication/message-class.ts';
 import type { CarriedWrite } from '../../../replication/message-notes.ts';
-import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
+import { compareNodes } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
 import type { Happening } from '../../observe/motion/happenings.ts';
 import { listChangedNodes } from '../../observe/motion/phases.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
-import { nameNodes, nameSeenKey, nameWho, quoteSeen, quoteWritten } from './remarks/phrases.ts';
+import { nameNodes, nameSeenKey, nameWho, quoteSeen } from './remarks/phrases.ts';
 import type { PictureStory } from './story.ts';
-import { showSiblings, showText } from './words.ts';
+import { showSiblings, showText, describeErrorCode } from './words.ts';
 
 /** The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. */
 const jobs: Readonly<Partial<Record<MessageClass, readonly [word: string, deed: string]>>> = {
@@ -68,17 +68,17 @@ export function labelWrites(
 }
 
 /** The sentence below a frame of slow motion. */
-export function describeMoment({ happenings, holders }: PictureMoment, story: PictureStory): string {
+export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story: PictureStory): string {
   const one = happenings[0]!;
   switch (one.kind) {
     case 'request':
       return `${beginWith(nameWho(one.command, story), one.command)} sends ${nameRequest(one.command, story)}${one.command.answer!.node === null ? '' : ` to ${one.command.answer!.node}`}.`;
     case 'try':
-      return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${one.answer.refusal!.replaceAll('-', ' ')}), so the client tries another node.`;
+      return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${describeErrorCode(one.answer.refusal!)}), so the client tries another node.`;
     case 'store':
       return `${one.node} stores ${nameWrites([one.write], 1, story)}${story.kind.rules.hasCommonLog ? ' in its log' : ''}.`;
     case 'answer':
-      return describeAnswer(one.command, holders, story);
+      return describeAnswer(one.command, isOnlyCopy, story);
     case 'change':
       return describeChange(one.before, one.after, story);
     default:
@@ -95,26 +95,26 @@ function beginWith(name: string, { client }: SeenOperation): string {
 }
 
 function nameRequest(command: SeenOperation, story: PictureStory): string {
-  if (command.f === 'read') return `a read of ${nameSeenKey(command, story)}`;
-  return `${quoteWritten(command, story)} ${findWritten(command) == null ? 'of' : 'for'} ${nameSeenKey(command, story)}`;
+  const key = nameSeenKey(command, story);
+  if (command.f === 'read') return `a read of ${key}`;
+  // The value that an increment leaves is its answer, and was not sent.
+  const value = command.f === 'incr' ? undefined : findWritten(command);
+  return value == null
+    ? `a ${value === null ? 'deletion' : 'change'} of ${key}`
+    : `${quoteSeen([value], story)} for ${key}`;
 }
 
-function describeAnswer(command: SeenOperation, holders: readonly NodeId[], story: PictureStory): string {
-  const { outcome, node, value, error } = command.answer!;
+function describeAnswer(command: SeenOperation, isOnlyCopy: boolean, story: PictureStory): string {
+  const { outcome, node, value, error, result } = command.answer!;
   const who = nameWho(command, story);
-  const why = error === null ? '' : ` (${showText(error, 30, story).replaceAll('-', ' ')})`;
+  const why = error === null ? '' : ` (${describeErrorCode(error)})`;
   if (outcome === 'info')
     return `${beginWith(who, command)} does not learn whether the write has happened${why}.`;
   if (outcome === 'fail' || node === null)
-    return `${beginWith(who, command)} gets no "ok" for ${nameRequest(command, story)}${why}.`;
+    return `${beginWith(who, command)} has no success with ${nameRequest(command, story)}${why}.`;
   if (command.f === 'read')
     return `${node} answers ${who}'s read of ${nameSeenKey(command, story)}: ${quoteSeen(listTexts(value), story)}.`;
-  const having = [...new Set(holders)].toSorted(compareNodes);
-  const state =
-    having.length === 1
-      ? ` Only ${having[0]} has the write.`
-      : ` The write has reached ${nameNodes(having)}.`;
-  return `${node} answers "ok" to ${who}.${having.length === 0 ? '' : state}`;
+  return `${node} answers ${quoteSeen([result ?? 'ok'], story)} to ${who}.${isOnlyCopy ? ` Only ${node} has the write.` : ''}`;
 }
 
 function describeChange(before: Snapshot, after: Snapshot, story: PictureStory): string {
@@ -136,20 +136,16 @@ function describeChange(before: Snapshot, after: Snapshot, story: PictureStory):
 
 type Passing = Extract<Happening, { readonly message: unknown }>;
 
-/** The reader has seen a message leave that took longer than this, or knows of the fault that held it. */
-const lateMs = 100;
-
 /** Messages that differ only in their receivers share a clause. */
 function describeMessages(all: readonly Passing[], story: PictureStory): string {
   const groups = Map.groupBy(all, ({ message }) => `${message.from} ${describeDeed(message, '', story)}`);
-  const { kind, message: first } = all[0]!;
-  const isLate =
-    kind === 'arrive' && first.count > 0 && !first.gist && first.arrivedMs! - first.sentMs > lateMs;
+  const { kind } = all[0]!;
   const clauses = [...groups.values()].map((same) => {
-    const { message } = same[0]!;
+    const { message, isLate } = same[0]!;
     const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
-    if (!isLate) return `${message.from} ${describeDeed(message, to, story)}`;
-    return `${to} ${same.length === 1 ? 'gets' : 'get'} ${nameWrites(message.writes, message.count, story)} from ${message.from} only now`;
+    if (isLate !== true || message.gist !== undefined)
+      return `${message.from} ${describeDeed(message, to, story)}`;
+    return `${message.from} has sent ${nameWrites(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
@@ -164,7 +160,8 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {
   const { gist, text, writes, class: name } = message;
   if (gist?.kind === 'answer') return `tells ${to} that it has ${quoteSeen(gist.values, story)}`;
-  if (name === 'fetch') return `asks ${to} for the stored version of ${showText(text, 24, story)}`;
+  if (name === 'fetch')
+    return `asks ${to} for the stored version of ${showText(text, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
   if (message.count === 0)
     return jobs[name]?.[1].replace('$', to) ?? `answers ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameWrites(writes, message.count, story)} to ${to}`;
@@ -178,6 +175,10 @@ function nameWrites(writes: readonly CarriedWrite[], total: number, story: Pictu
   const name = ({ key, value }: CarriedWrite): string =>
     value == null
       ? `a ${value === null ? 'deletion' : 'change'} of ${showText(key!, 24, story)}`
-      : quoteSeen([value], story);
+      : quoteSeen([value], story) + (story.keys.length > 1 ? ` for ${showText(key!, 24, story)}` : '');
   return joinWithAnd(writes.map(name));
+}
+
+function isWriting({ operations }: PictureStory): boolean {
+  return operations.findLast(({ answer }) => answer === null)?.f === 'write';
 }

@@ -68,12 +68,20 @@ export class LinkLoads {
   /** The messages that move from one node to another. */
   listTokens(from: NodeId, to: NodeId): readonly LinkToken[] {
     const own = this.#listDistinct(from, to).filter(({ state }) => state !== 'waiting');
-    if (own.length > mostTokens)
-      return [{ forms: this.#labelAll(own), place: this.isMoment ? own[0]!.place : 0.5, isLost: false }];
-    return own.map(({ message, place, state }) => ({
-      forms: labelMessage(message, this.#story),
-      place,
-      isLost: state === 'lost',
+    const together = [
+      ...Map.groupBy(
+        own,
+        ({ place, state, message }) => `${Math.round(place * 10)} ${state} ${message.count > 0}`,
+      ).values(),
+    ];
+    if (together.length > mostTokens) return [{ forms: this.#labelAll(own), place: 0.5, isLost: false }];
+    return together.map((all) => ({
+      forms:
+        all.length === 1 || all[0]!.message.count === 0
+          ? labelMessage(all[0]!.message, this.#story)
+          : this.#labelAll(all),
+      place: all[0]!.place,
+      isLost: all[0]!.state === 'lost',
     }));
   }
 
@@ -101,9 +109,14 @@ export class LinkLoads {
 
   /** The number or rate of the writes that have passed. Empty if they were few. */
   labelCarried(from: NodeId, to: NodeId): string {
-    const writes = (this.#carried.get(`${from} ${to}`) ?? []).reduce((sum, one) => sum + one.count, 0);
+    const own = this.#carried.get(`${from} ${to}`) ?? [];
+    const writes = own.reduce((sum, one) => sum + one.count, 0);
     if (writes < leastCounted) return '';
     if (this.#spanMs !== null) return `${Number(((writes * 1000) / this.#spanMs).toPrecision(2))} writes/s`;
+    const distinct = new Set(
+      own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard))),
+    );
+    if (distinct.size === 1) return `1 write, ${writes} times`;
     return `${writes}${this.#isCountWhole ? '' : '+'} writes`;
   }
 

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import type { Observation } from '../../../src/app/observe/observation.ts';
+import type { PassingMessage } from '../../../src/cluster/recording/traffic.ts';
+import { lineText } from '../../../src/app/tui/line.ts';
+import { LiveMotion } from '../../../src/app/tui/live-motion.ts';
+import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
+import { connectivityOf } from '../../../src/faults/connectivity.ts';
+import { observationOf } from '../observe/seen.ts';
+import { healthy } from './story.ts';
+
+function seeTraffic(fault: string | null, parts: readonly Partial<PassingMessage>[]): Observation {
+  const hit = { byClass: {}, payload: 0, bytes: 0, connections: 0, counts: {} };
+  const faults =
+    fault === null
+      ? []
+      : [{ id: 'f1', kind: fault.split(' ')[0]!, text: fault, sinceMs: 0, untilMs: null, hit }];
+  const messages = parts.map((part, i): PassingMessage => ({
+    from: 'n1',
+    to: 'n3',
+    class: 'append',
+    shard: 0,
+    sentMs: 5000,
+    arrivedMs: null,
+    goneMs: null,
+    isDropped: false,
+    text: '',
+    count: 1,
+    writes: [{ at: `1@n1/${i + 3}`, key: 'x', value: 'red' }],
+    ...part,
+  }));
+  const seen = observationOf({ ...healthy(3, 9, 0), faults }, []);
+  return { ...seen, traffic: { atMs: 5000, wholeFromMs: 0, messages, answers: [] } };
+}
+
+const draw = (seen: Observation, ageMs = 0) =>
+  drawPicture(seen, { size: { columns: 80, rows: 19 }, ascii: false, isLive: true, ageMs }).map(lineText);
+const columnOf = (lines: readonly string[], text: string) =>
+  Math.max(...lines.map((line) => line.indexOf(text)));
+
+test('a write moves along a slow link as its delay passes, and then needs no more frames', () => {
+  const seen = seeTraffic('link n1:n3 --delay 4s', [{}]);
+  const [early, middle, late] = [1000, 2000, 3900].map((ms) => columnOf(draw(seen, ms), 'red►'));
+  expect([early! > 0, middle! > early!, late! > middle!]).toEqual([true, true, true]);
+  const scene = { observed: { now: seen }, whole: seen.snapshot, wires: connectivityOf(seen.snapshot) };
+  const isMoving = (isOn: boolean, lookAgeMs: number) =>
+    new LiveMotion(isOn).isMoving({ ...scene, lookAgeMs } as never);
+  expect([isMoving(true, 1000), isMoving(true, 4100), isMoving(false, 1000)]).toEqual([true, false, false]);
+});
+
+test('a write without a recorded arrival is not drawn on a healthy link', () => {
+  expect(draw(seeTraffic(null, [{}])).join('')).not.toContain('red');
+  expect(draw(seeTraffic('link n1:n3 --delay 4s --class heartbeat', [{}])).join('')).toMatch(
+    /^(?!.*red).*delay 4.0s \(only heartbeat\)/,
+  );
+});
+
+test('writes behind a cut count once, and many are only counted', () => {
+  const repeated = { writes: [{ at: '1@n1/3', key: 'x', value: '\u001B[2J' }] };
+  expect(draw(seeTraffic('isolate n3', [repeated, repeated])).join('')).toContain(
+    String.raw` \u{1b}[2J waits ► ✕ cut`,
+  );
+  expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 writes wait ► ✕ cut');
+});
+
+test('under load a link has a rate, which ends soon after the last look', () => {
+  const seen = seeTraffic(
+    null,
+    Array.from({ length: 20 }, (_, i) => ({ sentMs: 4000 + i, arrivedMs: 4001 + i, count: 10 })),
+  );
+  expect(draw(seen).join('')).toContain('n1→n3 200 writes/s');
+  expect(draw(seen, 3000).join('')).not.toContain('writes/s');
+});

@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest';
+import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
+import { Film } from '../../src/app/observe/motion/film.ts';
+import { TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
+import type { Observation } from '../../src/app/observe/observation.ts';
+import { observeCluster } from '../../src/app/observe/observe-cluster.ts';
+import { lineText } from '../../src/app/tui/line.ts';
+import { drawPicture } from '../../src/app/tui/picture/picture.ts';
+import { SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';
+import { cluster } from './replab.ts';
+
+async function start(options: string) {
+  const own = await cluster(...options.split(' '));
+  let before: Observation | undefined;
+  let traffic: TrafficReader | undefined;
+  /** Runs the lines. Returns the picture after them, and one for each happening on the way, all with single blanks. */
+  const step = async (...lines: readonly string[]) => {
+    for (const line of lines) await own.ok(...line.split(' '));
+    const seen = await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, (open) =>
+      observeCluster(open, { traffic: (traffic ??= new TrafficReader(open.dir, 'steps')) }),
+    );
+    const draw = (moment?: PictureMoment) =>
+      drawPicture(seen, { size: { columns: 80, rows: 19 }, ascii: false, before, moment })
+        .map(lineText)
+        .join(' ')
+        .replaceAll(/\s+/g, ' ');
+    const film = Film.between(before, seen);
+    const frames = film?.happenings.map((_, i) => draw(new SlowMotion(film).momentOf(i + 1))) ?? [];
+    const end = draw();
+    before = seen;
+    return { frames, end, told: frames.map((frame) => frame.replace(/.*► \d+\/\d+ /, '')).join('\n') };
+  };
+  await step();
+  return { own, step };
+}
+
+const valuesIn = (frame: string | undefined) =>
+  [...frame!.matchAll(/ x (\S+)/g)].map(([, value]) => value).slice(-3);
+const boxesOf = (frame: string | undefined) => valuesIn(frame!.slice(0, frame!.lastIndexOf('┘')));
+
+test('a write is confirmed, travels, waits at a cut, and arrives at heal, also in a replay', async () => {
+  const { own, step } = await start('--election-timeout 1h');
+  const first = await step('put x green --as al', 'wait caught-up');
+  expect(first.told).toMatch(
+    /^al sends "green" for x to n1.\nn1 stores "green" in its log.\nn1 answers "ok" to al. Only n1 has the write.(\nn1 sends "green" to n[23].){2}$/,
+  );
+  expect(boxesOf(first.frames[2])).toEqual(['green', 'nothing', 'nothing']);
+  expect(first.frames[3]).toMatch(/─green►─/);
+  expect(boxesOf(first.end)).toEqual(['green', 'green', 'green']);
+
+  const cut = await step('isolate n3', 'set sync=1', 'put x blue', 'incr n');
+  expect(cut.told).toMatch(
+    /n2 confirms the write to n1.\nn1 answers "ok"[^]*sends a change of n to n1[^]*n1 answers "1"/,
+  );
+  expect(cut.end).toMatch(/╌ x=blue, n=1 wait ► ✕ cut/);
+  expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(/x=blue, n=1 wait ► ✕ cut/);
+  const healed = await step('heal', 'wait caught-up');
+  expect(healed.told).toMatch(/^A fault ends: isolate n3.\n[^]*"blue" for x.* n3 only now/);
+  expect(healed.end).not.toContain('wait');
+});
+
+test('an election plays its votes before the new leader, also under load', async () => {
+  const { step } = await start('--failover quorum --election-timeout 1500ms');
+  const { told, frames } = await step(
+    'load register --background --rate 50/s --for 1m',
+    'kill n1',
+    'wait leader',
+  );
+  expect(told).toMatch(
+    /n1 is killed[^]*(n[23]) asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
+  );
+  expect(frames.find((frame) => frame.includes('votes for'))).not.toMatch(/n[23] ★/);
+  expect(told).not.toContain(' sends ');
+});
+
+test('a second leader does not store the write that reaches it', async () => {
+  const { step } = await start('--election-timeout 1h');
+  await step('isolate n1', 'promote n2 --force', 'put x Bob --at n2', 'put x Alice --at n1');
+  const { frames } = await step('heal', 'wait caught-up');
+  expect(frames.length).toBeGreaterThan(1);
+  for (const frame of frames) expect(boxesOf(frame)[1]).toBe('Bob');
+});
+
+test('a read repair arrives after the answer, and a lost copy ends on its link', async () => {
+  const { step } = await start('--mode leaderless');
+  const put = await step('link n1:n3 --loss 100% --class store', 'put x cat --at n1');
+  expect(put.frames.find((frame) => frame.includes('is lost'))).toMatch(/─cat✕─/);
+  const read = await step('heal', 'get x --r all --at n1 --as al', 'wait converged');
+  expect(read.told).toMatch(
+    /n3 tells n1 that it has nothing[^]*n1 answers al's read of x: "cat".\nn1 sends "cat" to n3 \(read repair\).$/,
+  );
+  expect(read.frames.at(-1)).toMatch(/─repair: cat►─/);
+  expect(boxesOf(read.frames.at(-1))).toEqual(['cat', 'cat', 'nothing']);
+});
