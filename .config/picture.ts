@@ -12,10 +12,11 @@ import { fileURLToPath } from 'node:url';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { observeCluster } from '../src/app/observe/observe-cluster.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
-import { plainPainter, type Line } from '../src/app/tui/line.ts';
+import { plainPainter } from '../src/app/tui/line.ts';
 import { ScreenModel } from '../src/app/tui/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
-import { animateScreens } from './svg.ts';
+import { TrafficReader } from '../src/app/observe/motion/seen-traffic.ts';
+import { animateScreens, type TimedScreen } from './svg.ts';
 
 /** The command of each frame, and the condition that the frame waits for. */
 const steps: readonly (readonly [line: string, condition?: string])[] = [
@@ -28,16 +29,18 @@ const steps: readonly (readonly [line: string, condition?: string])[] = [
   ['heal', 'caught-up'],
 ];
 const size = { columns: 96, rows: 21 };
+/** The slow motion of `watch` plays at two thirds of its speed, and the result of a step stays for a reader. */
+const [frameMs, frameSeconds, stillSeconds] = [100, 0.15, 2.5];
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
 
 try {
-  replab('up');
+  replab('up --election-timeout 1h');
   const screens = await withCluster({ cluster: null, root: join(stateHome, 'replab') }, playSteps);
   const about = {
     columns: size.columns,
-    still: 5,
-    label: 'replab watch: a stale read, two leaders and a lost write',
+    still: screens.flatMap((one, i) => (one.seconds === stillSeconds ? [i] : []))[5]!,
+    label: 'replab watch: a write travels to the followers, then a stale read, two leaders and a lost write',
   };
   writeFileSync(join(root, 'docs/watch.svg'), animateScreens(screens, about));
   replab('lab run split-brain --ci --report docs/scene.svg');
@@ -46,7 +49,7 @@ try {
   rmSync(stateHome, { recursive: true, force: true });
 }
 
-async function playSteps(cluster: ClusterConnection): Promise<readonly (readonly Line[])[]> {
+async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
   const model = new ScreenModel({
     kind: cluster.kind,
     snapshot: await cluster.freshSnapshot(),
@@ -56,16 +59,22 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly (readonly
     painter: plainPainter,
     size,
     nowMs: performance.now(),
+    hasMotion: true,
   });
-  const screens: (readonly Line[])[] = [];
+  const traffic = new TrafficReader(cluster.dir, 'live');
+  model.observed(await observeCluster(cluster, { traffic }), performance.now());
+  const screens: TimedScreen[] = [];
   for (const [line, condition] of steps) {
     const text = replab(line).split('\n')[0]!;
     model.ended(model.began(`replab ${line}`, line.split(' ')), { ok: true, exit: 0, text });
     if (condition !== undefined) replab(`wait ${condition}`);
-    const seen = await observeCluster(cluster);
-    model.receive(seen.snapshot, performance.now());
-    model.observed(seen);
-    screens.push(frameOf(model.scene(), size).lines);
+    const seen = await observeCluster(cluster, { traffic });
+    let nowMs = performance.now();
+    model.receive(seen.snapshot, nowMs);
+    model.observed(seen, nowMs);
+    for (; model.seen.moment !== undefined; model.tick((nowMs += frameMs)))
+      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameSeconds });
+    screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
   }
   return screens;
 }

@@ -19,30 +19,50 @@ const inks: Readonly<Record<Paint, Ink>> = {
 
 /** With more leading, the lines of boxes would have gaps. */
 const [cell, leading, margin] = [8.4, 16.3, 14];
-const secondsEach = 3;
+
+export interface TimedScreen {
+  readonly lines: readonly Line[];
+  readonly seconds: number;
+}
 
 /** Shows the screens in turn, for ever. A viewer without animations shows the one with the index `still`. */
 export function animateScreens(
-  screens: readonly (readonly Line[])[],
+  screens: readonly TimedScreen[],
   { columns, still, label }: { readonly columns: number; readonly still: number; readonly label: string },
 ): string {
   const width = Math.ceil(columns * cell + 2 * margin);
-  const height = Math.ceil(screens[0]!.length * leading + 2 * margin);
-  const seconds = screens.length * secondsEach;
+  const height = Math.ceil(screens[0]!.lines.length * leading + 2 * margin);
+  const sumSeconds = (some: readonly TimedScreen[]): number =>
+    some.reduce((sum, one) => sum + one.seconds, 0);
+  const seconds = sumSeconds(screens);
+  const lengths = [...new Set(screens.map((one) => one.seconds))];
+  // Most rows are the same in many screens, so each is drawn once.
+  const drawn = screens.map(({ lines }) =>
+    lines.map((line, row) => drawLine(line, row).join('')).filter(Boolean),
+  );
+  const rows = [...new Set(drawn.flat())];
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${label}">`,
     '<style>',
     'text { white-space: pre }',
-    `@keyframes turn { 0% { opacity: 1 } ${(100 / screens.length).toFixed(4)}%, 100% { opacity: 0 } }`,
-    `@media (prefers-reduced-motion: no-preference) { .screen { animation: turn ${seconds}s step-end infinite } }`,
+    ...lengths.map(
+      (length, i) =>
+        `@keyframes turn${i} { 0% { opacity: 1 } ${((100 * length) / seconds).toFixed(4)}%, 100% { opacity: 0 } }`,
+    ),
+    '@media (prefers-reduced-motion: no-preference) {',
+    ...lengths.map((_, i) => `.screen${i} { animation: turn${i} ${seconds.toFixed(2)}s step-end infinite }`),
+    '}',
     '</style>',
     `<rect width="${width}" height="${height}" rx="8" fill="#0d1117"/>`,
     `<g font-family="Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14" xml:space="preserve">`,
-    ...screens.flatMap((lines, i) => [
-      `<g class="screen" opacity="${Number(i === still)}" style="animation-delay: ${i * secondsEach - seconds}s">`,
-      ...drawLines(lines),
-      '</g>',
-    ]),
+    '<defs>',
+    ...rows.map((row, i) => `<g id="r${i}">${row}</g>`),
+    '</defs>',
+    ...screens.map((screen, i) => {
+      const delay = (sumSeconds(screens.slice(0, i)) - seconds).toFixed(2);
+      const uses = drawn[i]!.map((row) => `<use href="#r${rows.indexOf(row)}"/>`).join('');
+      return `<g class="screen${lengths.indexOf(screen.seconds)}" opacity="${Number(i === still)}" style="animation-delay: ${delay}s">${uses}</g>`;
+    }),
     '</g>',
     '</svg>',
     '',
@@ -50,31 +70,29 @@ export function animateScreens(
 }
 
 /** Each span is stretched to its cells, so that no font moves a column. */
-function drawLines(lines: readonly Line[]): readonly string[] {
-  return lines.flatMap((line, row) => {
-    let at = 0;
-    return line.flatMap((span) => {
-      const text = typeof span === 'string' ? span : span[1];
-      const ink = typeof span === 'string' ? plain : inks[span[0]];
-      const x = margin + at * cell;
-      const cells = widthOf(text);
-      at += cells;
-      const y = margin + row * leading;
-      const ground =
-        ink.ground === undefined
-          ? []
-          : [
-              `<rect x="${px(x)}" y="${px(y)}" width="${px(cells * cell)}" height="${leading}" fill="${ink.ground}"/>`,
-            ];
-      if (text.trim() === '') return ground;
-      const start = widthOf(text) - widthOf(text.trimStart());
-      const shown = text.trim();
-      const weight = ink.bold ? ' font-weight="bold"' : '';
-      return [
-        ...ground,
-        `<text x="${px(x + start * cell)}" y="${px(y + 13)}" textLength="${px(widthOf(shown) * cell)}" lengthAdjust="spacingAndGlyphs" fill="${ink.fill}"${weight}>${escaped(shown)}</text>`,
-      ];
-    });
+function drawLine(line: Line, row: number): readonly string[] {
+  let at = 0;
+  return line.flatMap((span) => {
+    const text = typeof span === 'string' ? span : span[1];
+    const ink = typeof span === 'string' ? plain : inks[span[0]];
+    const x = margin + at * cell;
+    const cells = widthOf(text);
+    at += cells;
+    const y = margin + row * leading;
+    const ground =
+      ink.ground === undefined
+        ? []
+        : [
+            `<rect x="${px(x)}" y="${px(y)}" width="${px(cells * cell)}" height="${leading}" fill="${ink.ground}"/>`,
+          ];
+    if (text.trim() === '') return ground;
+    const start = widthOf(text) - widthOf(text.trimStart());
+    const shown = text.trim();
+    const weight = ink.bold ? ' font-weight="bold"' : '';
+    return [
+      ...ground,
+      `<text x="${px(x + start * cell)}" y="${px(y + 13)}" textLength="${px(widthOf(shown) * cell)}" lengthAdjust="spacingAndGlyphs" fill="${ink.fill}"${weight}>${escaped(shown)}</text>`,
+    ];
   });
 }
 
