@@ -48,7 +48,7 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   expect(first.frames[3]).toMatch(/─green►─/);
   expect(boxesOf(first.end)).toEqual(['green', 'green', 'green']);
 
-  const cut = await step('isolate n3', 'set sync=1', 'put x blue', 'incr n');
+  const cut = await step('set sync=1', 'wait caught-up', 'isolate n3', 'put x blue', 'incr n');
   expect(cut.told).toMatch(
     /n2 confirms the write to n1.\nn1 answers "ok"[^]*sends a change of n to n1[^]*n1 answers "1"/,
   );
