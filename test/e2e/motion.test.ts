@@ -70,6 +70,7 @@ test('an election plays its votes before the new leader, also under load', async
     /n1 is killed[^]*(n[23]) asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
   );
   expect(frames.find((frame) => frame.includes('votes for'))).not.toMatch(/n[23] ★/);
+  expect(told).toMatch(/is now a leader[^]*in a heartbeat that it leads/);
   expect(told).not.toContain(' sends ');
 });
 

@@ -9,7 +9,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
 import { findApplying, inferCopy, listDeliveries, type CopyEvidence } from './copies.ts';
 import { listHappenings, type Happening } from './happenings.ts';
-import { isSamePhase, type ClusterPhase } from './phases.ts';
+import { isSamePhase, listChangedNodes, type ClusterPhase } from './phases.ts';
 import {
   identifyWrite,
   listUnderWay,
@@ -107,20 +107,29 @@ export class Film {
     return !past.some((one) => one.kind === 'arrive' && one.message.count > 0 && one.atMs > store.atMs);
   }
 
-  /** A node looks as at the beginning of its phase, until the last thing in this phase has reached it. */
+  /**
+   * A node looks as at the beginning of its phase, until the last thing in this phase has reached it. The first snapshot of
+   * a phase is late, so a node that the change has left alone looks as before it, until the first thing has reached it.
+   */
   #findSnapshot(done: number): Snapshot {
     const changes = this.happenings.flatMap((one, i) => (one.kind === 'change' ? [i] : []));
     const passed = changes.filter((i) => i < done).length;
-    const { first, last } = this.#phases[this.#phases.length - 1 - changes.length + passed]!;
+    const at = this.#phases.length - 1 - changes.length + passed;
+    const { first, last } = this.#phases[at]!;
+    const earlier = passed === 0 ? first : this.#phases[at - 1]!.last;
+    const changed = listChangedNodes(earlier, first);
     const from = changes[passed - 1] ?? 0;
     const nodes = last.nodes.map((view) => {
-      const lastAt = this.happenings
+      const reaches = this.happenings
         .slice(from, changes[passed])
-        .findLastIndex(
-          (one) => (one.kind === 'store' ? one.node : one.kind === 'arrive' && one.message.to) === view.id,
+        .flatMap((one, i) =>
+          (one.kind === 'store' ? one.node : one.kind === 'arrive' && one.message.to) === view.id
+            ? [from + i]
+            : [],
         );
-      const early = first.nodes.find(({ id, role }) => id === view.id && role !== null);
-      return lastAt >= 0 && from + lastAt < done ? view : (early ?? view);
+      if ((reaches.at(-1) ?? Infinity) < done) return view;
+      const source = (reaches[0] ?? -1) >= done && !changed.includes(view.id) ? earlier : first;
+      return source.nodes.find(({ id, role }) => id === view.id && role !== null) ?? view;
     });
     return { ...last, nodes };
   }
@@ -130,11 +139,12 @@ export class Film {
     snapshot: Snapshot,
     done: number,
   ): Pick<FilmState, 'logShifts'> & { readonly snapshot: Snapshot } {
-    const { now, before, deliveries } = this.#evidence;
+    const { now, before, deliveries, isLoaded } = this.#evidence;
     const { picture } = now.kind.face.fields;
     const own = deliveries.filter(({ shard }) => shard === 0);
     const logShifts = new Map<NodeId, number>();
-    if (picture.hasWrite === undefined || own.some(({ isWhole }) => !isWhole)) return { snapshot, logShifts };
+    if (picture.hasWrite === undefined || isLoaded || own.some(({ isWhole }) => !isWhole))
+      return { snapshot, logShifts };
     const positions = [...new Set(own.flatMap(({ writes }) => writes.map(({ at }) => at)))];
     const views = snapshot.nodes.filter(
       (view) => view.role !== null && picture.sketch({ ...view }, snapshot.options).log?.isForked === false,

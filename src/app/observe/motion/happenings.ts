@@ -17,7 +17,7 @@ import { parsePosition } from '../../../replication/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
-import type { ClusterPhase } from './phases.ts';
+import { listChangedNodes, type ClusterPhase } from './phases.ts';
 import { chooseTelling } from './telling-messages.ts';
 import { identifyWrite, isWriteOf, nameWrites } from './under-way.ts';
 
@@ -168,17 +168,14 @@ function listOfCommand(
 /** The supervisor hears of a new leader only after that node has sent its first messages. */
 function timeChange(
   before: ClusterPhase,
-  { fromMs, first }: ClusterPhase,
+  { fromMs, first, last }: ClusterPhase,
   messages: readonly PassingMessage[],
 ): Happening {
-  const [old, now] = [before.last, first].map(({ health }) => health.shards[0]!.writers);
+  const [old, now] = [before.last, last].map(({ health }) => health.shards[0]!.writers);
+  const risen = listChangedNodes(before.last, first).filter((id) => now!.includes(id) && !old!.includes(id));
   const firstAct = messages.find(
     ({ from, sentMs, count, shard, class: name }) =>
-      (count > 0 || name === 'heartbeat') &&
-      shard === 0 &&
-      sentMs > before.last.tMs &&
-      now!.includes(from) &&
-      !old!.includes(from),
+      (count > 0 || name === 'heartbeat') && shard === 0 && sentMs > before.fromMs && risen.includes(from),
   );
   const atMs = Math.min(fromMs, firstAct?.sentMs ?? Infinity) - justBeforeMs;
   return { kind: 'change', atMs, before: before.last, after: first };

@@ -21,10 +21,13 @@ export function fillMoment(
     old.flatMap(({ id }) => story.nodes.find((one) => one.id === id) ?? []);
   const boxed = findNow(planned.boxed);
   const all = listPictureLinks(story, boxed, new LinkLoads(moment.seen, story, options));
-  const links = all.filter(
-    (one) =>
-      one.rank < 0 || planned.links.some(({ left, right }) => left === one.left && right === one.right),
-  );
+  const links =
+    countLanes(all) < boxed.length
+      ? all
+      : all.filter(
+          (one) =>
+            one.rank < 0 || planned.links.some(({ left, right }) => left === one.left && right === one.right),
+        );
   const subjects: PictureSubjects = {
     remark: { level: 'good', text: describeMoment(moment, story) },
     operations: rankOperations(story, []),

@@ -110,13 +110,12 @@ export class LinkLoads {
   /** The number or rate of the writes that have passed. Empty if they were few. */
   labelCarried(from: NodeId, to: NodeId): string {
     const own = this.#carried.get(`${from} ${to}`) ?? [];
-    const writes = own.reduce((sum, one) => sum + one.count, 0);
+    const times = own.reduce((sum, one) => sum + one.count, 0);
+    const ids = own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard)));
+    const writes = times - ids.length + new Set(ids).size;
+    if (writes === 1 && times >= leastCounted) return `1 write, ${times} times`;
     if (writes < leastCounted) return '';
     if (this.#spanMs !== null) return `${Number(((writes * 1000) / this.#spanMs).toPrecision(2))} writes/s`;
-    const distinct = new Set(
-      own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard))),
-    );
-    if (distinct.size === 1) return `1 write, ${writes} times`;
     return `${writes}${this.#isCountWhole ? '' : '+'} writes`;
   }
 
