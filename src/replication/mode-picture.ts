@@ -20,6 +20,8 @@ export interface ReplicaSketch {
   readonly lagMs?: number | null;
   /** The number of writes that it holds for each replica that has missed them. */
   readonly hints?: Readonly<Record<NodeId, number>>;
+  /** How many hints it has dropped since its start, because they were too old. */
+  readonly expiredHints?: number;
   /** How often it has got versions that it lacked, and how many keys its anti-entropy has copied. */
   readonly repairs?: { readonly received: number; readonly copied: number };
   readonly conflicts?: number;

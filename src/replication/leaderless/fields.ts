@@ -31,6 +31,7 @@ export const leaderlessFields: ModeFields = {
       const { hints, repairs, antiEntropy } = reportOf(replica);
       return {
         hints: hints.homes,
+        expiredHints: hints.expired,
         repairs: { received: repairs, copied: antiEntropy.keysCopied },
         notes: [],
       };

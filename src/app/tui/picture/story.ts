@@ -46,6 +46,8 @@ export interface PictureStory extends Observation {
   readonly firedTraps: readonly FaultView[];
   readonly hasBefore: boolean;
   readonly repairs: readonly SeenRepair[];
+  /** The nodes that have dropped hints since the observation before. */
+  readonly expiries: readonly NodeId[];
   readonly wires: Connectivity;
   readonly selected: NodeId | null;
   readonly ascii: boolean;
@@ -115,6 +117,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     firedTraps: listFiredTraps(seen).filter(({ id }) => !listFiredTraps(before).some((old) => old.id === id)),
     hasBefore: before !== undefined,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
+    expiries: before === undefined ? [] : findExpiries(before, nodes),
     wires: connectivity,
     shards,
     otherShards:
@@ -204,6 +207,14 @@ export function findAuthor(
       findWritten(one) === values[0],
   );
   return new Set(writes.map(({ client }) => client)).size === 1 ? writes.at(-1) : undefined;
+}
+
+function findExpiries(before: Observation, nodes: readonly StoryNode[]): readonly NodeId[] {
+  const counting = nodes.filter(({ sketch }) => (sketch.expiredHints ?? 0) > 0);
+  const earlier = counting.length === 0 ? [] : listStoryNodes(before);
+  return counting.flatMap(({ id, sketch }) =>
+    sketch.expiredHints! > (earlier.find((one) => one.id === id)?.sketch.expiredHints ?? Infinity) ? id : [],
+  );
 }
 
 /** A node counts its repairs. Reads have caused them if anti-entropy has copied nothing, and the numbers agree. */

@@ -35,7 +35,9 @@ export function tellSplitBrain(story: PictureStory): Remark | null {
   return { ...more, level: 'bad', text };
 }
 
-export function tellHint({ nodes }: PictureStory): Remark | null {
+export function tellHint({ nodes, expiries }: PictureStory): Remark | null {
+  if (expiries.length > 0)
+    return { level: 'bad', text: `Expired: ${nameNodes(expiries)} dropped hints that had waited too long.` };
   const holders = nodes.filter(({ sketch }) => Object.keys(sketch.hints ?? {}).length > 0);
   if (holders.length === 0) return null;
   const homes = [...new Set(holders.flatMap(({ sketch }) => Object.keys(sketch.hints!)))];
