@@ -67,8 +67,10 @@ export const putCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
       // Only a terminal gets the legend, because scripts read this text.
-      text: (style, columns) =>
-        `${confirm(style)}${others}${columns === undefined || legend === null ? '' : `\n${style.dim(legend)}`}`,
+      text(style, columns) {
+        const explained = columns === undefined ? null : legend(style);
+        return `${confirm(style)}${others}${explained === null ? '' : `\n${style.dim(explained)}`}`;
+      },
       note: () => note || warnOfHints(json),
     };
   },

@@ -189,7 +189,7 @@ export interface Written {
   /** `ok`, the receipt, and `more`. A brief text has no position, and names the replicas if it has nothing else to say. */
   confirm(this: void, style: Style, more?: string): string;
   /** A line that explains the position in the receipt to a new user. */
-  readonly legend: string | null;
+  readonly legend: (style: Style) => string | null;
   /** Tells of lost writes of the session, or else of a trap that let the write pass. It may be empty. */
   readonly note: string;
   /** Whether a deletion left values that its user had not read; null in a mode where that cannot happen. */
@@ -272,7 +272,7 @@ export async function writeKeys(
         ...holders,
       },
       ...describeReceipt(isIdle ? null : nameWrite(cluster, answered), spread, names),
-      legend: explainPosition(cluster.kind, position),
+      legend: (style) => explainPosition(cluster.kind, position, isBrief(style)),
       note: lostNote(lost) || trapNote,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),

@@ -2,7 +2,11 @@ import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
 
 /** Spells out the position of one of the first writes, where a reader meets the notation. Null for later ones. */
-export function explainPosition({ rules, engine }: ClientKind, at: PositionView | null): string | null {
+export function explainPosition(
+  { rules, engine }: ClientKind,
+  at: PositionView | null,
+  isBrief: boolean,
+): string | null {
   if (at === null || !engine.logsEntries) return null;
   const { text, index, number, node } = at;
   // A common log begins with the entries for its epoch and its settings.
@@ -10,7 +14,8 @@ export function explainPosition({ rules, engine }: ClientKind, at: PositionView 
     return index > 3
       ? null
       : `${text} is a position: epoch ${number}, leader ${node}, entry ${index} of the log`;
-  if (index > 1) return null;
+  // Each key has a first version, and a brief answer does not even show it.
+  if (index > 1 || (isBrief && rules.locateKey !== undefined)) return null;
   return rules.locateKey === undefined
     ? `${text} is a position: epoch ${number}, leader ${node}, its change ${index}`
     : `${text} is a version of this key, made by ${node}; other keys can have it too`;

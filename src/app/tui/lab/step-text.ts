@@ -32,33 +32,26 @@ export function listShownCommands({ items }: StepScreen): readonly CommandItem[]
 export function layOutStepText(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
   const hidden: readonly StepScreenItem[] = listShownCommands(screen).slice(0, brevity.hidden);
   const lines: Line[] = [];
-  const told = new Set<string>();
   const end = screen.items.findLastIndex(({ kind }) => kind !== 'text') + 1;
   let isAfterProse = false;
   for (const item of screen.items.slice(0, end)) {
     if (hidden.includes(item) && item !== hidden.at(-1)) continue;
     const own = hidden.includes(item)
       ? [describeLeftOut(model, count(hidden.length, 'earlier command'))]
-      : itemLines(model, item, screen.point === null ? 'bold' : 'point', brevity, told);
+      : itemLines(model, item, screen.point === null ? 'bold' : 'point', brevity);
     if (own.length === 0) continue;
     if (lines.length > 0 && (isAfterProse || item.kind === 'text')) lines.push([]);
     isAfterProse = item.kind === 'text';
     lines.push(...own);
   }
   const point = pointLines(model, screen);
-  const closing = screen.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity, told));
+  const closing = screen.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity));
   return spaced(brevity.hasNotes ? spaced(lines, point) : [...lines, ...point], ...closing);
 }
 
-function itemLines(
-  model: LabModel,
-  item: StepScreenItem,
-  paint: Paint,
-  brevity: Brevity,
-  told: Set<string>,
-): readonly Line[] {
+function itemLines(model: LabModel, item: StepScreenItem, paint: Paint, brevity: Brevity): readonly Line[] {
   if (item.kind === 'text') return prose(model, textOfItem(model, item));
-  if (item.kind === 'command') return item.isFolded ? [] : answeredLines(model, item, paint, brevity, told);
+  if (item.kind === 'command') return item.isFolded ? [] : answeredLines(model, item, paint, brevity);
   if (item.kind === 'set-up') return sentenceLines(model, item.text, ['dim', model.glyphs.more], 'dim');
   return paragraph(item.text, widthOfPage(model), model.ascii).map(indented);
 }
@@ -73,21 +66,12 @@ export function readAnswerOfItem(
   return { lines, isLesson: lines.length > 1 && (isReporting(command) || output !== undefined || hasValues) };
 }
 
-/** `told` collects the notes of a step, so that a note which several commands print stands once. */
-function answeredLines(
-  model: LabModel,
-  item: CommandItem,
-  paint: Paint,
-  brevity: Brevity,
-  told: Set<string>,
-): readonly Line[] {
+function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity: Brevity): readonly Line[] {
   const { glyphs, ascii, size } = model;
   const typed = commandLines(model, `replab ${plainCommandText(item.command)}`, undefined, ['dim', '$']);
   const { lines, isLesson } = readAnswerOfItem(model, item);
   if (isLesson) return [...typed, ...cutOutput(model, lines, brevity.mostOutput)];
-  const [head, ...all] = lines;
-  const notes = all.filter((note) => !told.has(note));
-  for (const note of notes) told.add(note);
+  const [head, ...notes] = lines;
   if (head === undefined) return typed;
   const inline: Line = [...typed.at(-1)!, ['dim', `  ${glyphs.arrow} `], [paint, safe(head.trim(), ascii)]];
   const answered =
