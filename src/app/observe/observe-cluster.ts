@@ -142,14 +142,21 @@ export class ClusterObserver {
 
   /** Asks as `lost` does, so that both agree. A note in the snapshot tells of every loss and of every doubt. */
   async #readLosses(
-    { health, nodes }: Snapshot,
+    { health, nodes, events }: Snapshot,
     single: readonly SeenOperation[],
   ): Promise<readonly LostChange[]> {
     const { losses } = this.#cluster.kind.rules;
     const newest = single.findLast(isAcknowledgedWrite);
     if (losses === null || newest === undefined || health.notes.length === 0) return [];
     const states = nodes.map(({ state, role, disk }) => [state, role, disk]);
-    const stamp = JSON.stringify([newest.startMs, health.facts['epoch'], 'lost' in health.facts, states]);
+    // Between a rewind and its events, a discarded write is in neither a log nor an event.
+    const stamp = JSON.stringify([
+      newest.startMs,
+      events,
+      health.facts['epoch'],
+      'lost' in health.facts,
+      states,
+    ]);
     if (this.#losses?.stamp === stamp) return this.#losses.writes;
     const report = await orUnknown(losses.find(this.#cluster, { progress() {}, describeBody: () => '' }));
     // While a node rewinds, it cannot be asked, and what was lost stays lost.

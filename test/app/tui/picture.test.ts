@@ -146,6 +146,17 @@ test('stores outside the cluster have boxes in the step that changes them', () =
   expect(asText(draw(seen, 80, 12, { before: seen }))).not.toContain('store');
 });
 
+test('a lost write is news again when its node gives it up, and keeps its row on a live screen', () => {
+  const operations = operationsOf(
+    'al write x A n1 lost',
+    ...Array.from({ length: 5 }, () => 'bo write x B n2'),
+  );
+  const before = observationOf(twoLeaders(3, 20, 0), operations, { x: ['A', 'B', 'B'] });
+  const healed = observationOf(healthy(3, 20, 0), operations, { x: ['B', 'B', 'B'] });
+  expect(asText(draw(healed, 80, 19, { before, isLive: true }))).toContain('Lost write: n1 confirmed');
+  expect(asText(draw(healed, 80, 19, { before: healed, isLive: true }))).toMatch(/✕ LOST.*= All nodes/);
+});
+
 test('a single read can miss the write of a load', () => {
   const [write, read] = operationsOf('u1 write x 1', 'bo read x - n3');
   const seen = observationOf(behind(3, 9, 1, 0), [{ ...write!, load: 'l1' }, read!], { x: ['1', '1', null] });

@@ -40,7 +40,7 @@ export interface PictureStory extends Observation {
   readonly formerLeader: NodeView | null;
   /** The single commands that have begun or ended since the observation before; without one, the last command. */
   readonly news: readonly SeenOperation[];
-  /** The writes that were not known to be lost in the observation before. */
+  /** The lost writes that the observation before did not know as lost, or still saw at their node. */
   readonly newLosses: readonly SeenOperation[];
   /** The traps that have fired since the observation before; without one, all that have fired. */
   readonly firedTraps: readonly FaultView[];
@@ -93,7 +93,6 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     before?.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : [startMs])),
   );
   const news = before === undefined ? single.slice(-1) : single.filter(({ startMs }) => !known.has(startMs));
-  const oldLosses = new Set(before?.operations.flatMap(({ isLost, startMs }) => (isLost ? startMs : [])));
   const keys = seen.keys.map((key): StoryKey => {
     const old = before?.keys.find((one) => one.key === key.key)?.copies ?? {};
     const changed = listHomeCopies(key).filter(
@@ -113,7 +112,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     nodes,
     keys,
     news,
-    newLosses: single.filter(({ isLost, startMs }) => isLost && !oldLosses.has(startMs)),
+    newLosses: single.filter((one) => one.isLost && isNewLoss(one, seen, before)),
     firedTraps: listFiredTraps(seen).filter(({ id }) => !listFiredTraps(before).some((old) => old.id === id)),
     hasBefore: before !== undefined,
     repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
@@ -129,6 +128,16 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     ascii,
     glyphs: ascii ? asciiGlyphs : unicodeGlyphs,
   };
+}
+
+function isNewLoss(write: SeenOperation, now: Observation, before: Observation | undefined): boolean {
+  if (before?.operations.find(({ startMs }) => startMs === write.startMs)?.isLost !== true) return true;
+  const [had, has] = [before, now].map(({ keys }) =>
+    keys
+      .find(({ key }) => key === write.key)
+      ?.copies[write.answer!.node!]?.values.includes(findWritten(write)!),
+  );
+  return had === true && has !== true;
 }
 
 function listFiredTraps(seen: Observation | undefined): readonly FaultView[] {

@@ -4,7 +4,6 @@ import { chooseBoxed } from './box-row.ts';
 import { rankOperations } from './clients.ts';
 import { countLanes } from './lanes.ts';
 import { listPictureLinks, type PictureLink } from './links.ts';
-import { listRecent } from './remarks/of-operations.ts';
 import type { Remark } from './remarks/phrases.ts';
 import { findRemark } from './remarks/remarks.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
@@ -23,6 +22,9 @@ export interface PictureSubjects {
   readonly otherLinks: readonly PictureLink[];
 }
 
+/** In operations. */
+const keepsLossFor = 12;
+
 export function chooseSubjects(
   story: PictureStory,
   loads: LinkLoads,
@@ -32,7 +34,8 @@ export function chooseSubjects(
   const about = remark.about ?? [];
   // On a live screen, further commands must not push the last lost write out at once.
   const lost = isLive
-    ? listRecent(story)
+    ? story.operations
+        .slice(-keepsLossFor)
         .filter(({ isLost }) => isLost)
         .slice(-1)
     : [];

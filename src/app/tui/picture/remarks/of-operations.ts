@@ -30,7 +30,7 @@ import {
 /** An event is no longer news after so many further commands. */
 const recentCommands = 4;
 
-export function listRecent({ operations, news }: PictureStory): readonly SeenOperation[] {
+function listRecent({ operations, news }: PictureStory): readonly SeenOperation[] {
   return operations.filter(({ load }) => load === null).slice(-Math.max(recentCommands, news.length));
 }
 
