@@ -9,6 +9,7 @@ import type { Happening } from '../../observe/motion/happenings.ts';
 import { listChangedNodes } from '../../observe/motion/phases.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
+import { describeFault } from '../../report/fault-words.ts';
 import { nameNodes, nameSeenKey, nameWho, quoteSeen } from './remarks/phrases.ts';
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';
@@ -118,17 +119,21 @@ function describeAnswer(command: SeenOperation, isOnlyCopy: boolean, story: Pict
 }
 
 function describeChange(before: Snapshot, after: Snapshot, story: PictureStory): string {
+  const ids = after.nodes.map(({ id }) => id);
+  const regions = after.nodes.flatMap(({ region }) => region ?? []);
   const listOnly = (a: Snapshot, b: Snapshot): readonly string[] =>
     a.faults
       .filter(({ id }) => !b.faults.some((one) => one.id === id))
-      .map(({ text }) => showText(text, 40, story));
+      .map(({ text }) => showText(text, 80, story));
   const [begun, ended] = [listOnly(after, before), listOnly(before, after)];
   const nodes = listChangedNodes(before, after).map((id) => {
     const { state, role } = after.nodes.find((one) => one.id === id)!;
     return state === 'running' && role !== null ? `${id} is now a ${role}.` : `${id} is ${state}.`;
   });
   return [
-    ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
+    ...(begun.length === 0
+      ? []
+      : [`A fault begins: ${joinWithAnd(begun.map((text) => describeFault(text, ids, regions)))}.`]),
     ...(ended.length === 0 ? [] : [`A fault ends: ${joinWithAnd(ended)}.`]),
     ...nodes,
   ].join(' ');
