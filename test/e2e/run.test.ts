@@ -79,7 +79,7 @@ test('the program reads the terminal, and gets Ctrl-C once', async () => {
 
 test('--timeout is a failure, after which --leave-up keeps the cluster and --report writes the page', async () => {
   const own = shell();
-  const report = join(tempDir(), 'run.html');
+  const [report, slide] = [join(tempDir(), 'run.html'), join(tempDir(), 'run.svg')];
   expect(await own.json('run', '--nodes=1', '--leave-up', '--', 'true')).toMatchObject({
     exit: 0,
     leftUp: false,
@@ -89,6 +89,8 @@ test('--timeout is a failure, after which --leave-up keeps the cluster and --rep
     '--json',
     '--leave-up',
     '--timeout=50ms',
+    '--report',
+    slide,
     '--report',
     report,
     '--',
@@ -107,6 +109,7 @@ test('--timeout is a failure, after which --leave-up keeps the cluster and --rep
   expect(await own.ok('env', '--env', 'A=valkey://')).toContain(
     `export A=${(await own.ok('url')).replace('redis', 'valkey')}`,
   );
+  expect(readFileSync(slide, 'utf8')).toMatch(/^<\?xml/);
   expect(readFileSync(report, 'utf8')).toMatch(
     /sleep on 1 built-in node[^]*reached --timeout[^]*never connected[^]*replab run --nodes 1/,
   );
