@@ -177,11 +177,13 @@ export class Reads {
       this.#write({ task, seen: read.joined, sources: sourcesOf(read) });
     } else {
       read.shown ??= this.#show(read);
-      if (task.settings.readRepair !== 'off') this.#repair(read);
+      const behind = task.settings.readRepair === 'off' ? [] : this.#repairOwnCopy(read);
       const isHeld =
         read.shown.clock.length === 0 ||
         isMet(task.need, (home) => read.holders.has(home) || read.standIns.covers(home));
       if (!read.answered && isHeld) this.#answer(read, read.shown);
+      // An answer that does not wait for the repair leaves before it.
+      for (const node of behind) this.#store(read, node);
     }
     if (isComplete && read.answered) this.#waiting.delete(read.id);
   }
@@ -207,13 +209,17 @@ export class Reads {
     return read.joined;
   }
 
-  #repair(read: Read): void {
+  /** Returns the other nodes that need a repair, and counts them as repaired. */
+  #repairOwnCopy(read: Read): readonly NodeId[] {
     const { task, held, joined } = read;
+    const behind: NodeId[] = [];
     for (const [node, versions] of held) {
       if (containsVersions(versions, joined, task.settings.versions)) continue;
       held.set(node, joined);
-      this.#store(read, node);
+      if (node === this.#parts.core.self) this.#store(read, node);
+      else behind.push(node);
     }
+    return behind;
   }
 
   #store({ id, task, joined, holders }: Read, node: NodeId): void {

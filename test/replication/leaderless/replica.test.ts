@@ -219,6 +219,21 @@ test.for([
   expect(pump.run('n2', { ...get('x'), replicas: ['n2', 'n3'] })).toMatchObject(siblings(later));
 });
 
+test('a read that does not wait for its repair is answered before the repair leaves', () => {
+  const pump = new Pump(3);
+  pump.copies = ({ to, message }) => (to === 'n3' && message.class === 'store' ? 0 : 1);
+  pump.run('n1', put('x', '1'));
+  pump.pass(10);
+  const findOutcome = pump.ask('n1', { ...get('x'), level: 'all' });
+  const outcomes = new Set<unknown>();
+  pump.copies = ({ message }) => {
+    if (message.class === 'store' && message.for === 'read-repair') outcomes.add(findOutcome()?.type);
+    return 1;
+  };
+  pump.pass(10);
+  expect([...outcomes]).toEqual(['ok']);
+});
+
 test('a node lists its own keys: as clients see them, and as they are stored', () => {
   const pump = new Pump(3);
   for (let i = 100; i < 250; i += 1) pump.run('n1', put(`k${i}`, String(i)));
