@@ -52,6 +52,9 @@ export const messageClasses = {
 
 export type MessageClass = keyof typeof messageClasses;
 
+/** The classes that bring a write to another node. */
+export const copyClasses: readonly MessageClass[] = ['append', 'changes', 'store'];
+
 export const lanes: readonly Lane[] = ['ctl', 'log', 'bulk'];
 
 const byNumber = new Map(

@@ -1,8 +1,5 @@
 import type { MessageClass } from '../../replication/message-class.ts';
 
-/** The classes that bring a write to another node. */
-export const copyClasses: readonly MessageClass[] = ['append', 'changes', 'store'];
-
 /** The purpose of each class of messages, for readers of a page. */
 export const messageMeanings: Readonly<Record<MessageClass, string>> = {
   hello: 'opens a connection',

@@ -7,7 +7,7 @@ import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed } from './contradictions.ts';
 import { describePageEvent, listResetScenes } from './events.ts';
 import { gatherEvidence, type TimelineContents } from './evidence.ts';
-import { describeFault } from './fault-words.ts';
+import { describeFault } from '../../faults/fault-words.ts';
 import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listSettings } from '../../../src/app/report/facts.ts';
-import { describeFault } from '../../../src/app/report/fault-words.ts';
+import { describeFault } from '../../../src/faults/fault-words.ts';
 import type { Recording } from '../../../src/cluster/recording/recording.ts';
 import { faultKinds } from '../../../src/faults/faults.ts';
 

@@ -9,7 +9,7 @@ import type { Happening } from '../../observe/motion/happenings.ts';
 import { listChangedNodes } from '../../observe/motion/phases.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
-import { describeFault } from '../../report/fault-words.ts';
+import { describeFault } from '../../../faults/fault-words.ts';
 import { nameNodes, nameSeenKey, nameWho, quoteSeen } from './remarks/phrases.ts';
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';

@@ -1,11 +1,10 @@
-import { decodeFault } from '../../faults/faults.ts';
-import type { FaultParams, ParamsOf } from '../../faults/fault.ts';
-import { exactDuration } from '../../lib/duration.ts';
-import { describeBytes } from '../../lib/size.ts';
-import { joinWithAnd } from '../../lib/text.ts';
-import type { Place } from '../../model/place.ts';
-import { printAmount } from '../page/wording.ts';
-import { copyClasses } from './message-words.ts';
+import { decodeFault } from './faults.ts';
+import type { FaultParams, ParamsOf } from './fault.ts';
+import { exactDuration } from '../lib/duration.ts';
+import { describeBytes } from '../lib/size.ts';
+import { joinWithAnd } from '../lib/text.ts';
+import type { Place } from '../model/place.ts';
+import { copyClasses } from '../replication/message-class.ts';
 
 /** What a fault does while it is in force, for readers who do not know its command. `text` is that command. */
 export function describeFault(text: string, nodes: readonly string[], regions: readonly string[]): string {
@@ -42,7 +41,7 @@ function describeEffect(fault: FaultParams): string {
       return `the clock of ${node} ${joinWithAnd([...(offsetMs === 0 ? [] : [offset]), ...(drifts ? ['drifts'] : [])])}`;
     }
     case 'limit':
-      return `${fault.node} serves at most ${printAmount(fault.perS)} requests per second`;
+      return `${fault.node} serves at most ${fault.perS} requests per second`;
     case 'disk':
       return `the disk of ${fault.node} ${fault.trouble === 'lose-unsynced' ? 'loses unsynced data in a crash' : `is ${fault.trouble}`}`;
     case 'trap':
@@ -65,7 +64,7 @@ function describeLink(link: ParamsOf<'link'>): string {
     ...(jitterMs > 0 || latency !== undefined ? ['delayed at random'] : []),
     ...(bytesPerSecond === null ? [] : [`limited to ${describeBytes(bytesPerSecond)}/s`]),
     ...Object.entries(chances).flatMap(([effect, chance]) =>
-      chance === 0 ? [] : `${effect}${chance < 1 ? ` (${printAmount(chance * 100)}%)` : ''}`,
+      chance === 0 ? [] : `${effect}${chance < 1 ? ` (${Number((chance * 100).toPrecision(3))}%)` : ''}`,
     ),
   ];
   return `${what} ${formatEnds(link)}${both ? ' and back' : ''} are ${joinWithAnd(effects)}`;
