@@ -19,7 +19,7 @@ export type NamedRange = TimeRange & { readonly text: string };
 
 /** `shard`: the shard that the node leads; 0 for other kinds. */
 export type NodeSpan = NamedRange &
-  Pick<LaneSpan, 'kind'> & { readonly node: string; readonly shard: number };
+  Pick<LaneSpan, 'kind'> & { readonly node: string; readonly shard: number; readonly epoch?: string };
 
 /** A time without a leader. `shard` is null in a cluster with one shard, and `next` if no node took over. */
 export type Outage = NamedRange & { readonly shard: number | null; readonly next: string | null };
@@ -97,7 +97,7 @@ function listOpenSpans(node: string, state: ReplayedNode, isSharded: boolean): r
   if (isDown(state)) return [{ node, shard: 0, kind: 'down', text: state.process }];
   const led = [...state.roles].flatMap(([shard, { leads, epoch }]): readonly OpenSpan[] => {
     const text = `leads${isSharded ? ` shard ${shard}` : ''}${epoch === undefined ? '' : ` in ${sayEpoch(epoch)}`}`;
-    return leads ? [{ node, shard, kind: 'leads', text }] : [];
+    return leads ? [{ node, shard, kind: 'leads', text, ...(epoch !== undefined && { epoch }) }] : [];
   });
   return state.process === 'paused' ? [...led, { node, shard: 0, kind: 'paused', text: 'paused' }] : led;
 }
@@ -147,7 +147,7 @@ function isAfterRestart(lead: NodeSpan, spans: readonly NodeSpan[]): boolean {
   const earlier = spans.filter(({ node, toMs }) => node === lead.node && toMs <= lead.fromMs);
   const down = earlier.findLast(({ kind }) => kind === 'down');
   const last = earlier.findLast(({ kind, shard }) => kind === 'leads' && shard === lead.shard);
-  return down !== undefined && last?.toMs === down.fromMs && last.text.startsWith(lead.text);
+  return down !== undefined && last?.toMs === down.fromMs && (lead.epoch ?? last.epoch) === last.epoch;
 }
 
 /** The times between two leaders of a shard. `reset`, `down` and `up` end such a time, and begin none. */

@@ -17,7 +17,7 @@ export interface NodeTraffic {
   readonly answers: readonly NodeAnswer[];
 }
 
-export interface PassingMessage extends Pick<MessageMeaning, 'text' | 'gist' | 'confirms'> {
+export interface PassingMessage extends Pick<MessageMeaning, 'text' | 'gist' | 'confirms' | 'serves'> {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly class: MessageClass;
@@ -60,7 +60,9 @@ export function listTraffic(
   const messages = matchMessages(journals, losses).flatMap((message): readonly PassingMessage[] => {
     const { from, to, shard, note, sentUs, arrivedUs, end, brokenUs } = message;
     if (note === null || end === 'replaced') return [];
-    const { text, gist, confirms, writes, bundled } = notes?.explain(message.class, note) ?? { text: '' };
+    const { text, gist, confirms, serves, writes, bundled } = notes?.explain(message.class, note) ?? {
+      text: '',
+    };
     const all = writes ?? bundled?.flatMap((one) => one.writes ?? []) ?? [];
     // The queues of a node end with its process.
     const restartUs = beginningsUs.get(from)!.find((us) => us > sentUs) ?? Infinity;
@@ -77,6 +79,7 @@ export function listTraffic(
       text,
       ...(gist && { gist }),
       ...(confirms && { confirms }),
+      ...(serves && { serves }),
       count: all.length,
       writes: all.slice(-mostWrites),
     };

@@ -43,7 +43,10 @@ const labOptions = {
   report: repeated(
     withCompletion(
       files,
-      text('FILE', 'run: also write the run as a page (.html), or one scene as a slide (.svg)'),
+      text(
+        'FILE',
+        'run: also write the run as a page (.html), or one scene as a slide (.svg); give it twice for both',
+      ),
     ),
   ),
   scene: integer(

@@ -1,4 +1,3 @@
-import { summarizeError, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { shortenToCells } from '../../../lib/cells.ts';
 import type { LabRun, LabStep } from '../lab-run.ts';
@@ -11,6 +10,12 @@ import { readAnswerLine } from './answer-lines.ts';
 /** The result of one command of a goal. A command whose result is not known has none. */
 export type GoalFinding = { readonly isMet: true } | { readonly isMet: false; readonly miss: string | null };
 
+/** `miss` stands below the list of the parts, and `sentence` can stand alone. */
+interface GoalMiss {
+  readonly miss: string | null;
+  readonly sentence: string;
+}
+
 /** By the line of the command. */
 export type GoalFindings = ReadonlyMap<number, GoalFinding>;
 
@@ -19,9 +24,13 @@ export function isGoalPart(command: CommandLine): boolean {
   return ['expect', 'expect-exit'].includes(command.words[0]!) && keptNames(command).length === 0;
 }
 
+export function endSentence(text: string): string {
+  return /[.!?]"?$/.test(text) ? text : `${text}.`;
+}
+
 export function labelGoalCommand(command: CommandLine): string {
   const { comment, words, text } = command;
-  if (comment !== null) return /[.!?]"?$/.test(comment) ? comment : `${comment}.`;
+  if (comment !== null) return endSentence(comment);
   if (words[0] === 'expect') return `\`${words.find((word) => /[\s.=]/.test(word)) ?? text}\` is true.`;
   const fails = words[0] === 'expect-exit' && !words[1]!.split(',').includes('0');
   return `\`${plainCommandText(command)}\` ${fails ? 'fails' : 'succeeds'}.`;
@@ -51,13 +60,26 @@ interface CheckFacts {
   readonly error?: { readonly what: string };
 }
 
-/** Says in a sentence what is true instead of a missed command of a goal; null if there is nothing to add to its label. */
-export async function describeMiss(run: LabRun, command: CommandLine, step: LabStep): Promise<string | null> {
-  const written = command.marks?.miss;
-  if (written)
-    return await run
-      .fill(written, command.line)
-      .catch((error: unknown) => summarizeError(toReplabError(error)));
+/**
+ * Says in a sentence what is true instead of a missed command of a goal. If the
+ * author's sentence has a mistake, `onMistake` gets it, and the student gets replab's own sentence.
+ */
+export async function describeMiss(
+  run: LabRun,
+  command: CommandLine,
+  step: LabStep,
+  onMistake?: (error: unknown) => void,
+): Promise<GoalMiss> {
+  const own = command.marks?.miss;
+  const written = own ? await run.fill(own, command.line).catch(onMistake ?? (() => {})) : undefined;
+  if (typeof written === 'string') return { miss: written, sentence: written };
+  const miss = describeResult(command, step);
+  const sentence = `Not true yet: ${labelGoalCommand(command)} ${miss ?? ''}`.trim();
+  // A command that only prepares a part has no line of its own on the screen.
+  return { miss: isGoalPart(command) ? miss : `Not true yet: ${labelGoalCommand(command)}`, sentence };
+}
+
+function describeResult(command: CommandLine, step: LabStep): string | null {
   const facts: CheckFacts = step.document ?? {};
   const error = facts.document?.error ?? facts.error;
   if (error !== undefined) return error.what.split('\n')[0]!;

@@ -9,13 +9,15 @@ import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
 import { type RunDir, hideFolder } from '../run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
-import { describeMiss, labelGoalCommand } from './goal-parts.ts';
+import { describeMiss, endSentence } from './goal-parts.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
 import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 /** One attempt at a task. */
 export interface TaskAttempt {
+  /** Called if the author's sentence about a miss cannot be filled. The verdict does not depend on it. */
+  onMistake?(error: unknown): void;
   readonly lab: Lab;
   readonly task: LabTask;
   /** The lines of the answer. They are not trusted. */
@@ -152,10 +154,11 @@ async function runAttempt(
   const judged = judgeMiss(missed, run.runDir);
   if (judged.verdict !== 'wrong') return judged;
   const command = attempt.task.goal.find(({ line }) => line === missed.line)!;
-  const miss = await describeMiss(run, command, missed);
-  const inWords = command.marks?.miss
-    ? miss!
-    : `Not true yet: ${labelGoalCommand(command)} ${miss ?? ''}`.trim();
+  const mistakes: unknown[] = [];
+  const { miss, sentence: inWords } = await describeMiss(run, command, missed, (error) =>
+    mistakes.push(error),
+  );
+  if (mistakes.length > 0) attempt.onMistake?.(mistakes[0]);
   const refused = answered.find(isRefusedStep);
   if (refused === undefined) return { ...judged, miss, inWords };
   const more = ` The command \`${refused.text}\` failed: ${describeCause(refused, run.runDir)}`;
@@ -231,7 +234,7 @@ function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   if (!isKnownMiss(step)) return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
   return {
     verdict: 'wrong',
-    why: `Not true yet: ${/[.!?]"?$/.test(wanted) ? wanted : `${wanted}.`}${describeSeen(step, runDir)}`,
+    why: `Not true yet: ${endSentence(wanted)}${describeSeen(step, runDir)}`,
     step,
   };
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { LabPlayerSettings } from '../lab-player.ts';
 import type { LabRun, LabStep } from '../lab-run.ts';
-import { noStep } from '../other-steps.ts';
+import { noStep, errorStep } from '../other-steps.ts';
 import type { LabVerdict } from '../verdict.ts';
 import { judgeTask, type JudgedTask, type TaskAttempt } from './judge-task.ts';
 import { answerWords, type AnswerVerdict, type LabTask } from './task.ts';
@@ -30,7 +30,10 @@ export async function proveTasks(
       const onJudged: TaskAttempt['onJudged'] = (one, own) => {
         if (one.verdict !== expected) own.collect(join(runDir.dir, 'task'));
       };
-      const judged = await judgeTask({ lab, task, lines, onJudged }, settings);
+      const mistakes: unknown[] = [];
+      const onMistake = (error: unknown): void => void mistakes.push(error);
+      const judged = await judgeTask({ lab, task, lines, onJudged, onMistake }, settings);
+      if (mistakes.length > 0) return add(errorStep(mistakes[0]));
       const verdict = judgeProof(judged, expected);
       const said =
         verdict === 'passed'

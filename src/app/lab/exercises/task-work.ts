@@ -106,7 +106,7 @@ export class TaskWork extends Sandbox {
         const step = await run.command(command);
         if (step.verdict === 'passed') findings.set(command.line, { isMet: true });
         else if (isKnownMiss(step))
-          findings.set(command.line, { isMet: false, miss: await describeMiss(run, command, step) });
+          findings.set(command.line, { isMet: false, miss: (await describeMiss(run, command, step)).miss });
         // Later parts may read the result of this command.
         if (step.verdict !== 'passed' && !isGoalPart(command)) break;
       }

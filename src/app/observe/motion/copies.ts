@@ -8,8 +8,7 @@ import type { CarriedWrite } from '../../../replication/message-notes.ts';
 import { listPossibleWrites, listTexts } from '../anomalies.ts';
 import { identifyCopy, type Observation, type SeenCopy, type SeenKey } from '../observation.ts';
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
-import { outlineFault } from '../../../faults/faults.ts';
-import type { FaultView } from '../../../model/snapshot.ts';
+import { appliesLate } from './under-way.ts';
 import type { Happening } from './happenings.ts';
 
 /** The data that a happening has brought to a node. `writes` is empty if they have no record, as in a copy of all data. */
@@ -68,11 +67,7 @@ function isAccepted(
 /** `late`: a fault lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
 export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
   const faults = [...(before?.snapshot.faults ?? []), ...now.snapshot.faults];
-  const isSlow = ({ kind, text, lag }: FaultView): boolean =>
-    kind === 'disk'
-      ? outlineFault(text).groups.flat().includes(node)
-      : lag?.by === 'apply' && lag.nodes.includes(node);
-  if (faults.some(isSlow)) return 'late';
+  if (appliesLate(faults, node)) return 'late';
   const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
   const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';

@@ -3,12 +3,13 @@ import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
+import type { Snapshot, FaultView } from '../../../model/snapshot.ts';
 import { shortenForNote, type CarriedWrite } from '../../../replication/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
+import { outlineFault } from '../../../faults/faults.ts';
 
 /** A message on its link. `place` goes from 0 at the sender to 1 at the receiver. */
 export interface Traveller {
@@ -93,11 +94,11 @@ function listUncopied(seen: Observation, wires: Connectivity): readonly PassingM
     const takesFrom = (to: (typeof nodes)[number]): boolean =>
       kind.rules.regional?.sendsTo(snapshot, from, to.id) ??
       picture.sketch({ ...to }, options).follows === from;
-    // A write can wait at a node that applies its log late, and has then left the link.
-    const isLate = (id: NodeId): boolean =>
-      snapshot.faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(id));
     return nodes
-      .filter(({ id, role }) => id !== from && role !== null && isHeld(from, id) && !isLate(id))
+      .filter(
+        ({ id, role }) =>
+          id !== from && role !== null && isHeld(from, id) && !appliesLate(snapshot.faults, id),
+      )
       .filter((to) => takesFrom(to) && picture.hasWrite!({ ...to }, at) === false)
       .map(({ id: to }): PassingMessage => ({
         from,
@@ -113,6 +114,15 @@ function listUncopied(seen: Observation, wires: Connectivity): readonly PassingM
         writes: [{ at, key, value: findWritten(command) }],
       }));
   });
+}
+
+/** A fault lets the node apply writes some time after they have left their link. */
+export function appliesLate(faults: readonly FaultView[], node: NodeId): boolean {
+  return faults.some(({ kind, text, lag }) =>
+    kind === 'disk'
+      ? outlineFault(text).groups.flat().includes(node)
+      : lag?.by === 'apply' && lag.nodes.includes(node),
+  );
 }
 
 /** The same write has the same text in every message. Without a leader, several keys have the same position. */

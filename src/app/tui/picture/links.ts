@@ -146,11 +146,14 @@ function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
       rank: 2,
     };
   }
-  const carried = labelDirections(ends, story, (from, to) => loads.labelCarried(from, to));
-  if (carried.length > 0)
-    return { ...flow, paint: 'bold', labels: [...carried, carried.at(-1)!.replace(' writes', '')], rank: 4 };
-  const errand = describeErrand(a, b, loads) || describeErrand(b, a, loads);
-  if (errand !== '') return { ...flow, paint: 'bold', labels: [errand, errand.split(' ')[0]!], rank: 0 };
+  const carried = labelDirections(ends, story, (from, to) => loads.labelCarried(from, to)[0] ?? '');
+  const shortest = loads.labelCarried(a.id, b.id)[1] ?? loads.labelCarried(b.id, a.id)[1];
+  if (shortest !== undefined) return { ...flow, paint: 'bold', labels: [...carried, shortest], rank: 4 };
+  const errand = loads.findLastCarried(a.id, b.id)?.gist ?? loads.findLastCarried(b.id, a.id)?.gist;
+  if (errand !== undefined) {
+    const labels = errand.kind === 'hint' ? [`hint for ${errand.home}`, 'hint'] : [errand.kind];
+    return { ...flow, paint: 'bold', labels, rank: 0 };
+  }
   const part = loads.isMoment ? '' : describePart(a, b, story) || describePart(b, a, story);
   if (part !== '' && waiting === '') return { ...flow, paint: 'bold', labels: [part], rank: 0 };
   const latencyMs = snapshot.links.find(({ from, to }) => from === a.id && to === b.id)?.latencyMs ?? 0;
@@ -200,12 +203,6 @@ function describePart(from: StoryNode, to: StoryNode, { news }: PictureStory): s
   const last = news.at(-1);
   if (last?.answer?.node !== from.id || !last.answer.replicas.includes(to.id)) return '';
   return `${to.id} ${last.f === 'read' ? 'answered' : 'confirmed'}`;
-}
-
-/** A write that the link has carried in this step, if that was no ordinary copy. */
-function describeErrand(from: StoryNode, to: StoryNode, loads: LinkLoads): string {
-  const gist = loads.findLastCarried(from.id, to.id)?.gist;
-  return gist?.kind === 'hint' ? `hint for ${gist.home}` : (gist?.kind ?? '');
 }
 
 /** Under writes every follower is a moment behind, which is no news. */

@@ -14,8 +14,25 @@ import { nameNodes, nameSeenKey, nameWho, quoteSeen } from './remarks/phrases.ts
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';
 
-/** The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. */
-const jobs: Readonly<Partial<Record<MessageClass, readonly [word: string, deed: string]>>> = {
+/**
+ * The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. Null: the
+ * message's own text says it.
+ */
+const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] | null>> = {
+  hello: null,
+  append: null,
+  store: null,
+  fetch: ['read', 'asks $ for the stored versions of keys'],
+  fetched: null,
+  polled: null,
+  'snapshot-ack': null,
+  hint: null,
+  handoff: null,
+  repair: null,
+  repaired: null,
+  changes: null,
+  probe: null,
+  prepared: null,
   heartbeat: ['heartbeat', 'tells $ in a heartbeat that it leads'],
   ack: ['got it', 'confirms the write to $'],
   have: ['got it', 'confirms the write to $'],
@@ -34,9 +51,9 @@ const jobs: Readonly<Partial<Record<MessageClass, readonly [word: string, deed: 
 
 /** Forms of the words for a message on its link, the longest first. */
 export function labelMessage(message: PassingMessage, story: PictureStory): readonly string[] {
-  const { gist, text, writes, class: name } = message;
+  const { gist, text, writes, serves, class: name } = message;
   if (gist?.kind === 'answer') return [20, 8].map((width) => showSiblings(gist.values, width, story));
-  if (name === 'fetch') return [`${showText(text, 16, story)}?`, 'read'];
+  if (serves !== undefined && name === 'fetch') return [`${showText(serves.key, 16, story)}?`, 'read'];
   if (message.count === 0) return [jobs[name]?.[0] ?? showText(text || name, 16, story)];
   const forms = labelWrites(writes, message.count, story);
   return gist === undefined
@@ -51,7 +68,7 @@ export function labelWrites(
   story: PictureStory,
 ): readonly string[] {
   const isKeyed = writes.every(({ key }) => key !== undefined);
-  const number = count(total, isKeyed || !story.kind.rules.hasCommonLog ? 'write' : 'entry');
+  const number = countWrites(writes, total, story);
   if (!isKeyed || total > Math.min(3, writes.length)) return [number, String(total)];
   const show = ({ key, value }: CarriedWrite, width: number): string =>
     value === undefined
@@ -66,6 +83,14 @@ export function labelWrites(
     writes.map((one) => show(one, 20)).join(', '),
     ...(total === 1 ? [show(writes[0]!, 8), show(writes[0]!, 4)] : [number, String(total)]),
   ];
+}
+
+/** An entry of a log without a key can be SQL, or no write at all. */
+function countWrites(writes: readonly CarriedWrite[], total: number, { kind }: PictureStory): string {
+  return count(
+    total,
+    kind.rules.hasCommonLog && writes.some(({ key }) => key === undefined) ? 'entry' : 'write',
+  );
 }
 
 /** The sentence below a frame of slow motion. */
@@ -163,20 +188,19 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
 }
 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {
-  const { gist, text, writes, class: name } = message;
+  const { gist, text, writes, serves, class: name } = message;
   if (gist?.kind === 'answer') return `tells ${to} that it has ${quoteSeen(gist.values, story)}`;
-  if (name === 'fetch')
-    return `asks ${to} for the stored version of ${showText(text, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
+  if (serves !== undefined && name === 'fetch')
+    return `asks ${to} for the stored version of ${showText(serves.key, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
   if (message.count === 0)
-    return jobs[name]?.[1].replace('$', to) ?? `answers ${to}: ${showText(text || name, 40, story)}`;
+    return jobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameWrites(writes, message.count, story)} to ${to}`;
   if (gist === undefined) return sent;
   return gist.kind === 'hint' ? `${sent}, as a hint for ${gist.home}` : `${sent} (${gist.kind})`;
 }
 
 function nameWrites(writes: readonly CarriedWrite[], total: number, story: PictureStory): string {
-  if (total > 2 || writes.some(({ key }) => key === undefined))
-    return labelWrites(writes, Math.max(total, 1), story).at(-2)!;
+  if (total > 2 || writes.some(({ key }) => key === undefined)) return countWrites(writes, total, story);
   const name = ({ key, value }: CarriedWrite): string =>
     value == null
       ? `a ${value === null ? 'deletion' : 'change'} of ${showText(key!, 24, story)}`

@@ -4,7 +4,12 @@ import { builtInEngine } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { rateWindowMs, recordsLateMs } from '../../observe/motion/seen-traffic.ts';
-import { identifyWrite, listTravellers, type Traveller } from '../../observe/motion/under-way.ts';
+import {
+  identifyWrite,
+  listTravellers,
+  appliesLate,
+  type Traveller,
+} from '../../observe/motion/under-way.ts';
 import type { Observation } from '../../observe/observation.ts';
 import { shortBytes } from '../node-words.ts';
 import type { PictureMoment } from '../slow-motion.ts';
@@ -107,16 +112,20 @@ export class LinkLoads {
     ];
   }
 
-  /** The number or rate of the writes that have passed. Empty if they were few. */
-  labelCarried(from: NodeId, to: NodeId): string {
+  /** The number or rate of the writes that have passed, in a long and a short form. Empty if they were few. */
+  labelCarried(from: NodeId, to: NodeId): readonly string[] {
     const own = this.#carried.get(`${from} ${to}`) ?? [];
     const times = own.reduce((sum, one) => sum + one.count, 0);
     const ids = own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard)));
     const writes = times - ids.length + new Set(ids).size;
-    if (writes === 1 && times >= leastCounted) return `1 write, ${times} times`;
-    if (writes < leastCounted) return '';
-    if (this.#spanMs !== null) return `${Number(((writes * 1000) / this.#spanMs).toPrecision(2))} writes/s`;
-    return `${writes}${this.#isCountWhole ? '' : '+'} writes`;
+    if (writes === 1 && times >= leastCounted) return [`1 write, ${times} times`, `${times} times`];
+    if (writes < leastCounted) return [];
+    const amount =
+      this.#spanMs === null
+        ? `${writes}${this.#isCountWhole ? '' : '+'}`
+        : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
+    const unit = this.#spanMs === null ? '' : '/s';
+    return [`${amount} writes${unit}`, `${amount}${unit}`];
   }
 
   /** The newest message that has brought a write of this step along the link. */
@@ -157,7 +166,7 @@ export class LinkLoads {
     const { snapshot, wires, shards } = this.#story;
     const behind = to.view.behind ?? 0;
     if (behind === 0 || this.isMoment) return null;
-    const isLate = snapshot.faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(to.id));
+    const isLate = appliesLate(snapshot.faults, to.id);
     const { log, follows } = to.sketch;
     if (wires.cutBy(from.id, to.id).length > 0 && follows === from.id && from.leads && !from.state.isReplaced)
       return log === undefined || log.isForked || isLate || shards.length > 1

@@ -23,10 +23,7 @@ export function drawGoal(
   const { glyphs, size, ascii } = page;
   const missed = task.goal.find(({ line }) => findings.get(line)?.isMet === false);
   const finding = findings.get(missed?.line ?? 0);
-  const said = finding?.isMet === false ? finding.miss : null;
-  // A command that only prepares a part has no line of its own.
-  const miss =
-    missed === undefined || isGoalPart(missed) ? said : `Not true yet: ${labelGoalCommand(missed)}`;
+  const miss = finding?.isMet === false ? finding.miss : null;
   const label = ` ${safe(miss ?? '', ascii)} `;
   const isInRule = miss !== null && widthOf(`${label} ${right} `) + 5 <= size.columns;
   const below = miss === null || isInRule ? [] : sentenceLines(page, miss, ' ', 'caution').slice(0, 2);
