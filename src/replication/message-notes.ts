@@ -54,7 +54,9 @@ export const fewWrites = 4;
 export const mostNoteCharacters = 64;
 
 export function shortenForNote<T extends string | null>(text: T): T | string {
-  return text === null || text.length <= mostNoteCharacters ? text : `${text.slice(0, mostNoteCharacters)}…`;
+  if (text === null || text.length <= mostNoteCharacters) return text;
+  // Half of an emoji is no character.
+  return `${text.slice(0, mostNoteCharacters).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }
 
 /** `x = 1`, or `delete x`. */

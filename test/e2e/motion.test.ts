@@ -55,7 +55,9 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   expect(cut.end).toMatch(/╌ x=blue, n=1 wait ► ✕ cut/);
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(/x=blue, n=1 wait ► ✕ cut/);
   const healed = await step('heal', 'wait caught-up');
-  expect(healed.told).toMatch(/^A fault ends: isolate n3.\n[^]*"blue" for x.* n3 only now/);
+  expect(healed.told).toMatch(
+    /^A fault ends: "n3 is cut off from the other nodes" no longer holds.\n[^]*"blue" for x.* n3 only now/,
+  );
   expect(healed.end).not.toContain('wait');
 });
 

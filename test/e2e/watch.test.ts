@@ -46,6 +46,23 @@ describe('watch, in a terminal', () => {
     expect(await own.ok('get', 'x')).toBe('one two\n');
   });
 
+  test('a write plays in slow motion, waits at a cut, and the screen comes to rest', async () => {
+    const own = await cluster('--nodes', '3', '--election-timeout', '1h');
+    const watching = watch(own, '', { env: { REPLAB_MOTION: 'on' } });
+    const { terminal } = watching;
+    await terminal.shows('All nodes have the same data.');
+    terminal.type('i');
+    await terminal.shows('✕ cut');
+    terminal.type('w\r');
+    await terminal.shows('red waits ► ✕ cut');
+    await terminal.shows('The nodes differ in color');
+    terminal.type('h');
+    await terminal.shows('All nodes have the same data.');
+    expect(terminal.written()).toMatch(/► \d\/\d/);
+    terminal.type('q');
+    await expectEnd(watching, 0, 'The cluster c1 goes on');
+  });
+
   test('keys alone make a stale read and a split brain', async () => {
     const own = await cluster('--nodes', '3');
     const watching = watch(own);

@@ -9,12 +9,14 @@ import { withPasted } from '../../lib/pasted.ts';
 /**
  * Reads the command lines of a block. The syntax is that of sh: `#` comments, quotes over several lines, and a
  * backslash at the end of a line that continues. `first` is the number of the block's first line in the file.
+ * Only the goal of a task has the mark `miss:`.
  */
 export function readCommandLines(
   file: string,
   first: number,
   text: string,
   onFlaw?: (flaw: MarkFlaw) => void,
+  isGoal = false,
 ): readonly CommandLine[] {
   const commands: CommandLine[] = [];
   const lines = text.split('\n').map(trimContinuation);
@@ -23,7 +25,7 @@ export function readCommandLines(
   let above: string[] = [];
   const checkMarks = (comments: readonly string[], from: number, hasCommand: boolean): void => {
     for (const [i, comment] of comments.entries()) {
-      const why = findMarkFlaw(comment, hasCommand);
+      const why = findMarkFlaw(comment, hasCommand, isGoal);
       if (why !== null) onFlaw?.({ line: from + i, why });
     }
   };
@@ -64,7 +66,7 @@ export function readCommandLines(
       );
     }
     const comments = [...above, commentText(joined.slice(split.words.at(-1)?.to))];
-    const command = commandOf(file, began, joined, split.words, comments);
+    const command = commandOf(file, began, joined, split.words, readComments(comments, isGoal));
     checkMarks(comments, began - above.length, command !== null);
     if (command !== null) commands.push(command);
     above = [];
@@ -79,7 +81,7 @@ function commandOf(
   line: number,
   typed: string,
   split: readonly Word[],
-  comments: readonly string[],
+  comments: ReturnType<typeof readComments>,
 ): CommandLine | null {
   if (split.length > commandLimits.words)
     throw mistake(file, line, `A command has at most ${commandLimits.words} words.`);
@@ -94,7 +96,7 @@ function commandOf(
       text,
       words: respellNames(words.map((word) => word.text)),
       negated,
-      ...readComments(comments),
+      ...comments,
     };
   }
   if (negated) throw mistake(file, line, '`!` is followed by a command.');

@@ -29,7 +29,7 @@ const rowsBelow = 3;
 export function drawLabList(labs: readonly ListedLab[], layout: ListLayout): string {
   const { rows, hasParts, style } = layout;
   const next = labs.find(({ done }) => !done);
-  const parts = [...Map.groupBy(labs, ({ part }) => part).values()];
+  const parts = hasParts ? [...Map.groupBy(labs, ({ part }) => part).values()] : [labs];
   const drawParts = (lines: ReadonlyMap<ListedLab, readonly string[]>): readonly string[][] =>
     parts.map((members) => [
       ...(hasParts ? [style.bold(drawPartHeading(members))] : []),

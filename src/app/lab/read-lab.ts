@@ -37,7 +37,9 @@ export function readLab(name: string, file: string, text: string, engine: string
   const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
   const reader = new BodyReader(file, front.engines, runsOn);
   for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
-  const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine));
+  const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine), (flaw) =>
+    reader.markFlaws.push(flaw),
+  );
   checkWhole(file, sections);
   return { name, file, source, engine, front, unreadFields, markFlaws: reader.markFlaws, sections, tasks };
 }

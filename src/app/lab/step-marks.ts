@@ -18,9 +18,11 @@ export interface StepMarks {
 }
 
 const markedLine = /^(point|set-up|check|show|output|miss):(?:\s+|$)(.*)$/;
+const isOutOfPlace = (line: string, isGoal: boolean): boolean => !isGoal && /^miss ?:/i.test(line);
 
 /** Why a comment line that looks like a mark does not work as one; null if it works, or is plain prose. */
-export function findMarkFlaw(line: string, hasCommand: boolean): string | null {
+export function findMarkFlaw(line: string, hasCommand: boolean, isGoal = false): string | null {
+  if (isOutOfPlace(line, isGoal)) return null;
   const [, name, text = ''] = markedLine.exec(line) ?? [];
   if (name === undefined) {
     const meant = /^(point|set[- _]?up|check|show|output|miss) ?:/i.exec(line)?.[1]?.toLowerCase();
@@ -33,14 +35,17 @@ export function findMarkFlaw(line: string, hasCommand: boolean): string | null {
 }
 
 /** Reads the comment lines of one command. It refuses nothing, because any comment is valid in a lab. */
-export function readComments(lines: readonly string[]): {
+export function readComments(
+  lines: readonly string[],
+  isGoal = false,
+): {
   readonly comment: string | null;
   readonly marks?: StepMarks;
 } {
   const texts = new Map<string, string>();
   let open = 'sentence';
   for (const line of lines) {
-    const [, name = open, text = line] = markedLine.exec(line) ?? [];
+    const [, name = open, text = line] = isOutOfPlace(line, isGoal) ? [] : (markedLine.exec(line) ?? []);
     texts.set(name, joinTexts(texts.get(name), text));
     // A sentence can go on in the next line, and a list cannot.
     if (name !== 'show' && name !== 'output') open = name;

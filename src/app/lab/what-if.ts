@@ -1,9 +1,9 @@
 import type { Observation } from '../observe/observation.ts';
 import { lineRefusal } from './check-lines.ts';
-import { readAnswerLine, type AnswerLine } from './exercises/answer-lines.ts';
+import { onlyLooks, type AnswerLine } from './exercises/answer-lines.ts';
 import type { LabPlayerSettings } from './lab-player.ts';
 import { readTypedLine } from './lab-run.ts';
-import { blocksOf, type Lab } from './lab.ts';
+import { blocksOf, type Lab, type CommandLine } from './lab.ts';
 import { findClusterName } from './named-clusters.ts';
 import { Sandbox } from './sandbox.ts';
 
@@ -12,7 +12,7 @@ export class WhatIf extends Sandbox {
   /** `line`: the last line of the lab's file that runs. */
   constructor(lab: Lab, line: number, settings: LabPlayerSettings) {
     const setUp = blocksOf(lab).flatMap(({ commands }) => commands.filter((one) => one.line <= line));
-    super(lab, setUp, [], settings);
+    super(lab, setUp.map(withoutPort), [], settings);
   }
 
   /** In a lab with several clusters: the one that the last command has used. A line without `-c` goes there too. */
@@ -27,7 +27,7 @@ export class WhatIf extends Sandbox {
     if (name === undefined) return { kind: 'empty' };
     const cluster = name === 'help' || findClusterName(read.words) !== null ? null : this.clusterName;
     const words = cluster === null ? read.words : [name, '-c', cluster, ...rest];
-    const kind = readAnswerLine(line).kind === 'looks' ? 'looks' : 'acts';
+    const kind = onlyLooks(read.words) ? 'looks' : 'acts';
     return { kind, command: { line: 0, text: line, words, negated: false, comment: null } };
   }
 
@@ -39,4 +39,11 @@ export class WhatIf extends Sandbox {
   override observe(): Promise<Observation | null> {
     return super.observe(this.commands.at(-1) ?? this.setUp.at(-1));
   }
+}
+
+/** The lab's own cluster has that port. */
+function withoutPort(command: CommandLine): CommandLine {
+  const { words } = command;
+  const others = words.filter((word, i) => !/^--port(=|$)/.test(word) && words[i - 1] !== '--port');
+  return words[0] === 'up' ? { ...command, words: others } : command;
 }

@@ -49,7 +49,8 @@ export const clusterSentences: EventSentences<keyof typeof clusterFields> = {
     label: () => 'killed',
   },
   stopped: {
-    sentence: (who) => `${who} stopped`,
+    sentence: (who, { rejoins }) =>
+      rejoins === true ? `replab stopped ${who}, to start it again as a follower` : `${who} stopped`,
     label: () => 'stopped',
   },
   exited: (who, { code, signal, reason }) => {

@@ -73,6 +73,39 @@ test.for([
   },
 );
 
+test('a mistake in the sentence about a miss goes to the author, and the student gets a plain sentence', async () => {
+  const lab = readGoal("# It holds.\n# miss: {{ nothing.here }}\nexpect 'gone.count = 3'");
+  const mistakes: unknown[] = [];
+  const attempt = {
+    lab,
+    task: lab.tasks[0]!,
+    lines: [],
+    onMistake: (error: unknown) => void mistakes.push(error),
+  };
+  const judged = await judgeTask(attempt, script(compared('gone.count = 3')));
+  expect([judged.inWords, mistakes.length]).toEqual(['Not true yet: It holds. replab finds 2, not 3.', 1]);
+});
+
+test('`miss:` is a mark only in a goal, where a misspelt one gets a warning', () => {
+  expect(readGoal("# Miss: no.\nexpect 'a = 1'").markFlaws).toHaveLength(1);
+  const lab = readLab(
+    't',
+    't.md',
+    `${head}~~~replab\nup --port 7000\n# miss: the cache has no entry.\nget x\n~~~\n`,
+  );
+  expect([blocksOf(lab)[0]!.commands[1]!.comment, lab.markFlaws]).toEqual([
+    'miss: the cache has no entry.',
+    [],
+  ]);
+  const whatIf = new WhatIf(lab, 99, script(null));
+  expect(whatIf.setUp[0]!.words).toEqual(['up']);
+  expect(['ls', 'status -q', 'lost --restore'].map((line) => whatIf.read(line).kind)).toEqual([
+    'looks',
+    'looks',
+    'acts',
+  ]);
+});
+
 test.for(['heal', 'get x --save r', 'expect-exit 8 -- put x 1', 'lost --restore'])(
   "a goal runs on the learner's cluster only up to `%s`, and does not wait there",
   (acting) => {

@@ -129,6 +129,12 @@ export function readAnswerLine(typed: string): AnswerLine {
   return why === null ? { kind: 'acts', command } : refuse(withPasted(why, text));
 }
 
+/** Whether a command changes nothing, whatever options it has. Some of these are no part of a task. */
+export function onlyLooks([name = '', ...rest]: readonly string[]): boolean {
+  const isListed = Object.hasOwn(looking, name) || ['help', 'ls', 'version', 'engines'].includes(name);
+  return isListed && !rest.some((word) => /^--(?:restore|save)/.test(word));
+}
+
 /** Whether a line that begins with these words can run in a task with these limits. */
 export function beginsAnswerLine(words: readonly string[], limits: TaskLimits): boolean {
   if (words[0] === 'help' || findWordFault(words, looking) === null) return true;

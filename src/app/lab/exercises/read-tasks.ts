@@ -3,7 +3,7 @@ import { parse, YAMLParseError } from 'yaml';
 import * as v from 'valibot';
 import { readCommandLines } from '../command-lines.ts';
 import { checkYamlDepth } from '../lab-syntax.ts';
-import { hintsOf, type CommandLine, type LabPart, type Section } from '../lab.ts';
+import { hintsOf, type CommandLine, type LabPart, type Section, type MarkFlaw } from '../lab.ts';
 import { mistake } from '../mistake.ts';
 import { putOnEngine } from '../on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
@@ -23,13 +23,14 @@ const mostSeconds = 600;
 export function readTasks(
   lab: { readonly name: string; readonly file: string; readonly engine: string },
   all: readonly Section[],
+  onFlaw: (flaw: MarkFlaw) => void,
 ): { readonly sections: readonly Section[]; readonly tasks: readonly LabTask[] } {
   const tasks: LabTask[] = [];
   const sections = all.flatMap((section, i): Section[] => {
     if (section.kind === 'hints' && all[i - 1]?.kind === 'task') return [];
     if (section.kind !== 'task') return [section];
     const hints = hintsOf({ sections: all.slice(i + 1, i + 2) });
-    const task = { ...readTask(lab.file, lab.engine, section), hints };
+    const task = { ...readTask(lab.file, lab.engine, section, onFlaw), hints };
     tasks.push(task);
     const markdown = `${task.text}\n\nTo answer, run \`replab lab solve ${lab.name}\`.`;
     return [{ ...section, parts: [{ kind: 'text', line: section.line, markdown }] }];
@@ -48,7 +49,12 @@ interface Fence {
 
 const labels = ['replab', 'replab goal', 'replab solution', 'replab wrong', 'yaml limits'];
 
-function readTask(file: string, engine: string, { heading, line, parts }: Section): Omit<LabTask, 'hints'> {
+function readTask(
+  file: string,
+  engine: string,
+  { heading, line, parts }: Section,
+  onFlaw: (flaw: MarkFlaw) => void,
+): Omit<LabTask, 'hints'> {
   const texts: string[] = [];
   const fences: Fence[] = [];
   const leads: string[] = [];
@@ -65,7 +71,9 @@ function readTask(file: string, engine: string, { heading, line, parts }: Sectio
   const setUp = labelled('replab').flatMap((fence) => read(fence).map((one) => putOnEngine(one, engine)));
   if (setUp[0]?.words[0] !== 'up')
     throw mistake(file, setUp[0]?.line ?? line, 'A task needs a ` ```replab ` block that begins with `up`.');
-  const goal = labelled('replab goal').flatMap(read);
+  const goal = labelled('replab goal').flatMap((fence) =>
+    readCommandLines(file, fence.line + 1, fence.text, onFlaw, true),
+  );
   checkGoal(file, labelled('replab goal')[0]?.line ?? line, goal);
   const [given, second] = labelled('yaml limits');
   if (second !== undefined) throw mistake(file, second.line, 'A task has one block of limits.');

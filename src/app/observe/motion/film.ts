@@ -151,7 +151,12 @@ export class Film {
     );
     const counts = (view: NodeView | undefined, at: string): boolean =>
       view?.role != null && picture.hasWrite!({ ...view }, at) === true;
+    const sent = this.happenings
+      .slice(0, done + 1)
+      .flatMap((one) => ('message' in one && one.message.shard === 0 ? [one.message] : []));
     const has = (view: NodeView, at: string): boolean => {
+      if (sent.some(({ from, writes }) => from === view.id && writes.some((one) => one.at === at)))
+        return true;
       const first = own.find(({ node, writes }) => node === view.id && writes.some((one) => one.at === at));
       if (first === undefined || findApplying(this.#evidence, view.id) !== 'at-once') return counts(view, at);
       return (

@@ -2,7 +2,6 @@ import { isUnderWay, type PassingMessage } from '../../../cluster/recording/traf
 import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import type { Snapshot, FaultView } from '../../../model/snapshot.ts';
 import { shortenForNote, type CarriedWrite } from '../../../replication/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -26,7 +25,7 @@ export function listTravellers(seen: Observation, wires: Connectivity, atMs: num
   return listUnderWay(seen, wires).flatMap((one) => placeMessage(one, atMs, seen.snapshot, wires) ?? []);
 }
 
-/** The recorded messages with writes that have not arrived, and the writes of commands that a cut keeps from a node. */
+/** The recorded messages with writes that have not arrived, and the writes of commands that a fault keeps from a node. */
 export function listUnderWay(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { messages = [], atMs = 0 } = seen.traffic ?? {};
   const sent = messages.filter((one) => one.count > 0 && isUnderWay(one, atMs));
@@ -77,14 +76,13 @@ export function isWriteOf(command: SeenOperation, { at, key, value }: CarriedWri
   return key !== undefined && hasKey && value === findWritten(command);
 }
 
-/** A leader stops sending to a silent node, and real engines record no messages. The positions of logs tell of both. */
+/** A leader stops sending to a silent node, and not every cluster records its messages. The positions of logs tell of both. */
 function listUncopied(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { kind, snapshot, operations } = seen;
   const { picture } = kind.face.fields;
   if (picture.hasWrite === undefined || snapshot.faults.length === 0) return [];
   const isHeld = (from: NodeId, to: NodeId): boolean =>
-    wires.cutBy(from, to).length > 0 ||
-    (snapshot.engine !== builtInEngine && wires.shapeOf(from, to).length > 0);
+    wires.cutBy(from, to).length + wires.shapeOf(from, to).length > 0;
   const commands = operations.filter((one) => one.load === null && isAcknowledgedWrite(one) && !one.isLost);
   return commands.flatMap((command) => {
     const [at, from, key] = [findSeenPosition(command), command.answer!.node, command.key];

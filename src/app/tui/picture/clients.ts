@@ -27,13 +27,14 @@ export function rankOperations(
   about: readonly SeenOperation[],
 ): readonly SeenOperation[] {
   const single = operations.filter(({ load }) => load === null);
-  const isShown = ({ key }: SeenOperation): boolean =>
-    keys[0]?.reason !== 'chosen' || keys.some((one) => one.key === key);
+  const isShown = (command: SeenOperation): boolean =>
+    keys[0]?.reason !== 'chosen' || keys.some(({ key }) => listKeysOf(command).includes(key));
   const loads = operations.filter(
     ({ load, startMs }) => load !== null && startMs > (single.at(-1)?.startMs ?? -1),
   );
   const byNode = new Map(loads.map((one) => [one.answer?.node, one]));
-  const first = [...news.slice(-1), ...about, ...news.toReversed()];
+  const turnedAway = news.filter((one) => listTries(one, traffic?.answers ?? []).length > 0).slice(-1);
+  const first = [...news.slice(-1), ...turnedAway, ...about, ...news.toReversed()];
   const all = new Set([...first, ...[...byNode.values()].slice(-2), ...single.filter(isShown).toReversed()]);
   return [...all].flatMap((one) => [
     one,

@@ -159,7 +159,11 @@ function describeChange(before: Snapshot, after: Snapshot, story: PictureStory):
     ...(begun.length === 0
       ? []
       : [`A fault begins: ${joinWithAnd(begun.map((text) => describeFault(text, ids, regions)))}.`]),
-    ...(ended.length === 0 ? [] : [`A fault ends: ${joinWithAnd(ended)}.`]),
+    ...(ended.length === 0
+      ? []
+      : [
+          `A fault ends: ${joinWithAnd(ended.map((text) => `"${describeFault(text, ids, regions)}"`))} no longer ${ended.length === 1 ? 'holds' : 'hold'}.`,
+        ]),
     ...nodes,
   ].join(' ');
 }

@@ -83,7 +83,10 @@ function drawCluster(model: PromptModel, rows: number): readonly Line[] {
   if (now === null)
     return [
       [],
-      ...prose(model, 'No cluster is running. Enter starts a new one, and runs your commands again.'),
+      ...prose(
+        model,
+        'No cluster is running. Enter runs your commands again on a new one, and `undo` leaves out the last.',
+      ),
     ];
   return drawPicture(now, { size: { columns: size.columns, rows }, ascii, before, moment, isLive: true });
 }

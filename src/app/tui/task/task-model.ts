@@ -48,6 +48,8 @@ export class TaskModel extends PromptModel {
     const { judged } = this.#work;
     const isOver = judged !== null && (judged.verdict === 'right' || judged === this.#final);
     if (!isOver || this.scroll !== null || this.doing !== null) return super.next;
+    // A check that ended during a command has not told its verdict.
+    if (judged !== this.#told) return { label: 'verdict', go: () => this.#tell(judged, true) };
     return { label: this.#around.following, go: () => this.host.onEnd('go-on') };
   }
 
@@ -142,7 +144,8 @@ export class TaskModel extends PromptModel {
 
   #tell(judged: JudgedTask, wasAsked: boolean): void {
     const { verdict, why, inWords = why, advice } = judged;
-    const reason = verdict === 'right' ? 'Your commands reach the goal.' : inWords;
+    const known = { right: 'Your commands reach the goal.', missing: 'Type a command first; `hint` helps.' };
+    const reason = verdict === 'right' || verdict === 'missing' ? known[verdict] : inWords;
     const markdown = [`**${answerWords[verdict].toUpperCase()}.**`, reason, advice].filter(Boolean).join(' ');
     this.#told = judged;
     this.answer({ markdown, paint: answerPaints[verdict] }, wasAsked);

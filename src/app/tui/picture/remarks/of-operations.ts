@@ -147,12 +147,24 @@ export function tellConflict(story: PictureStory): Remark | null {
   };
 }
 
+/** A client has written the value of a lost write again. */
+function isRewrite(later: SeenOperation, lost: SeenOperation): boolean {
+  return (
+    isAcknowledgedWrite(later) &&
+    !later.isLost &&
+    later.key === lost.key &&
+    findWritten(later) === findWritten(lost)
+  );
+}
+
 export function tellLostWrite(story: PictureStory): Remark | null {
   const asked = new Set(story.news.filter(({ f }) => f === 'read').map(({ key }) => key));
   const lost =
     story.operations.findLast(({ isLost, key }) => isLost && asked.has(key)) ??
     (story.hasBefore ? story.newLosses.at(-1) : undefined) ??
-    listRecent(story).findLast(({ isLost }) => isLost);
+    listRecent(story).findLast(
+      (one, i, all) => one.isLost && !all.slice(i + 1).some((later) => isRewrite(later, one)),
+    );
   if (lost === undefined) return null;
   const others = story.operations.filter(({ isLost }) => isLost).length - 1;
   const text = `Lost write: ${lost.answer!.node} confirmed ${nameSeenWrite(lost, story)} for ${nameSeenKey(lost, story)}, but the cluster went on without it`;
