@@ -33,7 +33,7 @@ export interface MessageMeaning {
 
 /** The job of a message that is no ordinary copy of a write. A page makes a label of it. `what` is such as `x = 1`. */
 export type MessageGist =
-  | { readonly kind: 'answer'; readonly values: readonly string[] }
+  | { readonly kind: 'answer'; readonly values: readonly string[]; readonly isDeleted?: boolean }
   | { readonly kind: 'hint'; readonly what: string; readonly home: string }
   | { readonly kind: 'read repair' | 'hinted handoff' | 'anti-entropy'; readonly what: string };
 

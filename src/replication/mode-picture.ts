@@ -3,6 +3,8 @@ import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
 
 /** The facts about a mode that the picture of a cluster needs. A replica is one that has answered. */
 export interface ModePicture {
+  /** With these options, a replica applies an entry only some time after it has stored it. */
+  defersApplying?(options: ClusterReport['options']): boolean;
   sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
   /** The notes that the settings give a follower, also one that does not answer. */
   listSetNotes?(id: NodeId, options: ClusterReport['options']): readonly Cell[];

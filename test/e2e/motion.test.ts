@@ -95,3 +95,21 @@ test('a read repair arrives after the answer, and a lost copy ends on its link',
   expect(read.frames.at(-1)).toMatch(/─repair: cat►─/);
   expect(boxesOf(read.frames.at(-1))).toEqual(['cat', 'cat', 'nothing']);
 });
+
+test('a follower that applies only committed entries does not show a write at its arrival', async () => {
+  const { step } = await start('--preset consensus --election-timeout 1h');
+  await step('put x a', 'wait converged');
+  const { frames } = await step('put x b');
+  const confirming = frames.find((frame) => frame.includes('confirms the write'));
+  expect(boxesOf(confirming)).not.toContain('b');
+  expect(boxesOf(confirming)).toContain('(b)');
+});
+
+test('a write that loses at once is not called stored, and a tombstone is not called nothing', async () => {
+  const { step } = await start('--mode leaderless --versions lww');
+  await step('skew n1 --offset 1h', 'put x early --at n1 --w all');
+  const late = await step('put x late --at n3 --w all');
+  expect(late.told).toContain('n3 compares "late" with its own value, and then has "early".');
+  await step('del x --at n1 --w all');
+  expect((await step('get x --r all --at n1')).told).toContain('n2 tells n1 that it has a tombstone.');
+});

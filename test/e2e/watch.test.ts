@@ -83,7 +83,7 @@ describe('watch, in a terminal', () => {
     await press('w\r', 'put color green --at n2 --as bob  ok');
     await terminal.shows('alice: put color blue → ok  ✕ LOST');
     expect((await own.run(['watch', '--once'])).stdout).toMatch(
-      /alice: put color blue → ok[^]*bob: put color green → ok[^]*color +blue ≠.*color +green ≠/,
+      /alice: put color blue → ok[^]*bob: put color green → ok[^]*color +blue ≠.*(?: color +green +│.*){2}/,
     );
     await press('kv', 'get color --at n1 --as alice  blue');
     await press('h5', 'n1 discarded an acknowledged write of color');

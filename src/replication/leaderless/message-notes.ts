@@ -85,7 +85,11 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
     return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
   if (messageClass === 'fetched' && (parts === noValue || typeof parts !== 'string')) {
     const values = parts === noValue ? [] : parts.filter((one) => one !== tombstone);
-    return { text: words, id, gist: { kind: 'answer', values } };
+    return {
+      text: words,
+      id,
+      gist: { kind: 'answer', values, ...(parts !== noValue && values.length === 0 && { isDeleted: true }) },
+    };
   }
   if (versions.length === 0) return { text: words, id };
   const writes = versions.map(([key, value, actor, counter]) => {

@@ -91,7 +91,7 @@ test('`miss:` is a mark only in a goal, where a misspelt one gets a warning', ()
   const lab = readLab(
     't',
     't.md',
-    `${head}~~~replab\nup --port 7000\n# miss: the cache has no entry.\nget x\n~~~\n`,
+    `${head}~~~replab\nup --port 7000\n# miss: the cache has no entry.\nget x\n~~~\n\n~~~replab weak\nexpect 'a = 1'\n~~~\n\n~~~replab fix\nheal\n~~~\n\n~~~replab\nexpect 'a = 2'\n~~~\n`,
   );
   expect([blocksOf(lab)[0]!.commands[1]!.comment, lab.markFlaws]).toEqual([
     'miss: the cache has no entry.',

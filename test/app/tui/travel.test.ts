@@ -67,6 +67,15 @@ test('under load a link has a rate, which ends soon after the last look', () => 
     null,
     Array.from({ length: 20 }, (_, i) => ({ sentMs: 4000 + i, arrivedMs: 4001 + i, count: 10 })),
   );
-  expect(draw(seen).join('')).toContain('n1→n3 200 writes/s');
+  expect(draw(seen).join('')).toContain('─ 200 writes/s ─');
   expect(draw(seen, 3000).join('')).not.toContain('writes/s');
+});
+
+test('the count on a link has both directions', () => {
+  const passed = Array.from({ length: 20 }, (_, i) => ({
+    sentMs: 4000,
+    arrivedMs: 4001,
+    ...(i < 5 && { from: 'n3', to: 'n1' }),
+  }));
+  expect(draw(seeTraffic(null, passed)).join('')).toContain('─ 20 writes/s ─');
 });

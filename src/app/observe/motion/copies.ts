@@ -64,13 +64,17 @@ function isAccepted(
   );
 }
 
-/** `late`: a fault lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
+/** `late`: a fault or a setting lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
 export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
   const faults = [...(before?.snapshot.faults ?? []), ...now.snapshot.faults];
-  if (appliesLate(faults, node)) return 'late';
+  if (appliesLate(faults, node) || defersApplying(now)) return 'late';
   const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
   const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';
+}
+
+function defersApplying({ kind, snapshot }: Observation): boolean {
+  return kind.face.fields.picture.defersApplying?.(snapshot.options) === true;
 }
 
 const unknownCopy: SeenCopy = { state: 'reached', values: [] };
@@ -97,13 +101,19 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
   }
   const lastDone = (applying === 'ordered' && touches.length > 0 ? own : touches).at(-1)?.done;
   if (final !== undefined && done >= findFirstRead(key, node, lastDone ?? 0, evidence)) return final;
+  // Any message can have caused a change that no recorded write explains, such as a rewind.
+  const hasHeard = evidence.happenings
+    .slice(0, done)
+    .some((one) => one.kind === 'arrive' && one.message.to === node);
+  if (touches.length === 0 && hasHeard && initial && final && identifyCopy(initial) !== identifyCopy(final))
+    return unknownCopy;
   const past = touches.filter((one) => one.done <= done);
   if (past.length === 0) return initial ?? unknownCopy;
   const last = past.at(-1)!;
   const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
   const values = value == null ? [] : [value];
   const isOwn = evidence.happenings[last.done - 1]!.kind === 'store';
-  if (applying === 'late' && !isOwn) return { state: 'reached', values };
+  if (applying === 'late' && (!isOwn || defersApplying(now))) return { state: 'reached', values };
   // A log can still discard the write, so its last value need not be the final one.
   if (now.kind.rules.hasCommonLog && value !== undefined) return { state: 'stored', values };
   if (final !== undefined && done >= lastDone!) return final;

@@ -155,10 +155,13 @@ export class Film {
       .slice(0, done + 1)
       .flatMap((one) => ('message' in one && one.message.shard === 0 ? [one.message] : []));
     const has = (view: NodeView, at: string): boolean => {
+      const applying = findApplying(this.#evidence, view.id);
+      if (applying === 'late') return counts(view, at);
       if (sent.some(({ from, writes }) => from === view.id && writes.some((one) => one.at === at)))
         return true;
       const first = own.find(({ node, writes }) => node === view.id && writes.some((one) => one.at === at));
-      if (first === undefined || findApplying(this.#evidence, view.id) !== 'at-once') return counts(view, at);
+      const isOwn = first !== undefined && this.happenings[first.done - 1]!.kind === 'store';
+      if (first === undefined || (applying === 'ordered' && !isOwn)) return counts(view, at);
       return (
         first.done <= done ||
         counts(
@@ -167,12 +170,23 @@ export class Film {
         )
       );
     };
+    // The lag is known only while all nodes copy one log, and apply it at once.
+    const writers = new Set(
+      this.#phases.flatMap(({ first, last }) =>
+        [first, last].flatMap(({ health }) => health.shards[0]!.writers),
+      ),
+    );
+    const isLagKnown =
+      now.kind.rules.hasCommonLog &&
+      writers.size === 1 &&
+      views.every(({ id }) => findApplying(this.#evidence, id) === 'at-once');
     const nodes = snapshot.nodes.map((view) => {
       if (!views.includes(view)) return view;
       logShifts.set(
         view.id,
         positions.filter((at) => has(view, at)).length - positions.filter((at) => counts(view, at)).length,
       );
+      if (!isLagKnown || writers.has(view.id)) return { ...view, behind: null };
       const lacked = positions.filter((at) => !has(view, at) && views.some((one) => has(one, at))).length;
       // The view's own figure is right for the writes from before the film, unless these arrive in it.
       const start = before?.snapshot.nodes.find(({ id }) => id === view.id);

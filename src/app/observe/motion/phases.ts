@@ -6,6 +6,8 @@ import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { endsProcess } from '../../../model/node-states.ts';
+import { isOneOf } from '../../../replication/events/event.ts';
 
 /** A time in which no fault began or ended, and no node changed its state or role. */
 export interface ClusterPhase {
@@ -61,6 +63,12 @@ export function listChangedNodes(before: Snapshot, now: Snapshot): readonly Node
     .map(({ id }) => id);
 }
 
+function changesNode(event: ClusterEvent): boolean {
+  return (
+    endsProcess(event) || isOneOf(event.name, 'started', 'paused', 'resumed', 'promoted', 'stepped-down')
+  );
+}
+
 function findChangeMs(
   { fromMs, last }: ClusterPhase,
   next: Snapshot,
@@ -70,7 +78,7 @@ function findChangeMs(
   const changed = listChangedNodes(last, next);
   const times = [
     ...(hasSameFaults(last, next) ? [] : faultTimes),
-    ...events.filter(({ node }) => changed.includes(node ?? '')).map(({ tMs }) => tMs),
+    ...events.filter((one) => changed.includes(one.node ?? '') && changesNode(one)).map(({ tMs }) => tMs),
   ].filter((ms) => ms > fromMs && ms <= next.tMs);
   const between = times.filter((ms) => ms > last.tMs);
   // The snapshot before can have come after the cause, with the answers of an earlier probe.

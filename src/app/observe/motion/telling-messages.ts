@@ -1,7 +1,7 @@
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { MessageClass } from '../../../replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../replication/message-class.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ClusterPhase } from './phases.ts';
 
@@ -9,8 +9,8 @@ import type { ClusterPhase } from './phases.ts';
  * When a message without writes is worth showing.
  * - `always`: it serves a command.
  * - `awaited`: it confirms a write, and a client waits meanwhile.
- * - `once`: nodes repeat it, so only the last one on each link counts.
- * - `before-vote`: like `once`, if an election follows.
+ * - `once`: nodes repeat it until it has an effect, so only the first one on each link counts.
+ * - `before-vote`: the last one on each link before an election.
  * - `news`: it is the first word of a new leader to a node.
  */
 const showing: Readonly<
@@ -65,11 +65,19 @@ export function chooseTelling(
   const arrived = others.filter(({ arrivedMs }) => arrivedMs !== null);
   const having = (rule: (typeof showing)[MessageClass]): readonly PassingMessage[] =>
     arrived.filter((one) => showing[one.class] === rule);
-  const hasElection = arrived.some((one) => one.class === 'ask-vote');
-  const repeated = [...having('once'), ...(hasElection ? having('before-vote') : [])];
+  const nameLink = (one: PassingMessage): string => `${one.from} ${one.to} ${one.class}`;
+  // The parts of a copy of all data have different texts, and count as one message.
+  const firsts = Map.groupBy(
+    having('once'),
+    (one) => nameLink(one) + (messageClasses[one.class].payload ? '' : one.text),
+  );
+  const repeated = [...firsts.values()].map(([first]) => first!);
+  const electionMs = repeated.findLast((one) => one.class === 'ask-vote')?.sentMs ?? 0;
+  const polls = having('before-vote').filter(({ sentMs }) => sentMs < electionMs);
   const chosen = new Set([
     ...others.filter((one) => !time.isLoaded && showing[one.class] === 'always'),
-    ...new Map(repeated.map((one) => [`${one.from} ${one.to} ${one.class}`, one])).values(),
+    ...repeated,
+    ...new Map(polls.map((one) => [nameLink(one), one])).values(),
     ...listAwaited(having('awaited'), messages, time),
     ...listNews(having('news'), time),
   ]);

@@ -146,9 +146,8 @@ function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
       rank: 2,
     };
   }
-  const carried = labelDirections(ends, story, (from, to) => loads.labelCarried(from, to)[0] ?? '');
-  const shortest = loads.labelCarried(a.id, b.id)[1] ?? loads.labelCarried(b.id, a.id)[1];
-  if (shortest !== undefined) return { ...flow, paint: 'bold', labels: [...carried, shortest], rank: 4 };
+  const carried = loads.labelCarried([a.id, b.id], [b.id, a.id]);
+  if (carried.length > 0) return { ...flow, paint: 'bold', labels: carried, rank: 4 };
   const errand = loads.findLastCarried(a.id, b.id)?.gist ?? loads.findLastCarried(b.id, a.id)?.gist;
   if (errand !== undefined) {
     const labels = errand.kind === 'hint' ? [`hint for ${errand.home}`, 'hint'] : [errand.kind];

@@ -3,7 +3,7 @@ import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { MessageClass } from '../../../replication/message-class.ts';
 import type { CarriedWrite } from '../../../replication/message-notes.ts';
-import { compareNodes } from '../../../replication/node-id.ts';
+import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
 import type { Happening } from '../../observe/motion/happenings.ts';
 import { listChangedNodes } from '../../observe/motion/phases.ts';
@@ -52,6 +52,7 @@ const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] 
 /** Forms of the words for a message on its link, the longest first. */
 export function labelMessage(message: PassingMessage, story: PictureStory): readonly string[] {
   const { gist, text, writes, serves, class: name } = message;
+  if (gist?.kind === 'answer' && gist.isDeleted) return ['deleted'];
   if (gist?.kind === 'answer') return [20, 8].map((width) => showSiblings(gist.values, width, story));
   if (serves !== undefined && name === 'fetch') return [`${showText(serves.key, 16, story)}?`, 'read'];
   if (message.count === 0) return [jobs[name]?.[0] ?? showText(text || name, 16, story)];
@@ -102,7 +103,7 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
     case 'try':
       return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${describeErrorCode(one.answer.refusal!)}), so the client tries another node.`;
     case 'store':
-      return `${one.node} stores ${nameWrites([one.write], 1, story)}${story.kind.rules.hasCommonLog ? ' in its log' : ''}.`;
+      return describeStore(one.node, one.write, story);
     case 'answer':
       return describeAnswer(one.command, isOnlyCopy, story);
     case 'change':
@@ -113,6 +114,25 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
         story,
       );
   }
+}
+
+function describeStore(node: NodeId, write: CarriedWrite, story: PictureStory): string {
+  const [written, other] = [nameWrites([write], 1, story), findOtherValues(node, write, story)];
+  if (other !== null)
+    return `${node} compares ${written} with its own value, and then has ${quoteSeen(other, story)}.`;
+  return `${node} stores ${written}${story.kind.rules.hasCommonLog ? ' in its log' : ''}.`;
+}
+
+/** The values in the box of a node, if a write has lost against them or was merged into them. */
+function findOtherValues(
+  node: NodeId,
+  { key, value }: Pick<CarriedWrite, 'key' | 'value'>,
+  { keys, kind }: PictureStory,
+): readonly string[] | null {
+  const copy = keys.find((one) => one.key === key)?.copies[node];
+  const isOther =
+    copy?.state === 'stored' && value != null && copy.values.length > 0 && !copy.values.includes(value);
+  return isOther && !kind.rules.hasCommonLog ? copy.values : null;
 }
 
 /** A client's name keeps its letters. */
@@ -140,7 +160,7 @@ function describeAnswer(command: SeenOperation, isOnlyCopy: boolean, story: Pict
     return `${beginWith(who, command)} has no success with ${nameRequest(command, story)}${why}.`;
   if (command.f === 'read')
     return `${node} answers ${who}'s read of ${nameSeenKey(command, story)}: ${quoteSeen(listTexts(value), story)}.`;
-  return `${node} answers ${quoteSeen([result ?? 'ok'], story)} to ${who}.${isOnlyCopy ? ` Only ${node} has the write.` : ''}`;
+  return `${node} answers ${quoteSeen([result ?? 'ok'], story)} to ${who}.${isOnlyCopy && findOtherValues(node, { key: command.key ?? undefined, value: findWritten(command) }, story) === null ? ` Only ${node} has the write.` : ''}`;
 }
 
 function describeChange(before: Snapshot, after: Snapshot, story: PictureStory): string {
@@ -193,7 +213,8 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {
   const { gist, text, writes, serves, class: name } = message;
-  if (gist?.kind === 'answer') return `tells ${to} that it has ${quoteSeen(gist.values, story)}`;
+  if (gist?.kind === 'answer')
+    return `tells ${to} that it has ${gist.isDeleted ? 'a tombstone' : quoteSeen(gist.values, story)}`;
   if (serves !== undefined && name === 'fetch')
     return `asks ${to} for the stored version of ${showText(serves.key, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
   if (message.count === 0)

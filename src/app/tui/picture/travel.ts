@@ -112,9 +112,9 @@ export class LinkLoads {
     ];
   }
 
-  /** The number or rate of the writes that have passed, in a long and a short form. Empty if they were few. */
-  labelCarried(from: NodeId, to: NodeId): readonly string[] {
-    const own = this.#carried.get(`${from} ${to}`) ?? [];
+  /** The number or rate of the writes that have passed in these directions, in a long and a short form. Empty if they were few. */
+  labelCarried(...directions: readonly (readonly [from: NodeId, to: NodeId])[]): readonly string[] {
+    const own = directions.flatMap(([from, to]) => this.#carried.get(`${from} ${to}`) ?? []);
     const times = own.reduce((sum, one) => sum + one.count, 0);
     const ids = own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard)));
     const writes = times - ids.length + new Set(ids).size;

@@ -8,6 +8,7 @@ export function createLeaderPicture(unit: string): ModePicture {
   const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
     (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
   return {
+    defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
     sketch(replica, options) {
       const {
