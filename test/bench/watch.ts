@@ -37,7 +37,7 @@ export async function watch(bench: Bench, runs: number): Promise<readonly Figure
     { name: `\`watch\`, ${words}: written`, unit: 'kB/s', values: rows.map((row) => row[what].kBPerSecond) },
     { name: `\`watch\`, ${words}: of a core`, unit: '%', values: rows.map((row) => row[what].corePercent) },
   ];
-  return [...figures('busy', '5 nodes, 4 Hz, 120×40'), ...figures('rest', 'nothing changes')];
+  return [...figures('busy', '5 nodes, 200 writes a second, 120×40'), ...figures('rest', 'nothing changes')];
 }
 
 interface Cost {

@@ -8,6 +8,12 @@ const togetherMs = 15;
 const tickMs = 500;
 /** The time between frames while a message moves. */
 const movingTickMs = 110;
+/** While a screen changes all the time, frames come less often, until the process takes only this share of a core. */
+const coreShare = 0.075;
+/** The longest time between two frames for that reason, and the number of frames in a row from which it applies. */
+const slowestMs = 1000;
+const framesInRow = 6;
+const usualEveryMs = 250;
 
 /**
  * Connects the model with Ink. Draws at most once in `everyMs`, but at once after a key or for a moving message, and only if a line has
@@ -20,6 +26,9 @@ export class Renderer extends ScreenSource {
   #drawnAt = Number.NEGATIVE_INFINITY;
   #draw: NodeJS.Timeout | null = null;
   #tick: NodeJS.Timeout | null = null;
+  #pauseMs = 0;
+  #usedMs = 0;
+  #inRow = 0;
   #isTickQuick = false;
   #stopped = false;
 
@@ -44,8 +53,12 @@ export class Renderer extends ScreenSource {
 
   changed(atOnce = false): void {
     if (this.#stopped) return;
+    if (atOnce) this.#inRow = 0;
     if (atOnce) return this.#drawNow();
-    const inMs = Math.max(togetherMs, this.#drawnAt + this.#everyMs - performance.now());
+    const inMs = Math.max(
+      togetherMs,
+      this.#drawnAt + Math.max(this.#everyMs, this.#pauseMs) - performance.now(),
+    );
     this.#draw ??= setTimeout(() => this.#drawNow(), inMs);
   }
 
@@ -55,7 +68,18 @@ export class Renderer extends ScreenSource {
     clearTimeout(this.#tick ?? undefined);
   }
 
+  /** A user who has asked for more frames than the default gets them. */
+  #pace(): void {
+    const { user, system } = process.cpuUsage();
+    const usedMs = (user + system) / 1000;
+    this.#inRow = performance.now() - this.#drawnAt > 1.5 * slowestMs ? 0 : this.#inRow + 1;
+    const isSteady = this.#inRow >= framesInRow && this.#everyMs >= usualEveryMs;
+    this.#pauseMs = isSteady ? Math.min(slowestMs, (usedMs - this.#usedMs) / coreShare) : 0;
+    this.#usedMs = usedMs;
+  }
+
   #drawNow(): void {
+    this.#pace();
     clearTimeout(this.#draw ?? undefined);
     this.#draw = null;
     this.#drawnAt = performance.now();
