@@ -84,6 +84,15 @@ test('a second leader does not store the write that reaches it', async () => {
   for (const frame of frames) expect(boxesOf(frame)[1]).toBe('Bob');
 });
 
+test('a write that has died with its node does not travel after the restart', async () => {
+  const { step } = await start('--election-timeout 1h');
+  expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('blue waits');
+  await step('kill n1', 'promote n2', 'put x red');
+  const { frames } = await step('heal', 'start n1', 'wait caught-up');
+  expect(frames.join()).toContain('n1 is now a');
+  expect(frames.join()).not.toMatch(/blue(►| waits)/);
+});
+
 test('a read repair arrives after the answer, and a lost copy ends on its link', async () => {
   const { step } = await start('--mode leaderless');
   const put = await step('link n1:n3 --loss 100% --class store', 'put x cat --at n1');

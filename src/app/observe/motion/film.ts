@@ -156,7 +156,7 @@ export class Film {
       .flatMap((one) => ('message' in one && one.message.shard === 0 ? [one.message] : []));
     const has = (view: NodeView, at: string): boolean => {
       const applying = findApplying(this.#evidence, view.id);
-      if (applying === 'late') return counts(view, at);
+      if (applying === 'late' && picture.defersApplying?.(snapshot.options) !== true) return counts(view, at);
       if (sent.some(({ from, writes }) => from === view.id && writes.some((one) => one.at === at)))
         return true;
       const first = own.find(({ node, writes }) => node === view.id && writes.some((one) => one.at === at));
@@ -224,12 +224,16 @@ export class Film {
         writes.map((write) => `${from} ${to} ${identifyWrite(write, shard)}`),
       ),
     );
-    const isUp = (id: NodeId): boolean =>
-      snapshot.nodes.some((one) => one.id === id && (one.state === 'running' || one.state === 'paused'));
+    const changes = this.happenings.slice(0, done).filter((one) => one.kind === 'change');
+    // A message dies with its sender, and a restart does not bring it back.
+    const isAlive = ({ from, to, sentMs }: PassingMessage): boolean =>
+      isUp(snapshot, from) &&
+      isUp(snapshot, to) &&
+      changes.every((one) => one.atMs < sentMs || isUp(one.before, from));
     const isToLeave = (message: PassingMessage): boolean =>
       this.happenings.slice(done).some((one) => one.kind === 'leave' && one.message === message);
     return this.#slow
-      .filter((one) => isUnderWay(one, atMs) && isUp(one.from) && isUp(one.to) && !isToLeave(one))
+      .filter((one) => isUnderWay(one, atMs) && isAlive(one) && !isToLeave(one))
       .filter(
         ({ from, to, shard, writes }) =>
           !delivered.has(`${from} ${to} ${identifyWrite(writes.at(-1)!, shard)}`),
@@ -239,6 +243,10 @@ export class Film {
           placeMessage(message, atMs, snapshot, wires) ?? { message, place: waitingPlace, state: 'moving' },
       );
   }
+}
+
+function isUp({ nodes }: Snapshot, node: NodeId): boolean {
+  return nodes.some(({ id, state }) => id === node && (state === 'running' || state === 'paused'));
 }
 
 /** The observations are exact, so they replace the recorded snapshots at both ends. */

@@ -36,7 +36,12 @@ export const mapView: View = (scene, { columns, rows }) => {
     left < leastEventRows || scene.events.length === 0
       ? top
       : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
-    replay === undefined ? 'arrows select a node' : '',
+    // The lines above the picture already show the present.
+    scene.moment !== undefined
+      ? 'the picture is in slow motion'
+      : replay === undefined
+        ? 'arrows select a node'
+        : '',
   );
 };
 
