@@ -31,7 +31,7 @@ export class RecordedObserver {
     this.#run = run;
     this.#single = parse(true);
     this.#loads = parse(false);
-    this.#traffic = new RecordedTraffic(run.traffic);
+    this.#traffic = new RecordedTraffic(run.readTraffic());
   }
 
   /** The result has nothing that happened after `nowMs`. */

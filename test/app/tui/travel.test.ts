@@ -47,6 +47,15 @@ test('a write moves along a slow link as its delay passes, and then needs no mor
   expect([isMoving(true, 1000), isMoving(true, 4100), isMoving(false, 1000)]).toEqual([true, false, false]);
 });
 
+test.for([
+  ['lag n3 2s', /─red►─/],
+  ['lag n3 --pause', / red waits ► ‖ /],
+] as const)('a write stands on a link that `%s` holds back', ([text, shown]) => {
+  const seen = seeTraffic(text, [{}]);
+  const faults = [{ ...seen.snapshot.faults[0]!, lag: { by: 'link', nodes: ['n3'] } } as const];
+  expect(draw({ ...seen, snapshot: { ...seen.snapshot, faults } }).join('')).toMatch(shown);
+});
+
 test('a write without a recorded arrival is not drawn on a healthy link', () => {
   expect(draw(seeTraffic(null, [{}])).join('')).not.toContain('red');
   expect(draw(seeTraffic('link n1:n3 --delay 4s --class heartbeat', [{}])).join('')).toMatch(

@@ -19,7 +19,8 @@ export interface ReplayedRun {
   readonly events: readonly ClusterEvent[];
   readonly operations: readonly ReplayedOperation[];
   readonly histories: Recording['histories'];
-  readonly traffic: NodeTraffic;
+  /** Parses all messages, which only a screen needs. */
+  readTraffic(): NodeTraffic;
   /** The missing parts that a replay would have shown, one sentence each. */
   readonly gaps: readonly string[];
 }
@@ -61,7 +62,7 @@ export function prepareReplay(
     events: sortByTime(events),
     operations: sortByTime(operations),
     histories,
-    traffic: recording.readTraffic(),
+    readTraffic: () => recording.readTraffic(),
     gaps,
   };
 }

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
-import { outlineFault } from '../../../faults/faults.ts';
+import { outlineFault, decodeFault } from '../../../faults/faults.ts';
 
 /** A message on its link. `place` goes from 0 at the sender to 1 at the receiver. */
 export interface Traveller {
@@ -36,17 +36,19 @@ export function listUnderWay(seen: Observation, wires: Connectivity): readonly P
 export function placeMessage(
   message: PassingMessage,
   atMs: number,
-  { nodes, links }: Snapshot,
+  snapshot: Snapshot,
   wires: Connectivity,
 ): Traveller | null {
+  const { nodes, links } = snapshot;
   const { from, to, sentMs } = message;
   const states = [from, to].map((id) => nodes.find((one) => one.id === id)?.state);
   if (states.some((state) => state !== 'running' && state !== 'paused')) return null;
-  if (wires.cutBy(from, to).length > 0 || states[1] === 'paused')
+  const lagMs = findLinkLagMs(snapshot, to);
+  if (wires.cutBy(from, to).length > 0 || states[1] === 'paused' || lagMs === Infinity)
     return { message, place: waitingPlace, state: 'waiting' };
   const parts = wires.shapeOf(from, to).filter((part) => isFor(part, message.class));
   const latencyMs = links.find((link) => link.from === from && link.to === to)?.latencyMs ?? 0;
-  const delayMs = parts.reduce((sum, part) => sum + part.delayMs, latencyMs);
+  const delayMs = parts.reduce((sum, part) => sum + part.delayMs, latencyMs + lagMs);
   if (delayMs === 0)
     return parts.some((part) => part.bytesPerSecond !== null)
       ? { message, place: 0.5, state: 'moving' }
@@ -82,7 +84,7 @@ function listUncopied(seen: Observation, wires: Connectivity): readonly PassingM
   const { picture } = kind.face.fields;
   if (picture.hasWrite === undefined || snapshot.faults.length === 0) return [];
   const isHeld = (from: NodeId, to: NodeId): boolean =>
-    wires.cutBy(from, to).length + wires.shapeOf(from, to).length > 0;
+    wires.cutBy(from, to).length + wires.shapeOf(from, to).length + findLinkLagMs(snapshot, to) > 0;
   const commands = operations.filter((one) => one.load === null && isAcknowledgedWrite(one) && !one.isLost);
   return commands.flatMap((command) => {
     const [at, from, key] = [findSeenPosition(command), command.answer!.node, command.key];
@@ -112,6 +114,19 @@ function listUncopied(seen: Observation, wires: Connectivity): readonly PassingM
         writes: [{ at, key, value: findWritten(command) }],
       }));
   });
+}
+
+/** The delay that `lag` gives to the writes on the links to a node. Infinity: they are paused. */
+function findLinkLagMs({ faults, nodes }: Snapshot, node: NodeId): number {
+  const fault = faults.findLast(({ lag }) => lag?.by === 'link' && lag.nodes.includes(node));
+  const params =
+    fault &&
+    decodeFault(
+      fault.text,
+      nodes.map(({ id }) => id),
+      [],
+    );
+  return typeof params === 'object' && params.kind === 'lag' ? (params.delayMs ?? Infinity) : 0;
 }
 
 /** A fault lets the node apply writes some time after they have left their link. */
