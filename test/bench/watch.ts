@@ -9,6 +9,8 @@ import { repeat, type Figure } from './measure.ts';
 const size = { columns: 120, rows: 40 };
 /** The machine compiles what runs often in its first seconds. */
 const warmMs = 4000;
+/** Node.js gives memory back once, some seconds after a process has become idle. */
+const settleMs = 10_000;
 const measuredMs = 8000;
 
 /**
@@ -27,6 +29,7 @@ export async function watch(bench: Bench, runs: number): Promise<readonly Figure
         writer.stop();
         await bench.replab('heal', '-c', name);
         await screen.rest();
+        await wait(settleMs);
         return { busy, rest: await screen.cost() };
       } finally {
         await screen.close();

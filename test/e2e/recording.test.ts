@@ -18,7 +18,12 @@ import { cluster } from './replab.ts';
 
 const isAscending = (times: readonly number[]): boolean =>
   times.every((ms, i) => i === 0 || ms >= times[i - 1]!);
-const whole = (recording: Recording) => ({ ...recording, readMessages: allMessages(recording) });
+const whole = (recording: Recording) => ({
+  ...recording,
+  readMessages: allMessages(recording),
+  readAnswers: recording.readAnswers(),
+  readTraffic: recording.readTraffic(),
+});
 
 test('one axis goes on after `reset` and `down --keep`, also if the machine has restarted', async () => {
   const shell = await cluster('--nodes', '2', '--sync', '1');
