@@ -9,9 +9,9 @@ const tickMs = 500;
 /** The time between frames while a message moves. */
 const movingTickMs = 110;
 /** While a screen changes all the time, frames come less often, until the process takes only this share of a core. */
-const coreShare = 0.075;
+const coreShare = 0.07;
 /** The longest time between two frames for that reason, and the number of frames in a row from which it applies. */
-const slowestMs = 1000;
+const slowestMs = 2000;
 const framesInRow = 6;
 const usualEveryMs = 250;
 
