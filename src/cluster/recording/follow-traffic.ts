@@ -19,12 +19,12 @@ import { listTraffic, type NodeTraffic, type PassingMessage } from './traffic.ts
 export interface FollowedTraffic extends NodeTraffic {
   /** The time of the look, on the axis of the recording. */
   readonly atMs: number;
-  /** A look skips records if there are too many. None has been skipped since this time. */
+  /** A look skips records, and forgets waiting messages, if there are too many. It has all messages since this time. */
   readonly wholeFromMs: number;
 }
 
-/** More writes than these wait behind a cut only under load, and a screen then counts them by other means. */
-const mostWaiting = 2000;
+/** Each look handles all waiting messages again. More than these wait behind a cut only under load. */
+export const mostWaiting = 500;
 
 /** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
 export class TrafficFollower {
@@ -86,14 +86,16 @@ export class TrafficFollower {
     return batches.map((batch) => withRecords(batch, batch.read()));
   }
 
-  /** Keeps the older messages that carry writes and were under way at that time. */
+  /** Keeps the last older messages that carry writes and were under way at that time. */
   #forgetBefore(fromMs: number, messages: readonly PassingMessage[]): void {
     const fromUs = fromMs * 1000;
     const waiting = messages.filter(
       ({ count, sentMs, arrivedMs, goneMs }) =>
         count > 0 && sentMs < fromMs && (arrivedMs ?? goneMs ?? Infinity) >= fromMs,
     );
-    const keptUs = new Set(waiting.slice(0, mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000)));
+    const sentUs = waiting.slice(-mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000));
+    if (waiting.length > mostWaiting) this.#wholeFromUs = sentUs[0]!;
+    const keptUs = new Set(sentUs);
     const isKept = (us: number): boolean => us >= fromUs || keptUs.has(us);
     const thin = (batch: Batch<NodeJournalRecord>): readonly Batch<NodeJournalRecord>[] => {
       const records = batch.read().filter((record) => isKept(record[1]));

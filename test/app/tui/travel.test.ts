@@ -71,6 +71,18 @@ test('writes behind a cut count once, and many are only counted', () => {
   expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 writes wait ► ✕ cut');
 });
 
+test('the count behind a cut is a lower bound if the look lacks messages from after the cut', () => {
+  const seen = seeTraffic('isolate n3', [{}, {}, {}, {}, {}]);
+  const drawCutSince = (sinceMs: number) =>
+    draw({
+      ...seen,
+      snapshot: { ...seen.snapshot, tMs: 5000, faults: [{ ...seen.snapshot.faults[0]!, sinceMs }] },
+      traffic: { ...seen.traffic!, wholeFromMs: 3000 },
+    }).join('');
+  expect(drawCutSince(2000)).toContain(' 5+ writes wait ► ✕ cut');
+  expect(drawCutSince(4000)).toContain(' 5 writes wait ► ✕ cut');
+});
+
 test('under load a link has a rate, which ends soon after the last look', () => {
   const seen = seeTraffic(
     null,

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TrafficFollower } from '../../../src/cluster/recording/follow-traffic.ts';
+import { mostWaiting, TrafficFollower } from '../../../src/cluster/recording/follow-traffic.ts';
 import { findAnswerMs } from '../../../src/cluster/recording/traffic.ts';
 import { createAxisClock, readMachineMs } from '../../../src/node/process/recording/axis.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
@@ -56,6 +56,14 @@ test('a look that skips records says so, and calls no message under way whose ar
   const { messages, wholeFromMs } = read();
   expect(wholeFromMs).toBeGreaterThan(sentUs / 1000);
   expect(new Set(messages.map(({ arrivedMs }) => arrivedMs !== null))).toEqual(new Set([true]));
+});
+
+test('a look keeps only the last waiting writes, and says from when it has them all', () => {
+  const { send, read } = open(1 << 20);
+  const sentUs = Array.from({ length: mostWaiting + 10 }, send);
+  read();
+  const { messages, wholeFromMs } = read();
+  expect([messages.length, wholeFromMs]).toEqual([mostWaiting, sentUs[10]! / 1000]);
 });
 
 test('an operation gets the time of an answer only if no other answer fits', () => {

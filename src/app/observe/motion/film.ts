@@ -7,6 +7,7 @@ import { connectivityOf } from '../../../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
+import { mostWaiting } from '../../../cluster/recording/follow-traffic.ts';
 import { findApplying, inferCopy, listDeliveries, type CopyEvidence } from './copies.ts';
 import { listHappenings, type Happening } from './happenings.ts';
 import { isSamePhase, listChangedNodes, type ClusterPhase } from './phases.ts';
@@ -27,9 +28,6 @@ export interface FilmState {
   /** The writes that stand on slow or cut links. */
   readonly standing: readonly Traveller[];
 }
-
-/** More messages with writes than these come from a load. A film then has only the elections. */
-const mostCopies = 500;
 
 export class Film {
   readonly happenings: readonly Happening[];
@@ -59,8 +57,9 @@ export class Film {
     const copies = now.traffic!.messages.filter(
       ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
     );
+    // So many messages come from a load, and some may be forgotten. The film then has only elections and faults.
     const isLoaded =
-      copies.length > mostCopies ||
+      copies.length >= mostWaiting ||
       now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs);
     const happenings = listHappenings(now, phases, { fromMs, isLoaded });
     this.happenings = happenings;

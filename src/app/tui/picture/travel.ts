@@ -1,6 +1,5 @@
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { count } from '../../../lib/text.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { rateWindowMs, recordsLateMs } from '../../observe/motion/seen-traffic.ts';
@@ -47,6 +46,8 @@ export class LinkLoads {
   /** The time that `#carried` covers, if the links show rates. */
   readonly #spanMs: number | null = null;
   readonly #isCountWhole: boolean = true;
+  /** The look has all messages of this long a time. */
+  readonly #knownMs: number;
 
   constructor(seen: Observation, story: PictureStory, { before, ageMs, moment }: TravelOptions) {
     const { messages = [], atMs = 0, wholeFromMs = 0 } = seen.traffic ?? {};
@@ -54,6 +55,7 @@ export class LinkLoads {
     this.whole = seen.snapshot;
     this.isMoment = moment !== undefined;
     this.#story = story;
+    this.#knownMs = wholeFromMs === 0 ? Infinity : atMs - wholeFromMs;
     this.#travellers = Map.groupBy(travellers, ({ message }) => `${message.from} ${message.to}`);
     const toMs = ageMs === undefined ? atMs : atMs - recordsLateMs;
     const wantedMs =
@@ -104,6 +106,8 @@ export class LinkLoads {
     const bytes = backlog?.unit === 'byte' ? shortBytes(backlog.amount) : null;
     if (known === 0)
       return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} wait`, bytes];
+    if (own.length > mostTokens && backlog === null && !this.#knowsAllWaiting(from.id, to.id))
+      return [`${known}+ writes wait`, `${known}+ wait`, `${known}+`];
     const [forms, verb] = [this.#labelAll(own), known === 1 ? 'waits' : 'wait'];
     return [
       ...(bytes === null ? [] : [`${forms[0]} ${verb} (${bytes})`]),
@@ -131,6 +135,14 @@ export class LinkLoads {
   /** The newest message that has brought a write of this step along the link. */
   findLastCarried(from: NodeId, to: NodeId): PassingMessage | undefined {
     return this.#spanMs === null ? this.#carried.get(`${from} ${to}`)?.at(-1) : undefined;
+  }
+
+  /** False if writes may have waited on the link since before the oldest message of the look. */
+  #knowsAllWaiting(from: NodeId, to: NodeId): boolean {
+    const { snapshot, wires } = this.#story;
+    const cuts = snapshot.faults.filter(({ id }) => wires.cutBy(from, to).includes(id));
+    const sinceMs = cuts.length === 0 ? 0 : Math.min(...cuts.map((one) => one.sinceMs));
+    return snapshot.tMs - sinceMs <= this.#knownMs;
   }
 
   /** A sender repeats writes that get no answer, and each counts once. */
@@ -163,7 +175,7 @@ export class LinkLoads {
 
   /** What waits behind a fault by other means than messages: the bytes in the proxy, or the entries that a follower lacks. */
   #measureBacklog(from: StoryNode, to: StoryNode): { readonly amount: number; readonly unit: string } | null {
-    const { snapshot, wires, shards } = this.#story;
+    const { kind, snapshot, wires, shards } = this.#story;
     const behind = to.view.behind ?? 0;
     if (behind === 0 || this.isMoment) return null;
     const isLate = appliesLate(snapshot.faults, to.id);
@@ -172,7 +184,8 @@ export class LinkLoads {
       return log === undefined || log.isForked || isLate || shards.length > 1
         ? null
         : { amount: behind, unit: log.unit };
-    if (snapshot.engine === builtInEngine) return null;
+    // The bytes of frames would also count heartbeats.
+    if (kind.engine.sendsFrames) return null;
     const held = (a: NodeId, b: NodeId, way: 'forward' | 'back'): number =>
       snapshot.links.find((one) => one.from === a && one.to === b)?.held[way] ?? 0;
     const amount = held(from.id, to.id, 'forward') + held(to.id, from.id, 'back');
