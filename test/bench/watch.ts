@@ -9,7 +9,9 @@ import { repeat, type Figure } from './measure.ts';
 const size = { columns: 120, rows: 40 };
 /** The machine compiles what runs often in its first seconds. */
 const warmMs = 4000;
-/** Node.js gives memory back once, some seconds after a process has become idle. */
+/** Under writes, two frames can be two seconds apart. */
+const quietMs = 3000;
+/** Node.js collects garbage once for 0.2 s, about eight seconds after a process has become idle. */
 const settleMs = 10_000;
 const measuredMs = 8000;
 
@@ -49,7 +51,7 @@ interface Cost {
 }
 
 interface Screen {
-  /** Settles when what was on its way has been drawn: a second without a byte. */
+  /** Settles when what was on its way has been drawn. */
   rest(): Promise<void>;
   cost(): Promise<Cost>;
   close(): Promise<void>;
@@ -74,7 +76,7 @@ async function openScreen(bench: Bench, name: string): Promise<Screen> {
     async rest() {
       for (let seen = -1; seen !== bytes;) {
         seen = bytes;
-        await wait(1000);
+        await wait(quietMs);
       }
     },
     async cost() {
