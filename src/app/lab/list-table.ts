@@ -47,7 +47,7 @@ export function drawLabList(labs: readonly ListedLab[], layout: ListLayout): str
   ];
   if (!hasParts || rows === null || whole.length + rowsBelow <= rows) return whole.join('\n');
   const open = labs.filter(({ part }) => part === null || part === next?.part);
-  const some = drawLabRows(open, next, layout, shortenLabTitle);
+  const some = drawLabRows(open, next, layout, fitLabTitle);
   const drawn = drawParts(some.lines);
   // The parts before the reader's are all done, so they share one heading if the rows are scarce.
   const at = parts.findIndex((members) => members.some((one) => one === next));
@@ -96,7 +96,7 @@ function drawLabRows(
 }
 
 /** The words before the dash go first, because the name of the lab says the same. */
-function shortenLabTitle(title: string, width: number): readonly string[] {
+function fitLabTitle(title: string, width: number): readonly string[] {
   const short = title.replace(/^.+? - (.)/u, (_, first: string) => first.toUpperCase());
   return [[title, short].find((one) => countCells(one) <= width) ?? `${fold(short, width - 1)[0]}…`];
 }

@@ -234,5 +234,5 @@ function nameWrites(writes: readonly CarriedWrite[], total: number, story: Pictu
 }
 
 function isWriting({ operations }: PictureStory): boolean {
-  return operations.findLast(({ answer }) => answer === null)?.f === 'write';
+  return (operations.findLast(({ answer }) => answer === null)?.f ?? 'read') !== 'read';
 }
