@@ -90,6 +90,11 @@ export class Session {
     return { ...this.#state, contexts: this.#contexts.all };
   }
 
+  /** The versions of its key that a write would replace now. Undefined for a session without a name. */
+  nameSeenVersions(op: WriteOp): string | undefined {
+    return this.as === null ? undefined : this.#contexts.nameVersions(op);
+  }
+
   /** The writes that the session has seen, for another device of the same user. */
   token(): IssuedToken {
     return tokenOf(this.#cluster, this.#state.seen, this.#contexts.all);

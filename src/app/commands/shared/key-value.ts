@@ -216,7 +216,7 @@ export async function writeKeys(
 ): Promise<Written> {
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
-    const [{ rules, face }, { replicas: of }] = [cluster.kind, keyRulesOf(cluster)];
+    const [{ rules, face }, { replicas: of, hasContexts }] = [cluster.kind, keyRulesOf(cluster)];
     const hasLeader = (rules.leader ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
@@ -231,6 +231,7 @@ export async function writeKeys(
       session.write(op, { at, withinMs: context.timeoutMs, parts }).catch((error: unknown) => {
         throw withNeededMode(error, op, cluster);
       });
+    const seen = hasContexts ? session.nameSeenVersions(op) : undefined;
     const record = () =>
       history.record(recorded, write, (done) => ({
         type: ended(done),
@@ -239,6 +240,7 @@ export async function writeKeys(
         at: formatShardPosition(done.shard, done.at),
         replicas: listParticipants(done),
         result: done.result.kind === 'integer' ? done.result.value : undefined,
+        seen,
       }));
     const { done: answered, trapNote } = await writeAmongTraps(cluster, input['as-app'] === true, record);
     const position = viewAnswerPosition(cluster, answered.at);

@@ -1,4 +1,4 @@
-import { coversContext, joinContexts } from '../../../replication/context.ts';
+import { coversContext, joinContexts, namedVersions } from '../../../replication/context.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
 import { keysOf, type ClientOp, type RequestParts } from '../node-connection.ts';
@@ -24,6 +24,12 @@ export class SessionContexts {
     const key = keyOf(op);
     const context = key === null ? undefined : this.#byKey.get(key);
     return context === undefined ? {} : { context };
+  }
+
+  /** The versions that the context of an operation covers. Undefined for an operation on several keys. */
+  nameVersions(op: ClientOp): string | undefined {
+    const key = keyOf(op);
+    return key === null ? undefined : (namedVersions(key, this.#byKey.get(key) ?? '') ?? '-');
   }
 
   /**
