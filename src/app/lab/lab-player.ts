@@ -35,7 +35,7 @@ export interface ChapterWish {
   /** The run stops after the command in this line, and the next `play` of the chapter goes on there. */
   readonly untilLine?: number | undefined;
   /** The cluster is observed after the commands in these lines. */
-  readonly pictureLines?: ReadonlySet<number | null>;
+  readonly pictureLines?: ReadonlySet<number>;
   onObserved?(line: number, observation: Observation | null): void;
 }
 

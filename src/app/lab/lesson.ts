@@ -4,6 +4,7 @@ import type { Lab } from './lab.ts';
 import type { ChapterResult } from './lab-player.ts';
 import type { LabStep } from './lab-run.ts';
 import { planLab } from './plan-screens.ts';
+import { listObservedLines } from './step-screen.ts';
 
 /** A run, as far as it has got, with all that its screens need. */
 export interface PlayedLab {
@@ -19,8 +20,7 @@ export interface PlayedLab {
 /** Draws the screens of a run for its page. The code for that is above this folder, so the command line passes it in. */
 export type LessonDrawer = (played: PlayedLab) => Promise<readonly LessonScreen[]>;
 
-/** The lines of the commands after which a step shows the cluster. */
-export function listPictureLines(lab: Lab): ReadonlySet<number | null> {
-  const screens = planLab(lab).flatMap((plan) => [...plan.opening, ...plan.screens]);
-  return new Set(screens.map(({ pictureLine }) => pictureLine));
+/** The lines of the commands after which the steps of a lab need an observation. */
+export function listPictureLines(lab: Lab): ReadonlySet<number> {
+  return listObservedLines(planLab(lab).flatMap((plan) => [...plan.opening, ...plan.screens]));
 }

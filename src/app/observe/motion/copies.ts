@@ -22,7 +22,7 @@ export interface Delivery {
 }
 
 export interface CopyEvidence {
-  readonly before: Observation | undefined;
+  readonly before: Observation;
   readonly now: Observation;
   readonly happenings: readonly Happening[];
   readonly deliveries: readonly Delivery[];
@@ -66,7 +66,7 @@ function isAccepted(
 
 /** `late`: a fault or a setting lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
 export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
-  const faults = [...(before?.snapshot.faults ?? []), ...now.snapshot.faults];
+  const faults = [...before.snapshot.faults, ...now.snapshot.faults];
   if (appliesLate(faults, node) || defersApplying(now)) return 'late';
   const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
   const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
@@ -155,7 +155,7 @@ function findInitial(
   node: NodeId,
   { before, now, happenings }: CopyEvidence,
 ): SeenCopy | undefined {
-  const findOld = (name: string): SeenKey | undefined => before?.keys.find((one) => one.key === name);
+  const findOld = (name: string): SeenKey | undefined => before.keys.find((one) => one.key === name);
   if (findOld(key) !== undefined) return findOld(key)!.copies[node];
   if (copies[node]?.state === 'elsewhere' || copies[node]?.state === 'hint')
     return { state: 'elsewhere', values: [] };
@@ -163,8 +163,8 @@ function findInitial(
     findOld(name) === undefined &&
     listPossibleWrites(name, now.operations).every(({ startMs }) => startMs >= happenings[0]!.atMs) &&
     listPossibleWrites(name, now.operations).length > 0;
-  const countKeys = (seen: Observation | undefined): number =>
-    seen?.snapshot.nodes
+  const countKeys = (seen: Observation): number =>
+    seen.snapshot.nodes
       .find(({ id }) => id === node)
       ?.replicas.reduce((sum, { keys }) => sum + (keys ?? 0), 0) ?? 0;
   const gained = now.keys.filter(

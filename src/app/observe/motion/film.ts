@@ -36,11 +36,11 @@ export class Film {
   readonly #fromMs: number;
   readonly #slow: readonly PassingMessage[];
 
-  /** Null if no message or write is recorded in this time. */
+  /** Null without an earlier observation, and if no message or write is recorded in this time. */
   static between(before: Observation | undefined, now: Observation): Film | null {
-    if (now.traffic === undefined) return null;
+    if (before?.traffic === undefined || now.traffic === undefined) return null;
     const { messages, phases = [], wholeFromMs } = now.traffic;
-    const fromMs = before?.traffic?.atMs ?? (now.operations[0]?.startMs ?? Infinity) - 1;
+    const fromMs = before.traffic.atMs;
     if (messages.length === 0 || wholeFromMs > fromMs) return null;
     const film = new Film(before, now, listPhases(phases, before, now, fromMs), fromMs);
     return film.happenings.some((one) => 'message' in one || one.kind === 'store' || one.kind === 'try')
@@ -49,7 +49,7 @@ export class Film {
   }
 
   private constructor(
-    before: Observation | undefined,
+    before: Observation,
     now: Observation,
     phases: readonly ClusterPhase[],
     fromMs: number,
@@ -66,7 +66,7 @@ export class Film {
     this.#evidence = { before, now, happenings, isLoaded, deliveries: listDeliveries(happenings, now) };
     this.#phases = phases;
     this.#fromMs = fromMs;
-    const earlier = before === undefined ? [] : listUnderWay(before, connectivityOf(before.snapshot));
+    const earlier = listUnderWay(before, connectivityOf(before.snapshot));
     const recorded = happenings.flatMap((one) =>
       one.kind === 'leave' && one.message.count > 0 ? [one.message] : [],
     );
@@ -164,7 +164,7 @@ export class Film {
       return (
         first.done <= done ||
         counts(
-          before?.snapshot.nodes.find(({ id }) => id === view.id),
+          before.snapshot.nodes.find(({ id }) => id === view.id),
           at,
         )
       );
@@ -188,9 +188,9 @@ export class Film {
       if (!isLagKnown || writers.has(view.id)) return { ...view, behind: null };
       const lacked = positions.filter((at) => !has(view, at) && views.some((one) => has(one, at))).length;
       // The view's own figure is right for the writes from before the film, unless these arrive in it.
-      const start = before?.snapshot.nodes.find(({ id }) => id === view.id);
+      const start = before.snapshot.nodes.find(({ id }) => id === view.id);
       const older = positions.filter(
-        (at) => !counts(start, at) && before?.snapshot.nodes.some((one) => counts(one, at)),
+        (at) => !counts(start, at) && before.snapshot.nodes.some((one) => counts(one, at)),
       ).length;
       return { ...view, behind: lacked + Math.max(0, (start?.behind ?? 0) - older) };
     });
@@ -200,7 +200,7 @@ export class Film {
   /** A write of this film is marked as lost only at its end, because that is known only there. */
   #listOperations(past: readonly Happening[], atMs: number): readonly SeenOperation[] {
     const { before, now } = this.#evidence;
-    const wasLost = new Set(before?.operations.flatMap(({ isLost, startMs }) => (isLost ? [startMs] : [])));
+    const wasLost = new Set(before.operations.flatMap(({ isLost, startMs }) => (isLost ? [startMs] : [])));
     return now.operations.flatMap((command): readonly SeenOperation[] => {
       const { isLost: _isLost, stale: _stale, ...plain } = command;
       if ((command.answer?.endMs ?? 0) <= this.#fromMs)
@@ -251,7 +251,7 @@ function isUp({ nodes }: Snapshot, node: NodeId): boolean {
 /** The observations are exact, so they replace the recorded snapshots at both ends. */
 function listPhases(
   recorded: readonly ClusterPhase[],
-  before: Observation | undefined,
+  before: Observation,
   now: Observation,
   fromMs: number,
 ): readonly ClusterPhase[] {
@@ -261,10 +261,7 @@ function listPhases(
       recorded.findLastIndex((one) => one.fromMs <= fromMs),
     ),
   );
-  // While a cluster starts, its recorded logs are incomplete. A later view is right, because `moveLogs` takes it back.
-  const hasLogs = now.kind.face.fields.picture.hasWrite !== undefined;
-  const opening = hasLogs ? (later.length > 1 ? later[0]!.last : undefined) : later[0]?.first;
-  const first = before?.snapshot ?? opening ?? now.snapshot;
+  const first = before.snapshot;
   const phases =
     later.length === 0 ? [{ fromMs, first, last: first }] : later.with(0, { ...later[0]!, first });
   const open = phases.at(-1)!;

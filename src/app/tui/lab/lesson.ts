@@ -5,7 +5,7 @@
 import type { PlayedLab } from '../../lab/lesson.ts';
 import { chaptersOf } from '../../lab/lab.ts';
 import { noProgress } from '../../lab/progress.ts';
-import type { ProseItem, StepScreen } from '../../lab/step-screen.ts';
+import { listObservedLines, type ProseItem, type StepScreen } from '../../lab/step-screen.ts';
 import { Film } from '../../observe/motion/film.ts';
 import type { LessonMotion, LessonScreen, StoryPart } from '../../page/page-data.ts';
 import { lineText, type Line } from '../line.ts';
@@ -30,7 +30,7 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
   const lesson: LessonScreen[] = [];
   for (const [at, seen] of results.entries()) {
     model.at = at;
-    const lines = model.screens.flatMap(({ pictureLine }) => pictureLine ?? []);
+    const lines = [...listObservedLines(model.screens)];
     model.change({
       steps,
       seen,

@@ -2,14 +2,20 @@ import { blocksOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import { listExplained, type LabPlayer, type ChapterResult } from '../../lab/lab-player.ts';
 import type { CoursePlace } from '../../lab/standing.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
-import { commandsOfScreen, dependsOnRun, type StepScreen } from '../../lab/step-screen.ts';
+import {
+  commandsOfScreen,
+  dependsOnRun,
+  findStartLine,
+  listObservedLines,
+  startsAnew,
+  type StepScreen,
+} from '../../lab/step-screen.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { noProgress, type LabProgress } from '../../lab/progress.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
-import { nameOfCommand } from '../../lab/plain-command.ts';
 import { MotionControl } from '../motion-control.ts';
 
 /** `question` is the page at which the reader starts the run, also in a lab without a question. */
@@ -191,10 +197,12 @@ export class LabModel {
     const isIntro = screen.pictureLine === null && next?.heading === screen.heading && startsAnew(next);
     if (!now || isIntro) return null;
     const drawn = screens.slice(0, screens.indexOf(screen) + 1).findLast((one) => one.pictureLine !== null);
-    const before = startsAnew(drawn ?? screen)
-      ? null
-      : earlier.find((one) => one?.snapshot.cluster === now.snapshot.cluster);
-    return { now, before: before ?? undefined };
+    const start = drawn && this.state.observations.get(findStartLine(drawn));
+    const candidates = startsAnew(drawn ?? screen) ? [start] : earlier;
+    return {
+      now,
+      before: candidates.find((one) => one?.snapshot.cluster === now.snapshot.cluster) ?? undefined,
+    };
   }
 
   /** Gives the motion the film of the step on the screen. A step plays by itself when the reader first comes to it. */
@@ -292,7 +300,7 @@ export class LabModel {
     };
     const seen = await this.player.play(this.at, onStep, {
       untilLine: isLocked ? undefined : this.plan.opening.flatMap(commandsOfScreen).at(-1)!.line,
-      pictureLines: new Set(this.screens.map(({ pictureLine }) => pictureLine)),
+      pictureLines: listObservedLines(this.screens),
       onObserved: (line, observation) => {
         this.change({ observations: new Map(this.state.observations).set(line, observation) });
         onChange();
@@ -315,8 +323,4 @@ export class LabModel {
     this.#answers = answers;
     this.predictions[this.at] = choice;
   }
-}
-
-function startsAnew(screen: StepScreen): boolean {
-  return commandsOfScreen(screen).some((one) => ['up', 'reset'].includes(nameOfCommand(one)));
 }
