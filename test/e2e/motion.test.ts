@@ -1,15 +1,16 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
 import { Film } from '../../src/app/observe/motion/film.ts';
 import { TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
 import type { Observation } from '../../src/app/observe/observation.ts';
-import { observeCluster } from '../../src/app/observe/observe-cluster.ts';
+import { ClusterObserver, observeCluster } from '../../src/app/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/tui/line.ts';
 import { drawPicture } from '../../src/app/tui/picture/picture.ts';
 import { SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';
+import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { cluster } from './replab.ts';
 
-async function start(options: string) {
+async function start(options: string, keys?: readonly string[]) {
   const own = await cluster(...options.split(' '));
   let before: Observation | undefined;
   let traffic: TrafficReader | undefined;
@@ -17,7 +18,7 @@ async function start(options: string) {
   const step = async (...lines: readonly string[]) => {
     for (const line of lines) await own.ok(...line.split(' '));
     const seen = await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, (open) =>
-      observeCluster(open, { traffic: (traffic ??= new TrafficReader(open.dir, 'steps')) }),
+      observeCluster(open, { keys, traffic: (traffic ??= new TrafficReader(open.dir, 'steps')) }),
     );
     const draw = (moment?: PictureMoment) =>
       drawPicture(seen, { size: { columns: 80, rows: 19 }, ascii: false, before, moment })
@@ -84,6 +85,20 @@ test('a second leader does not store the write that reaches it', async () => {
   for (const frame of frames) expect(boxesOf(frame)[1]).toBe('Bob');
 });
 
+test('a write stays lost while the search for losses fails, as during a rewind', async () => {
+  const own = await cluster('--election-timeout', '1h');
+  for (const line of ['isolate n1', 'put x Alice --at n1', 'promote n2 --force'])
+    await own.ok(...line.split(' '));
+  await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, async (open) => {
+    const observer = new ClusterObserver(open, {});
+    expect((await observer.look()).operations[0]!.isLost).toBe(true);
+    const find = vi.spyOn(open.kind.rules.losses!, 'find').mockRejectedValue(new ReplabError('interrupted'));
+    onTestFinished(() => find.mockRestore());
+    await own.ok('heal');
+    expect([(await observer.look()).operations[0]!.isLost, find.mock.calls.length]).toEqual([true, 1]);
+  });
+});
+
 test('a write that has died with its node does not travel after the restart', async () => {
   const { step } = await start('--election-timeout 1h');
   expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('blue waits');
@@ -105,6 +120,12 @@ test('a read repair arrives after the answer, and a lost copy ends on its link',
   expect(boxesOf(read.frames.at(-1))).toEqual(['cat', 'cat', 'nothing']);
 });
 
+test('a write shows the versions that its client had seen', async () => {
+  const { step } = await start('--mode leaderless', ['x']);
+  const { end } = await step('put x a --as al --at n1', 'put x b --as bo --at n1', 'put x c --as al --at n1');
+  expect(end).toMatch(/bo: put x b → ok \(had seen nothing\).*al: put x c → ok \(had seen up to v1\)/);
+});
+
 test('a follower that applies only committed entries does not show a write at its arrival', async () => {
   const { step } = await start('--preset consensus --election-timeout 1h');
   await step('put x a', 'wait converged');
@@ -115,10 +136,11 @@ test('a follower that applies only committed entries does not show a write at it
 });
 
 test('a write that loses at once is not called stored, and a tombstone is not called nothing', async () => {
-  const { step } = await start('--mode leaderless --versions lww');
+  const { step } = await start('--mode leaderless --versions lww', ['x']);
   await step('skew n1 --offset 1h', 'put x early --at n1 --w all');
   const late = await step('put x late --at n3 --w all');
   expect(late.told).toContain('n3 compares "late" with its own value, and then has "early".');
+  expect(late.end).toMatch(/Gone: "late".* have "early", stamped [\w ]+ later \([\d:.]+ against [\d:.]+\)/);
   await step('del x --at n1 --w all');
   expect((await step('get x --r all --at n1')).told).toContain('n2 tells n1 that it has a tombstone.');
 });

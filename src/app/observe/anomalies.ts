@@ -103,7 +103,18 @@ function mayBeGone(
   seen: Observation,
 ): boolean {
   const newest = listPossibleWrites(read.key, all).findLast((one) => isBefore(one, read) && !one.isLost);
-  return missed.isLost === true || hasReached(read, missed) || hasVanished(newest ?? missed, seen);
+  const wasReplaced = seen.kind.rules.hasCommonLog
+    ? hasReached(read, missed)
+    : isReadAtHolders(read, newest ?? missed);
+  return missed.isLost === true || wasReplaced || hasVanished(newest ?? missed, seen);
+}
+
+/** True if all nodes that answered a read had confirmed the write themselves. */
+function isReadAtHolders(read: SeenOperation, write: SeenOperation): boolean {
+  const [asked, holders] = [read, write].map(({ answer }) =>
+    answer!.replicas.length > 0 ? answer!.replicas : [answer!.node ?? ''],
+  );
+  return asked!.every((node) => holders!.includes(node));
 }
 
 /** Nothing is lost if the winner has the same value. Nodes that have diverged disagree about the loser. */

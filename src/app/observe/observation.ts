@@ -39,6 +39,8 @@ export interface SeenOperation {
   readonly waitsAt?: NodeId;
   /** The write was acknowledged, and is known to be lost. */
   readonly isLost?: true;
+  /** The time that last-write-wins compared, for a write that lost as soon as it was made. Only labs read it. */
+  readonly timestamp?: number;
   /** The judge has called this read stale. */
   readonly stale?: StaleRead<SeenOperation>;
 }
@@ -54,8 +56,16 @@ export interface SeenAnswer {
   readonly replicas: readonly NodeId[];
   /** The new value of a counter. */
   readonly result?: string | null;
+  /** For the write of a user with contexts: the last version of each node that the user had seen. */
+  readonly seen?: readonly SeenVersion[];
   /** The code of the error. */
   readonly error: string | null;
+}
+
+/** Each node numbers the versions of a key that it makes. */
+export interface SeenVersion {
+  readonly node: NodeId;
+  readonly number: number;
 }
 
 export interface SeenKey {
@@ -79,7 +89,7 @@ export interface SeenCopy {
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */
-  readonly versions?: readonly { readonly node: NodeId; readonly number: number }[];
+  readonly versions?: readonly SeenVersion[];
   /** The time that last-write-wins compares, in ms. */
   readonly timestamp?: number;
 }

@@ -6,6 +6,9 @@ import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { LostChange } from '../../model/lost-report.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { readRecordedEvents } from '../../cluster/recording/read-events.ts';
+import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
+import { isNamed } from '../../replication/events/event.ts';
 import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
@@ -99,7 +102,14 @@ export class ClusterObserver {
       values.map(({ key }) => key),
     );
     const lost = await this.#readLosses(snapshot, single);
-    const seen = { kind: cluster.kind, snapshot, operations, keys, conflicts, ...(traffic && { traffic }) };
+    const seen = {
+      kind: cluster.kind,
+      snapshot,
+      operations: stampLosers(operations, keys, cluster.dir),
+      keys,
+      conflicts,
+      ...(traffic && { traffic }),
+    };
     return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
   }
 
@@ -169,6 +179,25 @@ export class ClusterObserver {
 /** The key of the newest operation comes first. */
 export function listUsedKeys(operations: readonly SeenOperation[]): readonly string[] {
   return [...new Set(operations.toReversed().flatMap(listKeysOf))];
+}
+
+/** No node keeps a write that has lost at once, so only an event has its timestamp. */
+function stampLosers(
+  operations: readonly SeenOperation[],
+  keys: readonly SeenKey[],
+  dir: string,
+): readonly SeenOperation[] {
+  if (keys.every((key) => listHomeCopies(key).every(([, { timestamp }]) => timestamp === undefined)))
+    return operations;
+  const conflicts = readRecordedEvents(dir, []).filter(isNamed('conflict'));
+  return operations.map((one) => {
+    const { timestamp = null } =
+      conflicts
+        .filter(({ tMs, fields }) => tMs >= one.startMs && fields.key === cutEventKey(one.key ?? ''))
+        .flatMap(({ fields }) => listEventVersions(fields))
+        .find(({ at, isDiscarded }) => isDiscarded && at === one.answer?.at) ?? {};
+    return timestamp === null ? one : { ...one, timestamp };
+  });
 }
 
 function isSomeNodeBehind({ nodes }: Snapshot): boolean {

@@ -4,7 +4,7 @@ import { parseOrNull } from '../../cluster/recording/files.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { isFields } from '../../verify/history/events.ts';
 import { isList, type Value } from '../../verify/history/value.ts';
-import type { SeenAnswer, SeenOperation } from './observation.ts';
+import type { SeenAnswer, SeenOperation, SeenVersion } from './observation.ts';
 
 type Fields = Readonly<Record<string, Value>>;
 
@@ -80,7 +80,7 @@ export function parseOperations(
 }
 
 function parseAnswer(
-  { type, value = null, node, at, readAt, replicas = [], error, result }: Fields,
+  { type, value = null, node, at, readAt, replicas = [], error, result, seen }: Fields,
   endMs: number,
 ): SeenAnswer {
   return {
@@ -91,8 +91,16 @@ function parseAnswer(
     at: textOrNull(at ?? readAt),
     replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
     result: textOrNull(result),
+    ...(typeof seen === 'string' && { seen: parseVersions(seen) }),
     error: textOrNull(error),
   };
+}
+
+function parseVersions(vector: string): readonly SeenVersion[] {
+  return Array.from(vector.matchAll(/(n\d+)[.\d]*:(\d+)/g), ([, node, number]) => ({
+    node: node!,
+    number: Number(number),
+  }));
 }
 
 function parseFields(line: string): Fields {

@@ -32,7 +32,12 @@ export interface PassingMessage extends Pick<MessageMeaning, 'text' | 'gist' | '
   /** The number of writes that it carries. `writes` has the last few of them. */
   readonly count: number;
   readonly writes: readonly CarriedWrite[];
+  /** The positions of all its writes, in modes with a log. */
+  readonly runs?: readonly WriteRun[];
 }
+
+/** Writes whose positions follow each other: `1@n1/5` to `1@n1/7`. */
+export type WriteRun = readonly [epoch: string, first: number, last: number];
 
 /** The moment in which a node has answered a request about a key. */
 export interface NodeAnswer {
@@ -82,10 +87,22 @@ export function listTraffic(
       ...(serves && { serves }),
       count: all.length,
       writes: all.slice(-mostWrites),
+      ...(all[0]?.mark && { runs: listRuns(all) }),
     };
     return [passing];
   });
   return { messages, answers: listNodeAnswers(journals) };
+}
+
+function listRuns(writes: readonly CarriedWrite[]): readonly WriteRun[] {
+  const runs: [string, number, number][] = [];
+  for (const { at } of writes) {
+    const [epoch = '', index] = at.split('/');
+    const open = runs.at(-1);
+    if (open?.[0] === epoch && open[2] + 1 === Number(index)) open[2] += 1;
+    else runs.push([epoch, Number(index), Number(index)]);
+  }
+  return runs;
 }
 
 export function listNodeAnswers(journals: NodeJournals): readonly NodeAnswer[] {

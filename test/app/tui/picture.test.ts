@@ -157,6 +157,23 @@ test('a lost write is news again when its node gives it up, and keeps its row on
   expect(asText(draw(healed, 80, 19, { before: healed, isLive: true }))).toMatch(/✕ LOST.*= All nodes/);
 });
 
+test('a lost write says why its node still shows it', () => {
+  const operations = operationsOf('al write x A n1 lost', 'bo write x B n2');
+  const drawWith = (x: readonly string[]) =>
+    asText(draw(observationOf(twoLeaders(2, 20, 0), operations, { x })));
+  expect(drawWith(['A', 'B'])).toContain('✕ LOST only a forked log has it');
+  expect(drawWith(['B', 'B'])).not.toContain('only a forked log');
+});
+
+test.for([
+  ['no-leader', 'refused'],
+  ['timeout', 'failed'],
+])('a read that ends with `%s` has %s, as in the output', ([error, word]) => {
+  const [read] = operationsOf('al read x - n1 fail');
+  const seen = observationOf(healthy(3, 9, 0), [{ ...read!, answer: { ...read!.answer!, error: error! } }]);
+  expect(asText(draw(seen))).toMatch(new RegExp(`get x → ${word} .*▲ ${word}: al's read`, 'i'));
+});
+
 test('a single read can miss the write of a load', () => {
   const [write, read] = operationsOf('u1 write x 1', 'bo read x - n3');
   const seen = observationOf(behind(3, 9, 1, 0), [{ ...write!, load: 'l1' }, read!], { x: ['1', '1', null] });

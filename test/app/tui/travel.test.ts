@@ -92,6 +92,22 @@ test('under load a link has a rate, which ends soon after the last look', () => 
   expect(draw(seen, 3000).join('')).not.toContain('writes/s');
 });
 
+test('large messages that repeat a part of a log count each write once', () => {
+  const passed = (
+    [
+      [1, 500],
+      [458, 800],
+      [3, 3],
+    ] as const
+  ).map(([first, last]) => ({
+    sentMs: 4000,
+    arrivedMs: 4001,
+    count: last - first + 1,
+    runs: [['1@n1', first, last] as const],
+  }));
+  expect(draw(seeTraffic(null, passed)).join('')).toContain('─ 800 writes/s ─');
+});
+
 test('the count on a link has both directions', () => {
   const passed = Array.from({ length: 20 }, (_, i) => ({
     sentMs: 4000,

@@ -19,7 +19,7 @@ import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '
 import type { Observation, SeenOperation } from '../observation.ts';
 import { listChangedNodes, type ClusterPhase } from './phases.ts';
 import { chooseTelling } from './telling-messages.ts';
-import { identifyWrite, isWriteOf, nameWrites } from './under-way.ts';
+import { identifyWrite, isWriteOf, nameWrites, countDistinctWrites } from './under-way.ts';
 
 export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'request'; readonly command: SeenOperation }
@@ -98,12 +98,9 @@ function joinBacklogs(all: readonly Happening[]): readonly Happening[] {
     const backlog = one.kind === 'arrive' ? backlogOf.get(one.message) : undefined;
     if (one.kind !== 'arrive' || backlog === undefined) return [one];
     if (one.message !== backlog.at(-1)) return [];
-    const writes = listDistinctWrites(backlog);
-    const count = backlog.reduce(
-      (sum, message) => sum + message.count - message.writes.length,
-      writes.length,
-    );
-    return [{ ...one, message: { ...backlog[0]!, count, writes } }];
+    const [count, writes] = [countDistinctWrites(backlog), listDistinctWrites(backlog)];
+    const runs = backlog[0]!.runs && backlog.flatMap((message) => message.runs ?? []);
+    return [{ ...one, message: { ...backlog[0]!, count, writes, ...(runs && { runs }) } }];
   });
 }
 
@@ -191,11 +188,10 @@ function listOfMessages(
   return messages.flatMap((message): readonly Happening[] => {
     const { from, to, shard, sentMs, writes, text, isDropped } = message;
     const arrivedMs = message.arrivedMs !== null && message.arrivedMs <= toMs ? message.arrivedMs : null;
-    const isLate =
-      message.count > 0 && (sentMs <= fromMs || breaks.some((ms) => ms > sentMs && ms < (arrivedMs ?? 0)));
+    const isLate = sentMs <= fromMs || breaks.some((ms) => ms > sentMs && ms < (arrivedMs ?? 0));
     const arrival: readonly Happening[] =
       arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message, isLate }];
-    if (arrivedMs !== null && !isLate) return arrival;
+    if (arrivedMs !== null && (!isLate || message.count === 0)) return arrival;
     // A sender repeats a message that gets no answer.
     const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;
     const isRepeated = departed.has(contents) || sentMs <= fromMs;

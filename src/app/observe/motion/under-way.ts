@@ -142,3 +142,20 @@ export function appliesLate(faults: readonly FaultView[], node: NodeId): boolean
 export function identifyWrite({ at, key }: CarriedWrite, shard: number): string {
   return `${shard} ${at} ${key ?? ''}`;
 }
+
+/** A sender repeats writes that get no answer, and each counts once. */
+export function countDistinctWrites(messages: readonly PassingMessage[]): number {
+  const plain = messages.filter(({ runs }) => runs === undefined);
+  const ids = new Set(plain.flatMap(({ writes, shard }) => writes.map((one) => identifyWrite(one, shard))));
+  let total = plain.reduce((sum, { count, writes }) => sum + count - writes.length, ids.size);
+  const all = messages.flatMap(({ runs = [], shard }) =>
+    runs.map(([epoch, first, last]) => ({ log: `${shard} ${epoch}`, first, last })),
+  );
+  const countedTo = new Map<string, number>();
+  for (const { log, first, last } of all.toSorted((a, b) => a.first - b.first)) {
+    const from = Math.max(first - 1, countedTo.get(log) ?? 0);
+    total += Math.max(0, last - from);
+    countedTo.set(log, Math.max(from, last));
+  }
+  return total;
+}

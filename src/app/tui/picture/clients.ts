@@ -1,7 +1,7 @@
 import { someOf } from '../../../lib/text.ts';
 import { isList } from '../../../verify/history/value.ts';
-import { listKeysOf, listTexts } from '../../observe/anomalies.ts';
-import type { SeenAnswer, SeenOperation } from '../../observe/observation.ts';
+import { listKeysOf, listTexts, findWritten } from '../../observe/anomalies.ts';
+import type { SeenOperation } from '../../observe/observation.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, spanText, widthOfLine, type Line, type Span } from '../line.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -9,7 +9,8 @@ import type { NodeAnswer } from '../../../cluster/recording/traffic.ts';
 import { listTries } from '../../observe/motion/happenings.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
-import { nameSeenClient, showText, showSiblings, describeErrorCode } from './words.ts';
+import { describeSeenVersions } from './version-labels.ts';
+import { nameSeenClient, showText, showSiblings, describeErrorCode, isRefusal } from './words.ts';
 
 const commandNames = new Map([
   ['write', 'put'],
@@ -167,29 +168,46 @@ function describeOperation(
   const told: Line = [
     ['bold', nameSeenClient(operation, story)],
     `: ${words.join(' ')} ${story.ascii ? '->' : glyphs.arrow} `,
-    answer === null ? ['caution', 'no answer yet'] : describeAnswer(f, answer, width, story),
-    ['dim', answer === null || !hasDetail ? '' : showText(describeDetail(f, answer), 40, story)],
+    answer === null ? ['caution', 'no answer yet'] : describeAnswer(operation, width, story),
+    ['dim', hasDetail ? showText(describeDetail(operation, story), 40, story) : ''],
   ];
-  if (isLost === true) return [...told, ' ', ['alarm', ` ${glyphs.cut} LOST `]];
+  if (isLost === true)
+    return [
+      ...told,
+      ' ',
+      ['alarm', ` ${glyphs.cut} LOST `],
+      ['dim', hasDetail && isOnForkedLog(operation, story) ? ' only a forked log has it' : ''],
+    ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
   return told;
 }
 
-function describeAnswer(
-  f: string,
-  { outcome, value, error, result }: SeenAnswer,
-  width: number,
-  story: PictureStory,
-): Span {
+function describeAnswer(operation: SeenOperation, width: number, story: PictureStory): Span {
+  const [{ f }, { outcome, value, error, result }] = [operation, operation.answer!];
   if (outcome === 'info') return ['caution', '? unknown'];
   if (outcome === 'fail')
-    return ['bad', f === 'cas' && error === null ? 'not swapped' : f === 'read' ? 'failed' : 'refused'];
+    return [
+      'bad',
+      f === 'cas' && error === null ? 'not swapped' : isRefusal(operation) ? 'refused' : 'failed',
+    ];
   return f === 'read'
     ? ['bold', showSiblings(listTexts(value), width, story)]
     : ['good', showText(result ?? 'ok', 20, story)];
 }
 
-function describeDetail(f: string, { error, replicas }: SeenAnswer): string {
+function describeDetail(operation: SeenOperation, story: PictureStory): string {
+  const { error = null, replicas = [] } = operation.answer ?? {};
   if (error !== null) return ` (${describeErrorCode(error)})`;
-  return replicas.length === 0 ? '' : ` (${f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;
+  const seen = describeSeenVersions(operation, story);
+  if (seen !== null) return ` (${seen})`;
+  return replicas.length === 0 ? '' : ` (${operation.f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;
+}
+
+/** The box of a replaced leader still shows a write that is lost, which needs a word. */
+function isOnForkedLog(write: SeenOperation, { nodes, keys, kind }: PictureStory): boolean {
+  const node = nodes.find(({ id }) => id === write.answer!.node);
+  const values = keys.find(({ key }) => key === write.key)?.copies[node?.id ?? '']?.values ?? [];
+  return (
+    kind.rules.hasCommonLog && node?.sketch.log?.isForked === true && values.includes(findWritten(write)!)
+  );
 }

@@ -197,8 +197,8 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   const clauses = [...groups.values()].map((same) => {
     const { message, isLate } = same[0]!;
     const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
-    if (isLate !== true || message.gist !== undefined)
-      return `${message.from} ${describeDeed(message, to, story)}`;
+    if (isLate !== true || message.gist !== undefined || message.count === 0)
+      return `${isLate ? 'a late message: ' : ''}${message.from} ${describeDeed(message, to, story)}`;
     return `${message.from} has sent ${nameWrites(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
@@ -208,7 +208,7 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
     lose: ` ${noun} ${is} lost.`,
     leave: isCut ? ` ${noun} cannot pass the cut.` : ` ${noun} ${does} not arrive yet.`,
   }[kind];
-  return `${clauses.join('; ')}.${fate}`;
+  return `${beginSentence(clauses.join('; '))}.${fate}`;
 }
 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {

@@ -7,6 +7,7 @@ import {
   identifyWrite,
   listTravellers,
   appliesLate,
+  countDistinctWrites,
   type Traveller,
 } from '../../observe/motion/under-way.ts';
 import type { Observation } from '../../observe/observation.ts';
@@ -58,10 +59,7 @@ export class LinkLoads {
     this.#knownMs = wholeFromMs === 0 ? Infinity : atMs - wholeFromMs;
     this.#travellers = Map.groupBy(travellers, ({ message }) => `${message.from} ${message.to}`);
     const toMs = ageMs === undefined ? atMs : atMs - recordsLateMs;
-    const wantedMs =
-      ageMs === undefined
-        ? (before?.traffic?.atMs ?? seen.operations[0]?.startMs ?? atMs)
-        : toMs - rateWindowMs;
+    const wantedMs = ageMs === undefined ? (before?.traffic?.atMs ?? atMs) : toMs - rateWindowMs;
     const fromMs = Math.max(wantedMs, wholeFromMs);
     if (ageMs !== undefined) this.#spanMs = toMs - fromMs;
     else this.#isCountWhole = fromMs === wantedMs;
@@ -95,7 +93,7 @@ export class LinkLoads {
   /** Forms of the words for the writes that wait on a link. Empty if there are none. */
   labelWaiting(from: StoryNode, to: StoryNode): readonly string[] {
     const own = this.#listDistinct(from.id, to.id).filter(({ state }) => state === 'waiting');
-    const known = own.reduce((sum, { message }) => sum + message.count, 0);
+    const known = countDistinctWrites(own.map(({ message }) => message));
     const backlog = this.#measureBacklog(from, to);
     if (backlog !== null && backlog.unit !== 'byte' && backlog.amount > known)
       return [
@@ -120,8 +118,7 @@ export class LinkLoads {
   labelCarried(...directions: readonly (readonly [from: NodeId, to: NodeId])[]): readonly string[] {
     const own = directions.flatMap(([from, to]) => this.#carried.get(`${from} ${to}`) ?? []);
     const times = own.reduce((sum, one) => sum + one.count, 0);
-    const ids = own.flatMap((one) => one.writes.map((write) => identifyWrite(write, one.shard)));
-    const writes = times - ids.length + new Set(ids).size;
+    const writes = countDistinctWrites(own);
     if (writes === 1 && times >= leastCounted) return [`1 write, ${times} times`, `${times} times`];
     if (writes < leastCounted) return [];
     const amount =
@@ -165,10 +162,10 @@ export class LinkLoads {
   }
 
   #labelAll(all: readonly Traveller[]): readonly string[] {
-    const total = all.reduce((sum, { message }) => sum + message.count, 0);
+    const messages = all.map(({ message }) => message);
     return labelWrites(
-      all.flatMap(({ message }) => message.writes),
-      total,
+      messages.flatMap(({ writes }) => writes),
+      countDistinctWrites(messages),
       this.#story,
     );
   }

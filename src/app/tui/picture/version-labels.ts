@@ -1,12 +1,15 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatTimestamp } from '../../commands/status/conflict-words.ts';
 import { listPossibleWrites } from '../../observe/anomalies.ts';
-import { listHomeCopies, type SeenKey, type SeenOperation } from '../../observe/observation.ts';
+import {
+  listHomeCopies,
+  type SeenKey,
+  type SeenOperation,
+  type Observation,
+  type SeenVersion,
+} from '../../observe/observation.ts';
 
-/**
- * For each node, a word for each of its values: the timestamp, or else the version. Versions say more than the values
- * only for a key that several clients write, or that has siblings or a tombstone.
- */
+/** For each node, a word for each of its values: the timestamp, or else the version. */
 export function labelVersions(
   key: SeenKey,
   operations: readonly SeenOperation[],
@@ -21,19 +24,43 @@ export function labelVersions(
         timestamp === undefined ? [] : [formatTimestamp(timestamp, stamps)],
       ]),
     );
-  const writes = listPossibleWrites(key.key, operations);
-  const isShared = new Set(writes.map(({ client }) => client)).size > 1;
-  if (!isShared && copies.every(([, { state, values }]) => state === 'stored' && values.length < 2))
-    return {};
-  // Each node numbers the versions that it makes.
-  const makers = new Set([
-    ...copies.flatMap(([, { versions = [] }]) => versions.map(({ node }) => node)),
-    ...writes.flatMap(({ answer }) => answer?.node ?? []),
-  ]);
+  if (!showsVersions(key, operations)) return {};
   return Object.fromEntries(
-    copies.map(([id, { versions = [] }]) => [
-      id,
-      versions.map(({ node, number }) => (makers.size > 1 ? `${node}/${number}` : `v${number}`)),
-    ]),
+    copies.map(([id, { versions = [] }]) => [id, versions.map((one) => labelVersion(one, key, operations))]),
   );
+}
+
+/** The versions that the client of a write had seen. Null unless the boxes show the versions of its key. */
+export function describeSeenVersions(write: SeenOperation, { keys, operations }: Observation): string | null {
+  const [key, seen] = [keys.find((one) => one.key === write.key), write.answer?.seen];
+  if (key === undefined || seen === undefined || !showsVersions(key, operations)) return null;
+  if (seen.length === 0) return 'had seen nothing';
+  return `had seen up to ${seen.map((one) => labelVersion(one, key, operations)).join(' ')}`;
+}
+
+/** Versions say more than the values only for a key that several clients write, or that has siblings or a tombstone. */
+function showsVersions(key: SeenKey, operations: readonly SeenOperation[]): boolean {
+  const copies = listHomeCopies(key).map(([, copy]) => copy);
+  if (
+    key.reason !== 'chosen' ||
+    copies.some(({ versions, timestamp }) => versions === undefined || timestamp !== undefined)
+  )
+    return false;
+  return (
+    new Set(listPossibleWrites(key.key, operations).map(({ client }) => client)).size > 1 ||
+    copies.some(({ state, values }) => state !== 'stored' || values.length > 1)
+  );
+}
+
+/** The number is enough if one node has made all versions. */
+function labelVersion(
+  { node, number }: SeenVersion,
+  key: SeenKey,
+  operations: readonly SeenOperation[],
+): string {
+  const makers = new Set([
+    ...listHomeCopies(key).flatMap(([, { versions = [] }]) => versions.map((one) => one.node)),
+    ...listPossibleWrites(key.key, operations).flatMap(({ answer }) => answer?.node ?? []),
+  ]);
+  return makers.size > 1 ? `${node}/${number}` : `v${number}`;
 }

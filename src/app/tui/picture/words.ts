@@ -1,3 +1,5 @@
+import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import { clip, clipStart, safe, widthOf } from '../line.ts';
 import type { PictureStory } from './story.ts';
@@ -40,4 +42,12 @@ export function nameSeenClient({ client, load }: SeenOperation, look: Look): str
 /** The code of an error in words. A write that is `not-replicated` may well be on other nodes. */
 export function describeErrorCode(code: string): string {
   return code === 'not-replicated' ? 'not confirmed in time' : code.replaceAll('-', ' ');
+}
+
+/** As the output of a command says it. A load records no codes, and a write of it fails only if it is refused. */
+export function isRefusal({ f, answer }: SeenOperation): boolean {
+  const code = answer?.error ?? null;
+  if (code === null) return f !== 'read';
+  // The table lacks some codes of the refusals of nodes, which have other names there.
+  return !Object.hasOwn(errorTable, code) || errorTable[code as ErrorCode].exit === exitCodes.refused;
 }

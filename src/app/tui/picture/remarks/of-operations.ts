@@ -2,7 +2,7 @@ import type { ConflictVersion } from '../../../../cluster/client/listed-conflict
 import { beginSentence, count } from '../../../../lib/text.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
 import { staleNames } from '../../../../verify/checkers/stale-reads.ts';
-import { formatDecidingTime, formatTimestamp } from '../../../commands/status/conflict-words.ts';
+import { formatTimestamp } from '../../../commands/status/conflict-words.ts';
 import {
   findWritten,
   goesBack,
@@ -15,7 +15,7 @@ import { identifyCopy, listHomeCopies, type SeenOperation } from '../../../obser
 import { safe } from '../../line.ts';
 import { sortByHarm } from '../../worst-news.ts';
 import type { PictureStory } from '../story.ts';
-import { describeErrorCode, showText } from '../words.ts';
+import { describeErrorCode, showText, isRefusal } from '../words.ts';
 import {
   describeFinding,
   nameNodes,
@@ -132,13 +132,11 @@ export function tellConflict(story: PictureStory): Remark | null {
           : ` became ${quoteSeen(result, story)}`;
     return { level: error === null ? 'caution' : 'bad', text: `${head}: ${all}${end}.`, about, key };
   }
-  const [low, high] = [loser, winner].map((one) => formatDecidingTime(one, versions));
   const wasFirst = about.length > 1 && about.at(-1)!.answer?.at === loser.at;
-  const lateMs = (winner.timestamp ?? 0) - (loser.timestamp ?? 0);
-  // Two times of day alone would mislead at midnight.
-  const later = lateMs >= 1 ? `${shortDuration(lateMs)} later ` : '';
   const stamp =
-    low === null ? '' : `, ${wasFirst ? 'written earlier but ' : ''}stamped ${later}(${high} against ${low})`;
+    loser.timestamp === null || winner.timestamp === null
+      ? ''
+      : `, ${wasFirst ? 'written earlier but ' : ''}${describeStamps(winner.timestamp, loser.timestamp)}`;
   return {
     level: 'bad',
     text: `${head}: ${name(loser)} lost to ${name(winner)}${stamp}; ${safe(resolution, story.ascii)}.`,
@@ -199,7 +197,7 @@ export function tellFailure(story: PictureStory): Remark | null {
   const text =
     answer!.outcome === 'info'
       ? `Unknown outcome: ${what} may or may not take effect`
-      : `${f === 'read' ? 'Failed' : 'Refused'}: ${what} did not happen`;
+      : `${isRefusal(failed) ? 'Refused' : 'Failed'}: ${what} did not happen`;
   return { level: 'caution', text: `${text} (${why}).`, about: [failed], key: failed.key };
 }
 
@@ -236,6 +234,23 @@ export function tellQuorumRead(story: PictureStory): Remark | null {
   return { level: 'good', text, about: [read], key: key.key };
 }
 
+const halfDayMs = 12 * 3_600_000;
+
+/** `30 Dec 14:05`, in UTC. */
+function formatDayAndTime(ms: number): string {
+  return new Date(ms).toUTCString().replace(/^\w+, (\d+ \w+) \S+ (\d+:\d+).*/, '$1 $2');
+}
+
+function describeStamps(winnerMs: number, loserMs: number | undefined): string {
+  if (loserMs === undefined) return `stamped ${formatTimestamp(winnerMs)}`;
+  // Two times of day alone would mislead at midnight, or if they are days apart.
+  const [high, low] = [winnerMs, loserMs].map((ms) =>
+    winnerMs - loserMs < halfDayMs ? formatTimestamp(ms, [winnerMs, loserMs]) : formatDayAndTime(ms),
+  );
+  const later = winnerMs - loserMs >= 1 ? `${shortDuration(winnerMs - loserMs)} later ` : '';
+  return `stamped ${later}(${high} against ${low})`;
+}
+
 /** Without a log or a list of conflicts, only the values show what became of a write. */
 export function tellOverwrite(story: PictureStory): Remark | null {
   const last = listRecent(story).findLast(isAcknowledgedWrite);
@@ -255,7 +270,7 @@ export function tellOverwrite(story: PictureStory): Remark | null {
       [last],
     );
   const { timestamp } = listHomeCopies(key)[0]?.[1] ?? {};
-  const stamp = timestamp === undefined ? '' : `, stamped ${formatTimestamp(timestamp)}`;
+  const stamp = timestamp === undefined ? '' : `, ${describeStamps(timestamp, last.timestamp)}`;
   if (hasVanished(last, story))
     return tell(
       `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}${stamp}.`,
