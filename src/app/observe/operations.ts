@@ -1,9 +1,9 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { historiesOf, manualHistory, paths } from '../../cluster/control/state-dir.ts';
 import { parseOrNull } from '../../cluster/recording/files.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { isFields } from '../../verify/history/events.ts';
 import { isList, type Value } from '../../verify/history/value.ts';
+import { readFileEnd, readFilePart } from '../../cluster/control/file-part.ts';
 import type { SeenAnswer, SeenOperation, SeenVersion } from './observation.ts';
 
 type Fields = Readonly<Record<string, Value>>;
@@ -32,18 +32,11 @@ export function readLoadOperations(dir: string, life: string): readonly SeenOper
 /** The first line of a file, and at most `most` of the whole lines in its last `bytes`. */
 function readEnds(path: string, bytes: number, most: number): readonly string[] {
   return tryOr(() => {
-    const file = openSync(path, 'r');
-    try {
-      const { size } = fstatSync(file);
-      const readLines = (from: number, length: number): readonly string[] => {
-        const buffer = Buffer.allocUnsafe(Math.min(length, size));
-        return buffer.toString('utf8', 0, readSync(file, buffer, 0, buffer.length, from)).split('\n');
-      };
-      const tail = readLines(Math.max(0, size - bytes), bytes).slice(1, -1);
-      return [readLines(0, headerBytes)[0]!, ...tail.slice(-most)];
-    } finally {
-      closeSync(file);
-    }
+    const tail = readFileEnd(path, 0, bytes).bytes.toString().split('\n').slice(1, -1);
+    const [header = ''] = readFilePart(path, headerBytes, () => 0)
+      .bytes.toString()
+      .split('\n');
+    return [header, ...tail.slice(-most)];
   }, []);
 }
 

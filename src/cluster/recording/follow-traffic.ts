@@ -1,4 +1,3 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { tryOr } from '../../lib/try-or.ts';
 import { createAxisClock } from '../../node/process/recording/axis.ts';
 import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
@@ -12,6 +11,7 @@ import type { MessageNotes } from '../../replication/message-notes.ts';
 import { findMode } from '../../replication/modes.ts';
 import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord } from '../control/cluster-record.ts';
+import { readFileEnd } from '../control/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
 import { listTraffic, type NodeTraffic, type PassingMessage } from './traffic.ts';
 
@@ -125,7 +125,7 @@ class JournalTail {
     let left = Math.floor(mostBytes);
     for (const file of files.filter((one) => one.number >= number).toReversed()) {
       const from = file.number === number ? offset : 0;
-      const { bytes, start } = tryOr(() => readEnd(file.path, from, left), {
+      const { bytes, start } = tryOr(() => readFileEnd(file.path, from, left), {
         bytes: Buffer.alloc(0),
         start: from,
       });
@@ -136,22 +136,5 @@ class JournalTail {
       if (start > from) return { lines: parts.flat(), hasSkipped: true };
     }
     return { lines: parts.flat(), hasSkipped: false };
-  }
-}
-
-/** The bytes of a file from `from` on, or the last `most` of them. `start` is the place of the first. */
-function readEnd(
-  path: string,
-  from: number,
-  most: number,
-): { readonly bytes: Buffer; readonly start: number } {
-  const file = openSync(path, 'r');
-  try {
-    const { size } = fstatSync(file);
-    const start = Math.max(from, size - most);
-    const buffer = Buffer.allocUnsafe(Math.max(0, size - start));
-    return { bytes: buffer.subarray(0, readSync(file, buffer, 0, buffer.length, start)), start };
-  } finally {
-    closeSync(file);
   }
 }

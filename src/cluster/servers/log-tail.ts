@@ -1,6 +1,6 @@
 import { tryOr } from '../../lib/try-or.ts';
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { findFirstSourceLine } from '../control/source-lines.ts';
+import { readFileEnd, readFilePart } from '../control/file-part.ts';
 
 const tailBytes = 4096;
 
@@ -39,20 +39,8 @@ function describeCrash(lines: readonly string[]): string | null {
 }
 
 function readLastLines(path: string, start: number): readonly string[] {
-  const file = tryOr(() => openSync(path, 'r'), null);
-  if (file === null) return [];
-  try {
-    const { size } = fstatSync(file);
-    const from = Math.max(start, size - tailBytes);
-    const bytes = Buffer.alloc(Math.max(0, size - from));
-    const read = readSync(file, bytes, 0, bytes.length, from);
-    return bytes
-      .toString('utf8', 0, read)
-      .split('\n')
-      .filter((line) => !nativeStack.test(line));
-  } finally {
-    closeSync(file);
-  }
+  const read = (): readonly string[] => readFileEnd(path, start, tailBytes).bytes.toString().split('\n');
+  return tryOr(read, []).filter((line) => !nativeStack.test(line));
 }
 
 function findFatal(lines: readonly string[]): string | null {
@@ -66,17 +54,11 @@ function findFatal(lines: readonly string[]): string | null {
 export function followLogFile(path: string, start: number, maxBytes: number): () => readonly string[] {
   let offset = start;
   return () => {
-    const file = openSync(path, 'r');
-    try {
-      const { size } = fstatSync(file);
-      const from = Math.max(size < offset ? 0 : offset, size - maxBytes);
-      const bytes = Buffer.alloc(size - from);
-      readSync(file, bytes, { position: from });
-      const whole = bytes.lastIndexOf('\n') + 1;
-      offset = from + whole;
-      return bytes.toString('utf8', 0, whole).split('\n');
-    } finally {
-      closeSync(file);
-    }
+    const { bytes, start: from } = readFilePart(path, maxBytes, (size) =>
+      Math.max(size < offset ? 0 : offset, size - maxBytes),
+    );
+    const whole = bytes.lastIndexOf('\n') + 1;
+    offset = from + whole;
+    return bytes.toString('utf8', 0, whole).split('\n');
   };
 }

@@ -1,0 +1,25 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
+export interface FilePart {
+  readonly bytes: Buffer;
+  /** The place of the first byte in the file. */
+  readonly start: number;
+}
+
+/** Reads at most `most` bytes of a file that may grow meanwhile. `findStart` chooses their place from its size. */
+export function readFilePart(path: string, most: number, findStart: (size: number) => number): FilePart {
+  const file = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(file);
+    const start = Math.max(0, findStart(size));
+    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(most, size - start)));
+    return { bytes: buffer.subarray(0, readSync(file, buffer, 0, buffer.length, start)), start };
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** The bytes of a file from `from` on, or the last `most` of them. */
+export function readFileEnd(path: string, from: number, most: number): FilePart {
+  return readFilePart(path, most, (size) => Math.max(from, size - most));
+}
