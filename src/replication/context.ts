@@ -41,7 +41,8 @@ function formatClock(clock: VersionVector): string {
     : clock.map(([actor, counter]) => `${formatActor(actor)}:${counter}`).join(',');
 }
 
-function parseClock(text: string): VersionVector | null {
+/** Null if `text` is no vector such as `n1:5,n2:7`, or `-`. */
+export function parseClock(text: string): VersionVector | null {
   if (text === '-') return [];
   const clock = text.split(',').map((dot) => {
     const match = /^([^:]+):([1-9]\d{0,14})$/.exec(dot);

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../support/root.ts';
-import { tempDir } from '../support/until.ts';
+import { tempDir, until } from '../support/until.ts';
 import { folderOf, kept, labOf } from './labs.ts';
 import { shell, type Shell } from './replab.ts';
 import { expectEnd, inTerminal, type Watching } from './watching.ts';
@@ -189,7 +189,7 @@ test('the first step of the course goes message by message: "ok" comes before th
   const screen = (): string => terminal.lines().join('\n');
   await terminal.shows('Enter starts the cluster.');
   terminal.type('\r');
-  await terminal.shows('► ');
+  await until('slow motion', () => /► \d+\/\d+/.test(terminal.written()));
   await terminal.shows('All nodes have the same data.');
   terminal.type('nnn');
   await terminal.shows('n1 answers "ok" to alice. Only n1 has the write.');

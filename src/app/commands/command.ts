@@ -311,7 +311,7 @@ export interface LabAsked {
   readonly ci: boolean;
   readonly tap: boolean;
   readonly junit: string | null;
-  /** The file for the page of the run. */
+  /** The files for the page or the slides of the run. */
   readonly report: readonly string[];
   /** The number of the scene, if `report` is a slide. */
   readonly scene: number | null;

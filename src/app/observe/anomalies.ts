@@ -105,16 +105,19 @@ function mayBeGone(
   const newest = listPossibleWrites(read.key, all).findLast((one) => isBefore(one, read) && !one.isLost);
   const wasReplaced = seen.kind.rules.hasCommonLog
     ? hasReached(read, missed)
-    : isReadAtHolders(read, newest ?? missed);
+    : isReadAtHolders(read, newest ?? missed, seen);
   return missed.isLost === true || wasReplaced || hasVanished(newest ?? missed, seen);
 }
 
-/** True if all nodes that answered a read had confirmed the write themselves. */
-function isReadAtHolders(read: SeenOperation, write: SeenOperation): boolean {
+/** True if all nodes that answered a read had confirmed the write themselves. Only a restart can have taken it from them. */
+function isReadAtHolders(read: SeenOperation, write: SeenOperation, { snapshot }: Observation): boolean {
   const [asked, holders] = [read, write].map(({ answer }) =>
     answer!.replicas.length > 0 ? answer!.replicas : [answer!.node ?? ''],
   );
-  return asked!.every((node) => holders!.includes(node));
+  const steady = snapshot.nodes.filter(
+    ({ id, disk, boot }) => holders!.includes(id) && disk === 1 && boot === 1,
+  );
+  return asked!.every((node) => steady.some(({ id }) => id === node));
 }
 
 /** Nothing is lost if the winner has the same value. Nodes that have diverged disagree about the loser. */

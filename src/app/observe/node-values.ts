@@ -12,9 +12,9 @@ import { outlineFault } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { nodeOfDisk } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
+import { dotOfPosition } from '../../replication/version-vector.ts';
 import { identifyCopy, type SeenCopy, type SeenKey } from './observation.ts';
 import { listTableCells, mostTableRows, type ReadTable } from './table-rows.ts';
 
@@ -170,7 +170,7 @@ class ValueReader {
       values,
       versions: versions
         .filter(({ value }) => value !== null || values.length === 0)
-        .map(({ at }) => ({ node: nodeOfDisk(at.epoch.disk), number: at.index })),
+        .map(({ at }) => dotOfPosition(at)),
     };
   }
 

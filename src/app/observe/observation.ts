@@ -4,6 +4,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
+import type { Dot } from '../../replication/version-vector.ts';
 import type { SeenTraffic } from './motion/seen-traffic.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
@@ -56,16 +57,10 @@ export interface SeenAnswer {
   readonly replicas: readonly NodeId[];
   /** The new value of a counter. */
   readonly result?: string | null;
-  /** For the write of a user with contexts: the last version of each node that the user had seen. */
-  readonly seen?: readonly SeenVersion[];
+  /** For the write of a user with contexts: the last version of each maker that the user had seen. */
+  readonly context?: readonly Dot[];
   /** The code of the error. */
   readonly error: string | null;
-}
-
-/** Each node numbers the versions of a key that it makes. */
-export interface SeenVersion {
-  readonly node: NodeId;
-  readonly number: number;
 }
 
 export interface SeenKey {
@@ -89,7 +84,7 @@ export interface SeenCopy {
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */
-  readonly versions?: readonly SeenVersion[];
+  readonly versions?: readonly Dot[];
   /** The time that last-write-wins compares, in ms. */
   readonly timestamp?: number;
 }

@@ -4,7 +4,9 @@ import { tryOr } from '../../lib/try-or.ts';
 import { isFields } from '../../verify/history/events.ts';
 import { isList, type Value } from '../../verify/history/value.ts';
 import { readFileEnd, readFilePart } from '../../cluster/control/file-part.ts';
-import type { SeenAnswer, SeenOperation, SeenVersion } from './observation.ts';
+import type { Dot } from '../../replication/version-vector.ts';
+import { parseClock } from '../../replication/context.ts';
+import type { SeenAnswer, SeenOperation } from './observation.ts';
 
 type Fields = Readonly<Record<string, Value>>;
 
@@ -73,7 +75,7 @@ export function parseOperations(
 }
 
 function parseAnswer(
-  { type, value = null, node, at, readAt, replicas = [], error, result, seen }: Fields,
+  { type, value = null, node, at, readAt, replicas = [], error, result, context }: Fields,
   endMs: number,
 ): SeenAnswer {
   return {
@@ -84,16 +86,13 @@ function parseAnswer(
     at: textOrNull(at ?? readAt),
     replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
     result: textOrNull(result),
-    ...(typeof seen === 'string' && { seen: parseVersions(seen) }),
+    ...(typeof context === 'string' && { context: parseDots(context) }),
     error: textOrNull(error),
   };
 }
 
-function parseVersions(vector: string): readonly SeenVersion[] {
-  return Array.from(vector.matchAll(/(n\d+)[.\d]*:(\d+)/g), ([, node, number]) => ({
-    node: node!,
-    number: Number(number),
-  }));
+function parseDots(vector: string): readonly Dot[] {
+  return (parseClock(vector.replaceAll(' ', '')) ?? []).map(([actor, counter]) => ({ actor, counter }));
 }
 
 function parseFields(line: string): Fields {

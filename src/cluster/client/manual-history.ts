@@ -45,7 +45,7 @@ export interface RecordedEnd {
   /** The new value of a counter. */
   readonly result?: string | undefined;
   /** The version vector that the user sent with a write, such as `n1:3, n2:1`; `-` if it had seen no version. */
-  readonly seen?: string | undefined;
+  readonly context?: string | undefined;
 }
 
 export interface RecordOptions {

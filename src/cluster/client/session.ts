@@ -91,7 +91,7 @@ export class Session {
   }
 
   /** The versions of its key that a write would replace now. Undefined for a session without a name. */
-  nameSeenVersions(op: WriteOp): string | undefined {
+  nameContext(op: WriteOp): string | undefined {
     return this.as === null ? undefined : this.#contexts.nameVersions(op);
   }
 

@@ -13,18 +13,20 @@ import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord } from '../control/cluster-record.ts';
 import { readFileEnd } from '../control/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
-import { listTraffic, type NodeTraffic, type PassingMessage } from './traffic.ts';
+import { listTraffic, findEndMs, type NodeTraffic, type PassingMessage } from './traffic.ts';
 
 /** The traffic of a running cluster, as far as one look knows it. */
 export interface FollowedTraffic extends NodeTraffic {
   /** The time of the look, on the axis of the recording. */
   readonly atMs: number;
-  /** A look skips records, and forgets waiting messages, if there are too many. It has all messages since this time. */
+  /** A look skips records if there are too many. None has been skipped since this time. */
   readonly wholeFromMs: number;
+  /** The links, as `n1 n3`, on which more messages have waited than the look has. */
+  readonly fullLinks?: ReadonlySet<string>;
 }
 
-/** Each look handles all waiting messages again. More than these wait behind a cut only under load. */
-export const mostWaiting = 500;
+/** Each look handles all waiting messages again. More than these wait on a link only under load. */
+export const mostWaiting = 200;
 
 /** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
 export class TrafficFollower {
@@ -36,6 +38,7 @@ export class TrafficFollower {
   #journals = new Map<NodeId, readonly Batch<NodeJournalRecord>[]>();
   #losses: readonly LossRecord[] = [];
   #wholeFromUs = 0;
+  #fullLinks: ReadonlySet<string> = new Set();
 
   /** Null for a cluster of a release without recordings. One look reads at most `mostBytes`, and skips older records. */
   static open(dir: string, mostBytes: number): TrafficFollower | null {
@@ -72,8 +75,9 @@ export class TrafficFollower {
     const { messages: all, answers } = listTraffic(this.#journals, this.#losses, this.#notes);
     // The arrival of an older message may be among the skipped records.
     const messages = all.filter(({ sentMs }) => sentMs >= wholeFromMs);
+    const fullLinks = this.#fullLinks;
     this.#forgetBefore(fromMs, messages);
-    return { messages, answers, atMs, wholeFromMs };
+    return { messages, answers, atMs, wholeFromMs, fullLinks };
   }
 
   #readBatches<R>(name: string, files: readonly JournalFile[], mostBytes: number): readonly Batch<R>[] {
@@ -86,16 +90,19 @@ export class TrafficFollower {
     return batches.map((batch) => withRecords(batch, batch.read()));
   }
 
-  /** Keeps the last older messages that carry writes and were under way at that time. */
+  /** Keeps the first older messages of each link that carry writes and were under way at that time. */
   #forgetBefore(fromMs: number, messages: readonly PassingMessage[]): void {
     const fromUs = fromMs * 1000;
     const waiting = messages.filter(
-      ({ count, sentMs, arrivedMs, goneMs }) =>
-        count > 0 && sentMs < fromMs && (arrivedMs ?? goneMs ?? Infinity) >= fromMs,
+      (one) => one.count > 0 && one.sentMs < fromMs && findEndMs(one) >= fromMs,
     );
-    const sentUs = waiting.slice(-mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000));
-    if (waiting.length > mostWaiting) this.#wholeFromUs = sentUs[0]!;
-    const keptUs = new Set(sentUs);
+    const links = [...Map.groupBy(waiting, ({ from, to }) => `${from} ${to}`)];
+    this.#fullLinks = new Set(
+      links.flatMap(([link, own]) => (own.length > mostWaiting || this.#fullLinks.has(link) ? link : [])),
+    );
+    const keptUs = new Set(
+      links.flatMap(([, own]) => own.slice(0, mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000))),
+    );
     const isKept = (us: number): boolean => us >= fromUs || keptUs.has(us);
     const thin = (batch: Batch<NodeJournalRecord>): readonly Batch<NodeJournalRecord>[] => {
       const records = batch.read().filter((record) => isKept(record[1]));

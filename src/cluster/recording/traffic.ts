@@ -94,7 +94,7 @@ export function listTraffic(
   return { messages, answers: listNodeAnswers(journals) };
 }
 
-function listRuns(writes: readonly CarriedWrite[]): readonly WriteRun[] {
+export function listRuns(writes: readonly CarriedWrite[]): readonly WriteRun[] {
   const runs: [string, number, number][] = [];
   for (const { at } of writes) {
     const [epoch = '', index] = at.split('/');
@@ -149,6 +149,11 @@ export function findAnswerMs(
 }
 
 /** Whether a message has left its sender, and has neither arrived nor vanished. */
-export function isUnderWay({ sentMs, arrivedMs, goneMs }: PassingMessage, atMs: number): boolean {
-  return sentMs <= atMs && (arrivedMs ?? goneMs ?? Infinity) > atMs;
+export function isUnderWay(message: PassingMessage, atMs: number): boolean {
+  return message.sentMs <= atMs && findEndMs(message) > atMs;
+}
+
+/** When a message has arrived or vanished; Infinity if it has done neither. */
+export function findEndMs({ arrivedMs, goneMs }: PassingMessage): number {
+  return arrivedMs ?? goneMs ?? Infinity;
 }

@@ -7,6 +7,8 @@ import { listTableCells } from '../../../src/app/observe/table-rows.ts';
 import { lineText } from '../../../src/app/tui/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { observationOf, operationsOf } from '../observe/seen.ts';
+import { dotOfPosition } from '../../../src/replication/version-vector.ts';
+import { parsePosition } from '../../../src/replication/position.ts';
 import { behind, halved, healthy, noLeader, twoLeaders } from './story.ts';
 
 const draw = (seen: Observation, columns = 80, rows = 19, more = {}) =>
@@ -103,7 +105,7 @@ test('long siblings stand whole, each with its version', () => {
   const copy = {
     state: 'stored',
     values,
-    versions: [4, 5].map((number) => ({ node: 'n1', number })),
+    versions: ['0@n1/4', '0@n1/5'].map((at) => dotOfPosition(parsePosition(at)!)),
   } as const;
   const keys = [
     { key: 'cart', shard: 0, reason: 'chosen', copies: { n1: copy, n2: copy, n3: copy } },
@@ -113,6 +115,25 @@ test('long siblings stand whole, each with its version', () => {
     'milk, flour, eggs,',
     '  bacon  v5',
   ]);
+});
+
+test('versions from two disks of one node name their disk', () => {
+  const versions = ['0@n1/2', '0@n1.2/2', '0@n2/1'].map((at) => dotOfPosition(parsePosition(at)!));
+  const copies = { n1: { state: 'stored', values: ['a', 'b', 'c'], versions } } as const;
+  const keys = [{ key: 'x', shard: 0, reason: 'chosen', copies }] as const;
+  expect(asText(draw({ ...observationOf(healthy(3, 9, 0), []), keys }))).toMatch(
+    /a n1\/2 .* b n1\.2\/2 .* c n2\/1 /,
+  );
+});
+
+test('an operation keeps its row at every length of its value', () => {
+  for (let length = 1; length < 60; length += 1) {
+    const operations = operationsOf(
+      ...['n1', 'n2', 'n3'].map((node) => `${node}-user write ${"k".repeat(30)} ${'v'.repeat(length)} ${node}`),
+    );
+    const text = asText(draw(observationOf(healthy(3, 9, 0), operations, { x: ['1', '1', '1'] })));
+    expect(text.match(/n\d-user: put/g)).toHaveLength(3);
+  }
 });
 
 test('the rows of a table stand side by side in seven rows', () => {

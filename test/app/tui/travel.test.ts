@@ -83,6 +83,25 @@ test('the count behind a cut is a lower bound if the look lacks messages from af
   expect(drawCutSince(4000)).toContain(' 5 writes wait ► ✕ cut');
 });
 
+test('a full link has lower bounds, while its writes wait and when they have passed', () => {
+  const onFullLink = (seen: Observation) => ({
+    ...seen,
+    traffic: { ...seen.traffic!, fullLinks: new Set(['n1 n3']) },
+  });
+  const many = Array.from({ length: 9 }, () => ({ sentMs: 1000 }));
+  expect(draw(onFullLink(seeTraffic('isolate n3', many))).join('')).toContain(' 9+ writes wait ');
+  expect(draw(onFullLink(seeTraffic('link n1:n3 --delay 8s', many))).join('')).toContain('9+ writes►');
+  const healed = onFullLink(
+    seeTraffic(
+      null,
+      many.map((one) => ({ ...one, arrivedMs: 4000 })),
+    ),
+  );
+  const before = { ...healed, traffic: { ...healed.traffic, atMs: 3000 } };
+  const lines = drawPicture(healed, { size: { columns: 80, rows: 19 }, ascii: false, before });
+  expect(lines.map(lineText).join('')).toContain('─ 9+ writes ─');
+});
+
 test('under load a link has a rate, which ends soon after the last look', () => {
   const seen = seeTraffic(
     null,

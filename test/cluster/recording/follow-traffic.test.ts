@@ -58,12 +58,16 @@ test('a look that skips records says so, and calls no message under way whose ar
   expect(new Set(messages.map(({ arrivedMs }) => arrivedMs !== null))).toEqual(new Set([true]));
 });
 
-test('a look keeps only the last waiting writes, and says from when it has them all', () => {
-  const { send, read } = open(1 << 20);
+test('a look keeps only the first waiting writes of each link, and names the full links until these have arrived', () => {
+  const { n1, n2, send, read } = open(1 << 20);
   const sentUs = Array.from({ length: mostWaiting + 10 }, send);
+  n1.noteSent('n3', 'log', { class: 'append' }, 0);
   read();
-  const { messages, wholeFromMs } = read();
-  expect([messages.length, wholeFromMs]).toEqual([mostWaiting, sentUs[10]! / 1000]);
+  const sumUp = ({ messages, fullLinks } = read()) => [messages.length, ...fullLinks!];
+  expect(sumUp()).toEqual([mostWaiting + 1, 'n1 n2']);
+  for (const us of sentUs) n2.noteArrived('n1', 'append', us);
+  expect(sumUp()).toEqual([mostWaiting + 1, 'n1 n2']);
+  expect(sumUp()).toEqual([1]);
 });
 
 test('an operation gets the time of an answer only if no other answer fits', () => {

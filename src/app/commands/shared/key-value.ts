@@ -231,7 +231,7 @@ export async function writeKeys(
       session.write(op, { at, withinMs: context.timeoutMs, parts }).catch((error: unknown) => {
         throw withNeededMode(error, op, cluster);
       });
-    const seen = hasContexts ? session.nameSeenVersions(op) : undefined;
+    const sent = hasContexts ? session.nameContext(op) : undefined;
     const record = () =>
       history.record(recorded, write, (done) => ({
         type: ended(done),
@@ -240,7 +240,7 @@ export async function writeKeys(
         at: formatShardPosition(done.shard, done.at),
         replicas: listParticipants(done),
         result: done.result.kind === 'integer' ? done.result.value : undefined,
-        seen,
+        context: sent,
       }));
     const { done: answered, trapNote } = await writeAmongTraps(cluster, input['as-app'] === true, record);
     const position = viewAnswerPosition(cluster, answered.at);

@@ -64,17 +64,21 @@ function isAccepted(
   );
 }
 
-/** `late`: a fault or a setting lets the node apply writes some time after their arrival. `ordered`: it may hold one back until another arrives. */
-export function findApplying({ before, now }: CopyEvidence, node: NodeId): 'at-once' | 'ordered' | 'late' {
+/**
+ * When a node applies a write that has arrived. `deferred` and `late`: a setting or a fault lets it wait for some time.
+ * `ordered`: it may hold the write back until another arrives.
+ */
+export function findApplying(
+  { before, now }: CopyEvidence,
+  node: NodeId,
+): 'at-once' | 'ordered' | 'late' | 'deferred' {
+  const [{ picture }, { nodes, options }] = [now.kind.face.fields, now.snapshot];
   const faults = [...before.snapshot.faults, ...now.snapshot.faults];
-  if (appliesLate(faults, node) || defersApplying(now)) return 'late';
-  const view = now.snapshot.nodes.find(({ id, role }) => id === node && role !== null);
-  const heldBack = view && now.kind.face.fields.picture.sketch({ ...view }, now.snapshot.options).heldBack;
+  if (picture.defersApplying?.(options) === true) return 'deferred';
+  if (appliesLate(faults, node)) return 'late';
+  const view = nodes.find(({ id, role }) => id === node && role !== null);
+  const heldBack = view && picture.sketch({ ...view }, options).heldBack;
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';
-}
-
-function defersApplying({ kind, snapshot }: Observation): boolean {
-  return kind.face.fields.picture.defersApplying?.(snapshot.options) === true;
 }
 
 const unknownCopy: SeenCopy = { state: 'reached', values: [] };
@@ -93,7 +97,7 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
       : unknownCopy;
   // Messages do not name the rows of tables, so a row is known only before and after all that a node gets.
   if (key.isRow === true) {
-    const isOver = done >= (own.at(-1)?.done ?? 0) && applying !== 'late';
+    const isOver = done >= (own.at(-1)?.done ?? 0) && applying !== 'late' && applying !== 'deferred';
     return (
       (isOver ? final : done < (own[0]?.done ?? 0) ? findInitial(key, node, evidence) : undefined) ??
       unknownCopy
@@ -113,8 +117,8 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
   const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
   const values = value == null ? [] : [value];
   const isOwn = evidence.happenings[last.done - 1]!.kind === 'store';
-  if (applying === 'late' && (!isOwn || defersApplying(now))) return { state: 'reached', values };
-  // A log can still discard the write, so its last value need not be the final one.
+  if (applying === 'deferred' || (applying === 'late' && !isOwn)) return { state: 'reached', values };
+  // A log stores the write as it is. The final copy can differ, because a rewind may follow.
   if (now.kind.rules.hasCommonLog && value !== undefined) return { state: 'stored', values };
   if (final !== undefined && done >= lastDone!) return final;
   const isFirst = past.length === 1 && initial?.state === 'stored' && initial.values.length === 0;

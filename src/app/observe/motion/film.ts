@@ -7,7 +7,6 @@ import { connectivityOf } from '../../../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
-import { mostWaiting } from '../../../cluster/recording/follow-traffic.ts';
 import { findApplying, inferCopy, listDeliveries, type CopyEvidence } from './copies.ts';
 import { listHappenings, type Happening } from './happenings.ts';
 import { isSamePhase, listChangedNodes, type ClusterPhase } from './phases.ts';
@@ -17,6 +16,8 @@ import {
   placeMessage,
   waitingPlace,
   isWriteOf,
+  isUp,
+  listUncopied,
   type Traveller,
 } from './under-way.ts';
 
@@ -28,6 +29,9 @@ export interface FilmState {
   /** The writes that stand on slow or cut links. */
   readonly standing: readonly Traveller[];
 }
+
+/** More messages with writes than these come from a load. A film then has only the elections. */
+const mostCopies = 500;
 
 export class Film {
   readonly happenings: readonly Happening[];
@@ -57,9 +61,9 @@ export class Film {
     const copies = now.traffic!.messages.filter(
       ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
     );
-    // So many messages come from a load, and some may be forgotten. The film then has only elections and faults.
     const isLoaded =
-      copies.length >= mostWaiting ||
+      copies.length > mostCopies ||
+      (now.traffic!.fullLinks?.size ?? 0) > 0 ||
       now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs);
     const happenings = listHappenings(now, phases, { fromMs, isLoaded });
     this.happenings = happenings;
@@ -70,7 +74,7 @@ export class Film {
     const recorded = happenings.flatMap((one) =>
       one.kind === 'leave' && one.message.count > 0 ? [one.message] : [],
     );
-    const unsent = listUnderWay(now, connectivityOf(now.snapshot)).filter(({ text }) => text === '');
+    const unsent = listUncopied(now, connectivityOf(now.snapshot));
     this.#slow = isLoaded ? [] : [...earlier, ...recorded, ...unsent];
   }
 
@@ -148,22 +152,22 @@ export class Film {
     const views = snapshot.nodes.filter(
       (view) => view.role !== null && picture.sketch({ ...view }, snapshot.options).log?.isForked === false,
     );
-    const counts = (view: NodeView | undefined, at: string): boolean =>
+    const isInView = (view: NodeView | undefined, at: string): boolean =>
       view?.role != null && picture.hasWrite!({ ...view }, at) === true;
     const sent = this.happenings
       .slice(0, done + 1)
       .flatMap((one) => ('message' in one && one.message.shard === 0 ? [one.message] : []));
-    const has = (view: NodeView, at: string): boolean => {
+    const hasByNow = (view: NodeView, at: string): boolean => {
       const applying = findApplying(this.#evidence, view.id);
-      if (applying === 'late' && picture.defersApplying?.(snapshot.options) !== true) return counts(view, at);
+      if (applying === 'late') return isInView(view, at);
       if (sent.some(({ from, writes }) => from === view.id && writes.some((one) => one.at === at)))
         return true;
       const first = own.find(({ node, writes }) => node === view.id && writes.some((one) => one.at === at));
       const isOwn = first !== undefined && this.happenings[first.done - 1]!.kind === 'store';
-      if (first === undefined || (applying === 'ordered' && !isOwn)) return counts(view, at);
+      if (first === undefined || (applying === 'ordered' && !isOwn)) return isInView(view, at);
       return (
         first.done <= done ||
-        counts(
+        isInView(
           before.snapshot.nodes.find(({ id }) => id === view.id),
           at,
         )
@@ -183,14 +187,17 @@ export class Film {
       if (!views.includes(view)) return view;
       logShifts.set(
         view.id,
-        positions.filter((at) => has(view, at)).length - positions.filter((at) => counts(view, at)).length,
+        positions.filter((at) => hasByNow(view, at)).length -
+          positions.filter((at) => isInView(view, at)).length,
       );
       if (!isLagKnown || writers.has(view.id)) return { ...view, behind: null };
-      const lacked = positions.filter((at) => !has(view, at) && views.some((one) => has(one, at))).length;
+      const lacked = positions.filter(
+        (at) => !hasByNow(view, at) && views.some((one) => hasByNow(one, at)),
+      ).length;
       // The view's own figure is right for the writes from before the film, unless these arrive in it.
       const start = before.snapshot.nodes.find(({ id }) => id === view.id);
       const older = positions.filter(
-        (at) => !counts(start, at) && before.snapshot.nodes.some((one) => counts(one, at)),
+        (at) => !isInView(start, at) && before.snapshot.nodes.some((one) => isInView(one, at)),
       ).length;
       return { ...view, behind: lacked + Math.max(0, (start?.behind ?? 0) - older) };
     });
@@ -242,10 +249,6 @@ export class Film {
           placeMessage(message, atMs, snapshot, wires) ?? { message, place: waitingPlace, state: 'moving' },
       );
   }
-}
-
-function isUp({ nodes }: Snapshot, node: NodeId): boolean {
-  return nodes.some(({ id, state }) => id === node && (state === 'running' || state === 'paused'));
 }
 
 /** The observations are exact, so they replace the recorded snapshots at both ends. */

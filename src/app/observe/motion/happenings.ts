@@ -6,6 +6,7 @@
 import {
   findAnswerMs,
   listAnswersTo,
+  findEndMs,
   type NodeAnswer,
   type PassingMessage,
 } from '../../../cluster/recording/traffic.ts';
@@ -19,7 +20,7 @@ import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '
 import type { Observation, SeenOperation } from '../observation.ts';
 import { listChangedNodes, type ClusterPhase } from './phases.ts';
 import { chooseTelling } from './telling-messages.ts';
-import { identifyWrite, isWriteOf, nameWrites, countDistinctWrites } from './under-way.ts';
+import { identifyWrite, isWriteOf, completeWrites, countDistinctWrites } from './under-way.ts';
 
 export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'request'; readonly command: SeenOperation }
@@ -50,8 +51,8 @@ export function listHappenings(
     ({ load, answer }) => !isLoaded && load === null && (answer?.endMs ?? 0) > fromMs,
   );
   const messages = all
-    .filter(({ sentMs, arrivedMs, goneMs }) => sentMs <= toMs && (arrivedMs ?? goneMs ?? Infinity) > fromMs)
-    .map((one) => (isLoaded ? one : nameWrites(one, now.operations)));
+    .filter((one) => one.sentMs <= toMs && findEndMs(one) > fromMs)
+    .map((one) => (isLoaded ? one : completeWrites(one, now.operations)));
   const ofCommands = commands.flatMap((command) => listOfCommand(command, now, messages, answers));
   const changes = phases.slice(1).map((phase, i) => timeChange(phases[i]!, phase, messages));
   const breaks = [...ofCommands.filter(({ kind }) => kind === 'request'), ...changes].map(({ atMs }) => atMs);

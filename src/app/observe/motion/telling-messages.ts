@@ -93,7 +93,7 @@ function listAwaited(
   return waits.flatMap(({ fromMs, toMs }) => {
     const during = confirmations.filter(({ sentMs, arrivedMs }) => sentMs > fromMs && arrivedMs! < toMs);
     const copies = all.filter(({ count, sentMs }) => count > 0 && sentMs > fromMs && sentMs < toMs);
-    const firsts = copies.flatMap(({ from, to, shard, writes, arrivedMs }) => {
+    return copies.flatMap(({ from, to, shard, writes, arrivedMs }) => {
       const [sequence, index = Infinity] = writes.at(-1)!.mark ?? [];
       const answers = during.filter(
         (one) =>
@@ -105,7 +105,6 @@ function listAwaited(
         ) ?? []
       );
     });
-    return firsts;
   });
 }
 

@@ -1,4 +1,4 @@
-import { isUnderWay, type PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { isUnderWay, listRuns, type PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
@@ -29,7 +29,7 @@ export function listTravellers(seen: Observation, wires: Connectivity, atMs: num
 export function listUnderWay(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { messages = [], atMs = 0 } = seen.traffic ?? {};
   const sent = messages.filter((one) => one.count > 0 && isUnderWay(one, atMs));
-  return [...sent.map((one) => nameWrites(one, seen.operations)), ...listUncopied(seen, wires)];
+  return [...sent.map((one) => completeWrites(one, seen.operations)), ...listUncopied(seen, wires)];
 }
 
 /** Null if nothing holds or delays the message. It has then most likely arrived, and only its record is late. */
@@ -41,10 +41,10 @@ export function placeMessage(
 ): Traveller | null {
   const { nodes, links } = snapshot;
   const { from, to, sentMs } = message;
-  const states = [from, to].map((id) => nodes.find((one) => one.id === id)?.state);
-  if (states.some((state) => state !== 'running' && state !== 'paused')) return null;
+  if (!isUp(snapshot, from) || !isUp(snapshot, to)) return null;
+  const isPaused = nodes.some(({ id, state }) => id === to && state === 'paused');
   const lagMs = findLinkLagMs(snapshot, to);
-  if (wires.cutBy(from, to).length > 0 || states[1] === 'paused' || lagMs === Infinity)
+  if (wires.cutBy(from, to).length > 0 || isPaused || lagMs === Infinity)
     return { message, place: waitingPlace, state: 'waiting' };
   const parts = wires.shapeOf(from, to).filter((part) => isFor(part, message.class));
   const latencyMs = links.find((link) => link.from === from && link.to === to)?.latencyMs ?? 0;
@@ -56,8 +56,15 @@ export function placeMessage(
   return { message, place: Math.min(1, Math.max(waitingPlace, (atMs - sentMs) / delayMs)), state: 'moving' };
 }
 
+export function isUp({ nodes }: Snapshot, node: NodeId): boolean {
+  return nodes.some(({ id, state }) => id === node && (state === 'running' || state === 'paused'));
+}
+
 /** A large message is recorded without keys and values, and a long value is cut. The commands have both. */
-export function nameWrites(message: PassingMessage, operations: readonly SeenOperation[]): PassingMessage {
+export function completeWrites(
+  message: PassingMessage,
+  operations: readonly SeenOperation[],
+): PassingMessage {
   const writes = message.writes.map((write) => {
     const command = operations.findLast(
       (one) => one.startMs <= message.sentMs && isWriteOf(one, write, message.shard),
@@ -79,7 +86,7 @@ export function isWriteOf(command: SeenOperation, { at, key, value }: CarriedWri
 }
 
 /** A leader stops sending to a silent node, and not every cluster records its messages. The positions of logs tell of both. */
-function listUncopied(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
+export function listUncopied(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { kind, snapshot, operations } = seen;
   const { picture } = kind.face.fields;
   if (picture.hasWrite === undefined || snapshot.faults.length === 0) return [];
@@ -112,6 +119,7 @@ function listUncopied(seen: Observation, wires: Connectivity): readonly PassingM
         text: '',
         count: 1,
         writes: [{ at, key, value: findWritten(command) }],
+        runs: listRuns([{ at }]),
       }));
   });
 }

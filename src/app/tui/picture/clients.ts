@@ -9,7 +9,7 @@ import type { NodeAnswer } from '../../../cluster/recording/traffic.ts';
 import { listTries } from '../../observe/motion/happenings.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory } from './story.ts';
-import { describeSeenVersions } from './version-labels.ts';
+import { describeContext } from './version-labels.ts';
 import { nameSeenClient, showText, showSiblings, describeErrorCode, isRefusal } from './words.ts';
 
 const commandNames = new Map([
@@ -85,7 +85,7 @@ export function drawClients(
       continue;
     }
     const [left, right] = [box.x + 2, box.x + row.width - 3];
-    const [roomAfter, roomBefore] = [canvas.columns - left - 2, right - 1];
+    const [roomAfter, roomBefore] = [canvas.columns - left - 2, right - 2];
     const own = sorted.filter((one) => findNode(one) === box.node.id);
     const isAfter =
       roomAfter >= roomBefore - 4 ||
@@ -198,7 +198,7 @@ function describeAnswer(operation: SeenOperation, width: number, story: PictureS
 function describeDetail(operation: SeenOperation, story: PictureStory): string {
   const { error = null, replicas = [] } = operation.answer ?? {};
   if (error !== null) return ` (${describeErrorCode(error)})`;
-  const seen = describeSeenVersions(operation, story);
+  const seen = describeContext(operation, story);
   if (seen !== null) return ` (${seen})`;
   return replicas.length === 0 ? '' : ` (${operation.f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;
 }

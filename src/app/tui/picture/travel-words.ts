@@ -105,7 +105,7 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
     case 'store':
       return describeStore(one.node, one.write, story);
     case 'answer':
-      return describeAnswer(one.command, isOnlyCopy, story);
+      return describeReply(one.command, isOnlyCopy, story);
     case 'change':
       return describeChange(one.before, one.after, story);
     default:
@@ -117,7 +117,7 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
 }
 
 function describeStore(node: NodeId, write: CarriedWrite, story: PictureStory): string {
-  const [written, other] = [nameWrites([write], 1, story), findOtherValues(node, write, story)];
+  const [written, other] = [nameCarried([write], 1, story), findOtherValues(node, write, story)];
   if (other !== null)
     return `${node} compares ${written} with its own value, and then has ${quoteSeen(other, story)}.`;
   return `${node} stores ${written}${story.kind.rules.hasCommonLog ? ' in its log' : ''}.`;
@@ -150,7 +150,7 @@ function nameRequest(command: SeenOperation, story: PictureStory): string {
     : `${quoteSeen([value], story)} for ${key}`;
 }
 
-function describeAnswer(command: SeenOperation, isOnlyCopy: boolean, story: PictureStory): string {
+function describeReply(command: SeenOperation, isOnlyCopy: boolean, story: PictureStory): string {
   const { outcome, node, value, error, result } = command.answer!;
   const who = nameWho(command, story);
   const why = error === null ? '' : ` (${describeErrorCode(error)})`;
@@ -188,6 +188,9 @@ function describeChange(before: Snapshot, after: Snapshot, story: PictureStory):
   ].join(' ');
 }
 
+/** A healthy link is faster, also on a busy machine. */
+const leastHeldMs = 300;
+
 type Passing = Extract<Happening, { readonly message: unknown }>;
 
 /** Messages that differ only in their receivers share a clause. */
@@ -197,9 +200,10 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   const clauses = [...groups.values()].map((same) => {
     const { message, isLate } = same[0]!;
     const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
+    const wasHeld = isLate === true && (message.arrivedMs ?? 0) - message.sentMs >= leastHeldMs;
     if (isLate !== true || message.gist !== undefined || message.count === 0)
-      return `${isLate ? 'a late message: ' : ''}${message.from} ${describeDeed(message, to, story)}`;
-    return `${message.from} has sent ${nameWrites(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
+      return `${wasHeld ? 'a late message: ' : ''}${message.from} ${describeDeed(message, to, story)}`;
+    return `${message.from} has sent ${nameCarried(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
@@ -219,12 +223,12 @@ function describeDeed(message: PassingMessage, to: string, story: PictureStory):
     return `asks ${to} for the stored version of ${showText(serves.key, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
   if (message.count === 0)
     return jobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
-  const sent = `sends ${nameWrites(writes, message.count, story)} to ${to}`;
+  const sent = `sends ${nameCarried(writes, message.count, story)} to ${to}`;
   if (gist === undefined) return sent;
   return gist.kind === 'hint' ? `${sent}, as a hint for ${gist.home}` : `${sent} (${gist.kind})`;
 }
 
-function nameWrites(writes: readonly CarriedWrite[], total: number, story: PictureStory): string {
+function nameCarried(writes: readonly CarriedWrite[], total: number, story: PictureStory): string {
   if (total > 2 || writes.some(({ key }) => key === undefined)) return countWrites(writes, total, story);
   const name = ({ key, value }: CarriedWrite): string =>
     value == null

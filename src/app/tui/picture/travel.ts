@@ -47,15 +47,17 @@ export class LinkLoads {
   /** The time that `#carried` covers, if the links show rates. */
   readonly #spanMs: number | null = null;
   readonly #isCountWhole: boolean = true;
-  /** The look has all messages of this long a time. */
+  readonly #fullLinks: ReadonlySet<string> | undefined;
+  /** The look has skipped no record for this long. */
   readonly #knownMs: number;
 
   constructor(seen: Observation, story: PictureStory, { before, ageMs, moment }: TravelOptions) {
-    const { messages = [], atMs = 0, wholeFromMs = 0 } = seen.traffic ?? {};
+    const { messages = [], atMs = 0, wholeFromMs = 0, fullLinks } = seen.traffic ?? {};
     const travellers = moment?.travellers ?? listTravellers(seen, story.wires, atMs + (ageMs ?? 0));
     this.whole = seen.snapshot;
     this.isMoment = moment !== undefined;
     this.#story = story;
+    this.#fullLinks = fullLinks;
     this.#knownMs = wholeFromMs === 0 ? Infinity : atMs - wholeFromMs;
     this.#travellers = Map.groupBy(travellers, ({ message }) => `${message.from} ${message.to}`);
     const toMs = ageMs === undefined ? atMs : atMs - recordsLateMs;
@@ -104,9 +106,7 @@ export class LinkLoads {
     const bytes = backlog?.unit === 'byte' ? shortBytes(backlog.amount) : null;
     if (known === 0)
       return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} wait`, bytes];
-    if (own.length > mostTokens && backlog === null && !this.#knowsAllWaiting(from.id, to.id))
-      return [`${known}+ writes wait`, `${known}+ wait`, `${known}+`];
-    const [forms, verb] = [this.#labelAll(own), known === 1 ? 'waits' : 'wait'];
+    const [forms, verb] = [this.#labelAll(own, backlog !== null), known === 1 ? 'waits' : 'wait'];
     return [
       ...(bytes === null ? [] : [`${forms[0]} ${verb} (${bytes})`]),
       ...forms.slice(0, -1).map((form) => `${form} ${verb}`),
@@ -121,10 +121,9 @@ export class LinkLoads {
     const writes = countDistinctWrites(own);
     if (writes === 1 && times >= leastCounted) return [`1 write, ${times} times`, `${times} times`];
     if (writes < leastCounted) return [];
-    const amount =
-      this.#spanMs === null
-        ? `${writes}${this.#isCountWhole ? '' : '+'}`
-        : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
+    const isWhole = this.#isCountWhole && !directions.some((link) => this.#fullLinks?.has(link.join(' ')));
+    const number = this.#spanMs === null ? writes : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
+    const amount = `${number}${isWhole ? '' : '+'}`;
     const unit = this.#spanMs === null ? '' : '/s';
     return [`${amount} writes${unit}`, `${amount}${unit}`];
   }
@@ -134,12 +133,13 @@ export class LinkLoads {
     return this.#spanMs === null ? this.#carried.get(`${from} ${to}`)?.at(-1) : undefined;
   }
 
-  /** False if writes may have waited on the link since before the oldest message of the look. */
+  /** False if the look has forgotten waiting messages, or if it has skipped records since the fault of the link began. */
   #knowsAllWaiting(from: NodeId, to: NodeId): boolean {
     const { snapshot, wires } = this.#story;
-    const cuts = snapshot.faults.filter(({ id }) => wires.cutBy(from, to).includes(id));
-    const sinceMs = cuts.length === 0 ? 0 : Math.min(...cuts.map((one) => one.sinceMs));
-    return snapshot.tMs - sinceMs <= this.#knownMs;
+    const ids = [...wires.cutBy(from, to), ...wires.slowedBy(from, to)];
+    const faults = snapshot.faults.filter(({ id }) => ids.includes(id));
+    const sinceMs = faults.length === 0 ? 0 : Math.min(...faults.map((one) => one.sinceMs));
+    return this.#fullLinks?.has(`${from} ${to}`) !== true && snapshot.tMs - sinceMs <= this.#knownMs;
   }
 
   /** A sender repeats writes that get no answer, and each counts once. */
@@ -161,11 +161,15 @@ export class LinkLoads {
     });
   }
 
-  #labelAll(all: readonly Traveller[]): readonly string[] {
+  /** `isWhole`: the number is known by other means. */
+  #labelAll(all: readonly Traveller[], isWhole = false): readonly string[] {
     const messages = all.map(({ message }) => message);
+    const [total, { from, to }] = [countDistinctWrites(messages), messages[0]!];
+    if (total > mostTokens && !isWhole && !this.#knowsAllWaiting(from, to))
+      return [`${total}+ writes`, `${total}+`];
     return labelWrites(
       messages.flatMap(({ writes }) => writes),
-      countDistinctWrites(messages),
+      total,
       this.#story,
     );
   }

@@ -1,13 +1,15 @@
-import type { NodeId } from '../../../replication/node-id.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
 import { formatTimestamp } from '../../commands/status/conflict-words.ts';
-import { listPossibleWrites } from '../../observe/anomalies.ts';
+import { listPossibleWrites, findSeenPosition } from '../../observe/anomalies.ts';
 import {
   listHomeCopies,
   type SeenKey,
   type SeenOperation,
   type Observation,
-  type SeenVersion,
 } from '../../observe/observation.ts';
+import { dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
+import { diskOfActor, formatActor } from '../../../replication/actor.ts';
+import { parsePosition } from '../../../replication/position.ts';
 
 /** For each node, a word for each of its values: the timestamp, or else the version. */
 export function labelVersions(
@@ -31,8 +33,8 @@ export function labelVersions(
 }
 
 /** The versions that the client of a write had seen. Null unless the boxes show the versions of its key. */
-export function describeSeenVersions(write: SeenOperation, { keys, operations }: Observation): string | null {
-  const [key, seen] = [keys.find((one) => one.key === write.key), write.answer?.seen];
+export function describeContext(write: SeenOperation, { keys, operations }: Observation): string | null {
+  const [key, seen] = [keys.find((one) => one.key === write.key), write.answer?.context];
   if (key === undefined || seen === undefined || !showsVersions(key, operations)) return null;
   if (seen.length === 0) return 'had seen nothing';
   return `had seen up to ${seen.map((one) => labelVersion(one, key, operations)).join(' ')}`;
@@ -52,15 +54,17 @@ function showsVersions(key: SeenKey, operations: readonly SeenOperation[]): bool
   );
 }
 
-/** The number is enough if one node has made all versions. */
-function labelVersion(
-  { node, number }: SeenVersion,
-  key: SeenKey,
-  operations: readonly SeenOperation[],
-): string {
-  const makers = new Set([
-    ...listHomeCopies(key).flatMap(([, { versions = [] }]) => versions.map((one) => one.node)),
-    ...listPossibleWrites(key.key, operations).flatMap(({ answer }) => answer?.node ?? []),
-  ]);
-  return makers.size > 1 ? `${node}/${number}` : `v${number}`;
+/** The number is enough if one node has made all versions. A node with a new disk counts anew, and needs its disk too. */
+function labelVersion({ actor, counter }: Dot, key: SeenKey, operations: readonly SeenOperation[]): string {
+  const written = listPossibleWrites(key.key, operations).flatMap(
+    (one) => parsePosition(findSeenPosition(one) ?? '') ?? [],
+  );
+  const dots = [
+    ...listHomeCopies(key).flatMap(([, { versions = [] }]) => versions),
+    ...written.map(dotOfPosition),
+  ];
+  const others = dots.map((one) => one.actor).filter((one) => one !== actor);
+  if (others.length === 0) return `v${counter}`;
+  const [node, ...otherNodes] = [actor, ...others].map((one) => nodeOfDisk(diskOfActor(one)));
+  return `${otherNodes.includes(node!) ? formatActor(actor) : node}/${counter}`;
 }

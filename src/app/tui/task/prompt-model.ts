@@ -280,6 +280,7 @@ export abstract class PromptModel {
     if (kind === 'acts') this.before = command.words[0] === 'reset' ? undefined : (this.now ?? undefined);
     const step = await this.#sandbox.run(command);
     if (step.verdict === 'interrupted') return await this.#takeBack(command, kind === 'acts');
+    // The learner sees the failure and can repeat the command. A script cannot, so a task in lines keeps it.
     if (kind === 'acts' && !isMachineFailure(step.document)) this.#sandbox.add(command, step);
     const output = kind === 'acts' ? (step.brief ?? step.said) : step.said;
     const isFailure = isRefusedStep(step) || step.verdict === 'mistake';
