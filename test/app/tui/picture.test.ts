@@ -129,7 +129,9 @@ test('versions from two disks of one node name their disk', () => {
 test('an operation keeps its row at every length of its value', () => {
   for (let length = 1; length < 60; length += 1) {
     const operations = operationsOf(
-      ...['n1', 'n2', 'n3'].map((node) => `${node}-user write ${"k".repeat(30)} ${'v'.repeat(length)} ${node}`),
+      ...['n1', 'n2', 'n3'].map(
+        (node) => `${node}-user write ${'k'.repeat(30)} ${'v'.repeat(length)} ${node}`,
+      ),
     );
     const text = asText(draw(observationOf(healthy(3, 9, 0), operations, { x: ['1', '1', '1'] })));
     expect(text.match(/n\d-user: put/g)).toHaveLength(3);

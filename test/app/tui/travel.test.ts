@@ -6,6 +6,9 @@ import { LiveMotion } from '../../../src/app/tui/live-motion.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { connectivityOf } from '../../../src/faults/connectivity.ts';
 import { observationOf } from '../observe/seen.ts';
+import { parsePosition } from '../../../src/replication/position.ts';
+import { positionView } from '../../../src/replication/position-view.ts';
+import { createLeaderPicture } from '../../../src/replication/single-leader/observer/picture.ts';
 import { healthy } from './story.ts';
 
 function seeTraffic(fault: string | null, parts: readonly Partial<PassingMessage>[]): Observation {
@@ -61,6 +64,14 @@ test('a write without a recorded arrival is not drawn on a healthy link', () => 
   expect(draw(seeTraffic('link n1:n3 --delay 4s --class heartbeat', [{}])).join('')).toMatch(
     /^(?!.*red).*delay 4.0s \(only heartbeat\)/,
   );
+});
+
+test('in a log of bytes, the offset of a write says nothing once a new epoch has begun', () => {
+  const applied = positionView(parsePosition('2@n1/2698')!);
+  const hasWrite = (unit: string, at: string) =>
+    createLeaderPicture(unit).hasWrite!({ applied } as never, at);
+  expect([hasWrite('byte', '1@n1/72000'), hasWrite('byte', '2@n1/72000')]).toEqual([null, false]);
+  expect([hasWrite('entry', '1@n1/72000'), hasWrite('entry', '1@n1/7')]).toEqual([false, true]);
 });
 
 test('writes behind a cut count once, and many are only counted', () => {

@@ -54,8 +54,8 @@ function drawBody(model: LabModel, room: number): readonly Line[] {
 }
 
 /** The rest of a title often gives the answer away. */
-export function shortenLabTitle({ front }: Lab): string {
-  return front.title.split(' - ')[0]!;
+export function shortenLabTitle({ front, engine }: Lab): string {
+  return front.title.split(' - ')[0]! + (engine === null ? '' : ` (${engine})`);
 }
 
 function headLine({ player, chapter, at, place, glyphs, size, ascii }: LabModel): Line {

@@ -181,7 +181,9 @@ export class LinkLoads {
     if (behind === 0 || this.isMoment) return null;
     const isLate = appliesLate(snapshot.faults, to.id);
     const { log, follows } = to.sketch;
-    if (wires.cutBy(from.id, to.id).length > 0 && follows === from.id && from.leads && !from.state.isReplaced)
+    // A follower that has given its link up names no leader.
+    const isFollower = kind.rules.hasCommonLog && !to.leads && (follows ?? from.id) === from.id;
+    if (wires.cutBy(from.id, to.id).length > 0 && isFollower && from.leads && !from.state.isReplaced)
       return log === undefined || log.isForked || isLate || shards.length > 1
         ? null
         : { amount: behind, unit: log.unit };

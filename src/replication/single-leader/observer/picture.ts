@@ -46,10 +46,10 @@ export function createLeaderPicture(unit: string): ModePicture {
     hasWrite(replica, at) {
       const { applied } = replica as unknown as LogReplicaReport;
       const write = parsePosition(at);
-      if (write === null || write.index > applied.index) return false;
+      if (write === null) return false;
       const order = compareEpochs(write.epoch, applied);
-      // Only the events of a log of entries show which writes of earlier epochs are lost.
-      return order < 0 && unit !== 'entry' ? null : order <= 0;
+      // Only the events of a log of entries show which writes of earlier epochs are lost. Redis even counts its bytes anew.
+      return order < 0 && unit !== 'entry' ? null : order <= 0 && write.index <= applied.index;
     },
   };
 }
