@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { InvariantError, unreachable } from '../../../lib/assert.ts';
 import { formatPosition } from '../../../replication/position.ts';
@@ -190,7 +191,7 @@ export function stateFileError(path: string, error: unknown): ReplabError {
 export function userFileError(command: string, file: string, error: unknown): ReplabError {
   const { code, message: detail } = error as NodeJS.ErrnoException;
   const message =
-    code === 'ENOENT' || code === 'ENOTDIR'
+    (code === 'ENOENT' && !existsSync(dirname(file))) || code === 'ENOTDIR'
       ? `There is no folder ${dirname(file)}.`
       : `${file} cannot be written: ${code}.`;
   return isNoRoom(error)
