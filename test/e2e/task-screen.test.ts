@@ -41,6 +41,21 @@ test('a task keeps its goal in view, ticks its parts, and writes the answer that
   expect(kept(own)).toEqual([]);
 }, 60_000);
 
+test('without a screen, a lab that is only a task asks it in lines, and says in words what is missing', async () => {
+  const own = shell();
+  const watching = inTerminal(own, 'lab run try-single-leader', {
+    env: { CI: '', TERM: 'dumb' },
+    columns: 200,
+  });
+  const { terminal } = watching;
+  await terminal.shows('To watch from another terminal');
+  terminal.type('put a 1\rcheck\r');
+  await terminal.shows('WRONG');
+  expect(terminal.written()).not.toContain('Seen:');
+  terminal.type('quit\r');
+  await expectEnd(watching, 0, 'stay open');
+}, 60_000);
+
 test('"what if" begins in the state of the step, and the lab goes on as if nothing had happened', async () => {
   const own = shell();
   const dir = folderOf({ one: labOf({ weak: 'put x 2\nexpect \'nodes[id="n1"].keys = 1\'' }) });

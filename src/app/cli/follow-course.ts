@@ -48,10 +48,7 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
     const name = current.names[0]!;
     const opensTasks =
       current === asked
-        ? showTasks !== null &&
-          isForReader(asked) &&
-          asked.report.length === 0 &&
-          hasOnlyTasks(asked.dir, name)
+        ? isForReader(asked) && asked.report.length === 0 && hasOnlyTasks(asked.dir, name)
         : hasOnlyTasks(null, name) || areOnlyTasksLeft(root, openLab(null, name));
     if (!opensTasks) {
       const request = { kind: 'lab', context, asked: current } as const;

@@ -101,7 +101,8 @@ export class TaskSession {
   async *#check(): Talking {
     const { talk } = this.#options;
     const doing = `running your ${count(this.#work.commands.length, 'command')} on a new cluster`;
-    const { verdict, why, advice } = yield* talk.during(doing, this.#work.check());
+    const { verdict, advice, ...judged } = yield* talk.during(doing, this.#work.check());
+    const why = (talk.isTerminal && judged.inWords) || judged.why;
     yield talk.verdict({ verdict, why: advice === undefined ? why : `${why}\n${advice}` });
   }
 
