@@ -126,6 +126,15 @@ test('a write shows the versions that its client had seen', async () => {
   expect(end).toMatch(/bo: put x b → ok \(had seen nothing\).*al: put x c → ok \(had seen up to v1\)/);
 });
 
+test('a read at the leader that made a write is stale only if this node may have lost it', async () => {
+  const { step } = await start('--mode multi-leader --conflict priority --eager on', ['x']);
+  await step('isolate n2', 'put x c --at n3', 'wait caught-up n1', 'put x a --at n1', 'put x b --at n2');
+  const diverged = await step('heal', 'wait caught-up', 'get x --at n2');
+  expect(diverged.end).toMatch(/^(?!.*STALE).*get x → a /);
+  const wiped = await step('isolate n2', 'kill n2 --wipe', 'start n2', 'get x --at n2');
+  expect(wiped.end).toContain('get x → nothing ! STALE');
+});
+
 test('a follower that applies only committed entries does not show a write at its arrival', async () => {
   const { step } = await start('--preset consensus --election-timeout 1h');
   await step('put x a', 'wait converged');

@@ -48,14 +48,3 @@ test('the end of a history gives its whole operations, unless it is from before 
   ]);
   expect(parseOperations('manual', lines, 'b')).toEqual([]);
 });
-
-test('without a common log, a read is not stale at the node that made the write, because a conflict has replaced it', () => {
-  const isStaleAt = (node: string, life = {}) => {
-    const operations = operationsOf('a write x 1 n1', 'b write x 2 n2', `c read x 1 ${node}`);
-    const nodes = healthy(3, 9, 0).nodes.map((one) => ({ ...one, disk: 1, boot: 1, ...life }));
-    const snapshot = { ...healthy(3, 9, 0), nodes, mode: 'multi-leader' } as const;
-    return observationOf(snapshot, operations).operations.at(-1)!.stale !== undefined;
-  };
-  expect([isStaleAt('n1'), isStaleAt('n2')]).toEqual([true, false]);
-  expect([isStaleAt('n2', { disk: 2 }), isStaleAt('n2', { boot: 2 })]).toEqual([true, true]);
-});

@@ -68,8 +68,7 @@ test('a write without a recorded arrival is not drawn on a healthy link', () => 
 
 test('in a log of bytes, the offset of a write says nothing once a new epoch has begun', () => {
   const applied = positionView(parsePosition('2@n1/2698')!);
-  const hasWrite = (unit: string, at: string) =>
-    createLeaderPicture(unit).hasWrite!({ applied } as never, at);
+  const hasWrite = (unit: string, at: string) => createLeaderPicture(unit).hasWrite!({ applied }, at);
   expect([hasWrite('byte', '1@n1/72000'), hasWrite('byte', '2@n1/72000')]).toEqual([null, false]);
   expect([hasWrite('entry', '1@n1/72000'), hasWrite('entry', '1@n1/7')]).toEqual([false, true]);
 });

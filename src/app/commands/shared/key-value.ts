@@ -233,15 +233,7 @@ export async function writeKeys(
       });
     const sent = hasContexts ? session.nameContext(op) : undefined;
     const record = () =>
-      history.record(recorded, write, (done) => ({
-        type: ended(done),
-        value: historyValues(siblingsIn(done)) ?? recorded.value,
-        node: done.node,
-        at: formatShardPosition(done.shard, done.at),
-        replicas: listParticipants(done),
-        result: done.result.kind === 'integer' ? done.result.value : undefined,
-        context: sent,
-      }));
+      history.record(recorded, write, (done) => toRecordedEnd(done, recorded, ended(done), sent));
     const { done: answered, trapNote } = await writeAmongTraps(cluster, input['as-app'] === true, record);
     const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;
@@ -280,6 +272,23 @@ export async function writeKeys(
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });
+}
+
+function toRecordedEnd(
+  done: SessionWrite,
+  { value }: RecordedOp,
+  type: RecordedEnd['type'],
+  context: string | undefined,
+): RecordedEnd {
+  return {
+    type,
+    value: historyValues(siblingsIn(done)) ?? value,
+    node: done.node,
+    at: formatShardPosition(done.shard, done.at),
+    replicas: listParticipants(done),
+    result: done.result.kind === 'integer' ? done.result.value : undefined,
+    context,
+  };
 }
 
 /** `name` is null if nothing was written. `spread` counts the copies, and `names` can stand for it in a brief text. */
