@@ -217,9 +217,7 @@ export class LabModel {
     const own = this.screens.slice(0, this.screens.indexOf(screen) + 1);
     return [
       ...this.#chapters.slice(0, this.at).flatMap(({ observations }) => [...observations.values()]),
-      ...own.flatMap(({ pictureLine }) =>
-        pictureLine === null ? [] : [this.state.observations.get(pictureLine) ?? null],
-      ),
+      ...[...listObservedLines(own)].map((line) => this.state.observations.get(line) ?? null),
     ];
   }
 
