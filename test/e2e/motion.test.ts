@@ -104,7 +104,8 @@ test('a write that has died with its node does not travel after the restart', as
   expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('blue waits');
   await step('kill n1', 'promote n2', 'put x red');
   const { frames } = await step('heal', 'start n1', 'wait caught-up');
-  expect(frames.join()).toContain('n1 is now a');
+  // The first snapshot after the start has a role only if n1 has already answered a probe.
+  expect(frames.join()).toMatch(/n1 is (now a|running)/);
   expect(frames.join()).not.toMatch(/blue(►| waits)/);
 });
 
