@@ -105,7 +105,9 @@ test('a write that has died with its node does not travel after the restart', as
   await step('kill n1', 'promote n2', 'put x red');
   const { frames } = await step('heal', 'start n1', 'wait caught-up');
   // The first snapshot after the start has a role only if n1 has already answered a probe.
-  expect(frames.join()).toMatch(/n1 is (now a|running)/);
+  const restart = frames.findIndex((frame) => /n1 is (now a|running)/.test(frame));
+  expect(frames[restart - 1]).toContain('n1 ✕ killed');
+  expect(frames[restart]).not.toContain('n1 ✕ killed');
   expect(frames.join()).not.toMatch(/blue(►| waits)/);
 });
 
@@ -132,6 +134,7 @@ test('a read at the leader that made a write is stale only if this node may have
   await step('isolate n2', 'put x c --at n3', 'wait caught-up n1', 'put x a --at n1', 'put x b --at n2');
   const diverged = await step('heal', 'wait caught-up', 'get x --at n2');
   expect(diverged.end).toMatch(/^(?!.*STALE).*get x → a /);
+  expect((await step('restart n2', 'get x --at n2')).end).toContain('get x → a ! STALE');
   const wiped = await step('isolate n2', 'kill n2 --wipe', 'start n2', 'get x --at n2');
   expect(wiped.end).toContain('get x → nothing ! STALE');
 });
