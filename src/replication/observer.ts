@@ -56,6 +56,8 @@ export interface ObservedCluster {
   readConfiguration?(): Configuration | undefined;
   /** The node that the supervisor has chosen to take the writes of a real engine; null if its servers choose. */
   readChosenLeader?(): NodeId | null;
+  /** A setting lets a follower leave out writes, so that even a handover can lose some. */
+  readonly isFiltered?: boolean;
   /** Disks that nodes lost before `up`, and that other disks replaced. */
   readonly replaced: readonly DiskId[];
 }

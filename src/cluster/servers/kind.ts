@@ -63,6 +63,8 @@ export interface Engine {
   readonly urlForms?: UrlForms;
   /** The dropped changes that `lost` and `run` can name after a failover. */
   readonly drops?: string;
+  /** Matches each `name=value` of `--config` with which a follower can lack a write whose position it has. */
+  readonly filters?: RegExp;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
 }

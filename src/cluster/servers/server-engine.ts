@@ -14,7 +14,7 @@ export interface ServerEngine
   extends
     Database,
     Pick<Engine, 'name' | 'aliases' | 'databaseNames' | 'warning' | 'wire'>,
-    Partial<Pick<Engine, 'namesSuspects' | 'variables' | 'urlForms' | 'drops'>> {
+    Partial<Pick<Engine, 'namesSuspects' | 'variables' | 'urlForms' | 'drops' | 'filters'>> {
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];
   /** Absent if `attach` cannot connect to this engine. */

@@ -121,3 +121,11 @@ export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[]
 export function resolveSettings(rows: readonly SettingRow[], node: ServerNode): ConfigValues {
   return { ...readNodeConfig(node), ...resolveRows(rows, node) };
 }
+
+/** Why equal positions do not prove equal data under this `--config`, as a clause; null if they do. See `Engine.filters`. */
+export function describeFilter(filters: RegExp | undefined, config: ServerConfig | undefined): string | null {
+  const found = Object.entries(config ?? {}).find(([key, value]) =>
+    filters?.test(`${key.split(':').at(-1)}=${value}`),
+  );
+  return found === undefined ? null : `with ${found.join('=')}, a follower can lack any write`;
+}

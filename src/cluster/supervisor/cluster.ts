@@ -27,8 +27,8 @@ import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
 import type { Installation } from '../servers/kind.ts';
+import { describeFilter } from '../servers/setting-table.ts';
 import type { SupervisorKind } from './supervisor-kind.ts';
-import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import { readEvent } from '../../model/event.ts';
 import { Pacer } from './pacer.ts';
@@ -102,7 +102,7 @@ export async function createCluster(
   const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
   const { spec, nodes, ports } = roster;
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
-  const observer = observeCluster(face, record, replacedDisks(events.after(0).map(readEvent), nodes));
+  const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
@@ -128,12 +128,17 @@ export async function createCluster(
   return cluster;
 }
 
-function observeCluster(face: ModeFace, record: RecordFile, replaced: readonly DiskId[]): Observer {
-  const { shards, options } = record.now.spec;
+function observeCluster(
+  { face, engine }: SupervisorKind,
+  record: RecordFile,
+  replaced: readonly DiskId[],
+): Observer {
+  const { shards, options, config } = record.now.spec;
   return face.observe({
     shards,
     options,
     replaced,
+    isFiltered: describeFilter(engine.filters, config) !== null,
     readConfiguration: () => record.now.configuration,
     readChosenLeader: () => (record.now.writers?.isElected === false ? record.now.writers.node : null),
   });

@@ -8,6 +8,7 @@ import { withLeaders } from '../client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../cluster/control/unseen-clients.ts';
+import { describeFilter } from '../../../cluster/servers/setting-table.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import type { Lineage } from '../../../replication/single-leader/servers/lineage.ts';
@@ -74,6 +75,8 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   const perhaps = writes.length - count;
   const unseen = explainUnseenWrites(cluster);
   const unknown = unseen === null ? [] : [`${unseen}, and replab does not see their writes`];
+  const filter = describeFilter(cluster.kind.engine.filters, cluster.spec.config);
+  if (filter !== null) unknown.push(filter);
   unknown.push(...judged.flatMap(({ damage }) => damage));
   const complete = perhaps === 0 && unknown.length === 0;
   return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };

@@ -86,7 +86,7 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
-    if (event.name === 'promoted' && event.fields.handover === true)
+    if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
 
@@ -131,7 +131,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
     const epoch = `epoch ${this.#uncertain.at(-1)}`;
     const unsure = {
-      text: `${epoch} began without a handover and may lack acknowledged writes; \`replab lost\` looks for them`,
+      text: `${epoch} began ${this.#cluster.isFiltered === true ? 'at a filtered follower' : 'without a handover'} and may lack acknowledged writes; \`replab lost\` looks for them`,
       topic: 'writes-at-risk',
       brief: `${epoch} may lack acknowledged writes`,
     } as const;
