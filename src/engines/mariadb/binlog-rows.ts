@@ -1,6 +1,7 @@
 import type { DroppedRow } from '../../model/dropped-rows.ts';
 import type { MariaAdmin } from './admin.ts';
-import { listLiteralEscapes, readBinlogValue, type BinlogColumn } from './binlog-values.ts';
+import { readBinlogValue, type BinlogColumn } from './binlog-values.ts';
+import { parseGtids, type Gtid } from './gtid.ts';
 
 /** The columns by `database.table`. The binary log has only their numbers. */
 export type BinlogTables = ReadonlyMap<string, readonly BinlogColumn[]>;
@@ -9,8 +10,16 @@ interface Reading {
   readonly tables: BinlogTables;
   /** The database whose tables need no prefix. */
   readonly main: string;
-  isDropped(server: number, sequence: number): boolean;
+  isDropped(gtid: Gtid): boolean;
 }
+
+/** What the bytes of a file show of its dropped transactions. */
+interface Found {
+  readonly transactions: number;
+  readonly literals: ReadonlySet<string>;
+}
+
+const unknownText = 'mariadb-binlog prints it in an unknown form';
 
 export async function readBinlogTables(admin: MariaAdmin): Promise<BinlogTables> {
   const rows = await admin.acting()
@@ -36,13 +45,15 @@ export class BinlogRowReader {
     this.#reading = reading;
   }
 
-  /** `text` is what `mariadb-binlog --verbose` prints for `bytes`. */
-  *take(text: string, bytes: Buffer): Generator<DroppedRow> {
-    const literals = listLiteralEscapes(bytes);
+  /** `text` is what `mariadb-binlog --verbose` prints for the file. */
+  *take(text: string, { transactions, literals }: Found): Generator<DroppedRow> {
+    let seen = 0;
     for (const transaction of text.split(/^#\d{6} [ \d:]+ server id .*\tGTID (?=\d)/m).slice(1)) {
-      const [, server, sequence] = /^\d+-(\d+)-(\d+)/.exec(transaction)!;
-      if (!this.#reading.isDropped(Number(server), Number(sequence))) continue;
       const [head, ...events] = transaction.split(/^# at \d+\n/m);
+      if (!this.#reading.isDropped(parseGtids(/^\S+/.exec(head!))[0]!)) continue;
+      seen += 1;
+      // With `binlog_alter_two_phase`, only the second entry of an ALTER that succeeds is a change.
+      if (/^.* (?:START|ROLLBACK) ALTER/.test(head!)) continue;
       const xid = /^XA START (X'\w*',X'\w*',\d+)/m.exec(head!)?.[1];
       if (xid !== undefined) this.#prepared.set(xid, this.#readEvents(events, literals));
       else if (
@@ -51,6 +62,7 @@ export class BinlogRowReader {
       )
         yield* this.#readEvents(events, literals);
     }
+    if (seen < transactions) throw new Error(unknownText);
   }
 
   #readEvents(events: readonly string[], literals: ReadonlySet<string>): readonly DroppedRow[] {
@@ -63,14 +75,14 @@ export class BinlogRowReader {
       const sql = readStatement(event);
       const statement = { action: 'statement', table: null, values: { sql } };
       const [, verb, name = ''] = transactionControl.exec(sql ?? '') ?? [];
+      // The quotes depend on `sql_mode` and `sql_quote_show_create`.
+      const savepoint = name.toLowerCase().replaceAll(/[`"]/g, '');
       if (sql === null) add(listEventRows(event, this.#reading, literals));
-      else if (verb === 'SAVEPOINT') savepoints.set(name.toLowerCase(), rows.length);
+      else if (verb === 'SAVEPOINT') savepoints.set(savepoint, rows.length);
       else if (verb === 'XA COMMIT') add(this.#prepared.get(name) ?? [statement]);
       else if (verb === 'ROLLBACK') {
         // The rows of MyISAM tables are transactions of their own. A statement may have changed such a table for good.
-        const statements = rows
-          .splice(savepoints.get(name.toLowerCase()) ?? 0)
-          .filter(({ table }) => table === null);
+        const statements = rows.splice(savepoints.get(savepoint) ?? 0).filter(({ table }) => table === null);
         if (statements.length > 0) add([...statements, statement]);
       } else if (verb === undefined && !/^\/\* n\d+ becomes the leader/.test(sql)) {
         rows.push(statement);
@@ -96,9 +108,18 @@ export class BinlogRowReader {
 
 const transactionControl = /^(COMMIT|SAVEPOINT|ROLLBACK|XA \w+)(?: (?:TO )?(.*))?$/;
 
-/** The lines that prepare the session end with the delimiter, and a statement has it on a line of its own. */
+/**
+ * The lines that prepare the session end with the delimiter, and a statement has it on a line of its own. An ALTER in
+ * two phases is a remark without a delimiter.
+ */
 function readStatement(event: string): string | null {
-  return /^.*\tQuery\w*\t.*\n(?:.+\/\*!\*\/;\n)*([^]*?)\n\/\*!\*\/;/.exec(event)?.[1] ?? null;
+  const [, type, text] =
+    /^.*\t(Query\w*|Execute_load_query)\t.*\n(?:.+\/\*!\*\/;\n)*([^]*)/.exec(event) ?? [];
+  if (text === undefined) return null;
+  const sql = (/^### ([^]*?)\n(?:$|DELIMITER ;\n)/.exec(text) ?? /^([^]*?)\n\/\*!\*\/;/.exec(text))?.[1];
+  if (sql === undefined) throw new Error(unknownText);
+  // The tool puts the name of its own copy in place of the client's file.
+  return type === 'Execute_load_query' ? sql.replace(/LOCAL INFILE '.*?-\w+-\w+'/, 'INFILE ?') : sql;
 }
 
 function* listEventRows(
@@ -106,7 +127,9 @@ function* listEventRows(
   { tables, main }: Reading,
   literals: ReadonlySet<string>,
 ): Generator<DroppedRow> {
-  for (const row of event.split(/^### (?=INSERT|UPDATE|DELETE)/m).slice(1)) {
+  const rows = event.split(/^### (?=INSERT|UPDATE|DELETE)/m).slice(1);
+  if (rows.length === 0 && /^.*STMT_END_F/.test(event)) throw new Error(unknownText);
+  for (const row of rows) {
     const [, action, database, table] = /^(\w+)[ A-Z]*`(.*?)`\.`(.*)`/.exec(row)!;
     const columns = tables.get(`${database}.${table}`);
     // An update lists each column twice, and the new value comes last.

@@ -5,41 +5,46 @@ import { runProgram } from '../../cluster/servers/run-program.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import { describeUnreadable, eventTypes, listBinlogEvents, readPlainBytes } from './binlog-file.ts';
 import { BinlogRowReader, type BinlogTables } from './binlog-rows.ts';
+import { listLiteralEscapes } from './binlog-values.ts';
+import type { Gtid } from './gtid.ts';
 
-const gtidEvent = 162;
-const headerBytes = 19;
+const knownVersions = /^(?:10|11)\./;
+
+/** The dropped transactions of one file. */
+interface Part {
+  readonly path: string;
+  readonly at: number;
+  transactions: number;
+  readonly literals: Set<string>;
+}
 
 /** The rows of the transactions that `node` has logged after the sequence number `fork`. */
 export async function readBinlogTail(
   node: ServerNode,
-  { branch, ancestors }: ServerStatus,
+  { branch, ancestors }: Pick<ServerStatus, 'branch' | 'ancestors'>,
   fork: number,
   tables: Promise<BinlogTables | null>,
 ): Promise<DroppedTail> {
+  const { version, programs } = node.installation;
+  if (!knownVersions.test(version))
+    return createUnknownTail(`replab does not know the binary log of MariaDB ${version}`);
   // A node that follows again logs the transactions of the new leader too.
   const servers = [branch, ...ancestors.map((one) => one.branch)].map(Number);
-  const isDropped = (server: number, sequence: number): boolean =>
-    sequence > fork && servers.includes(server);
-  const data = join(node.dir, 'data');
-  const names = (await readdir(data)).filter((name) => /^binlog\.\d+$/.test(name)).toSorted();
-  const parts: { readonly path: string; readonly at: number }[] = [];
-  let hasAll = false;
-  for (const path of names.toReversed().map((name) => join(data, name))) {
-    const gtids = listGtidEvents(await readFile(path));
-    const first = gtids.find(({ server, sequence }) => isDropped(server, sequence));
-    if (first !== undefined) parts.unshift({ path, at: first.at });
-    hasAll = gtids.some(({ sequence }) => sequence <= fork + 1);
-    if (hasAll) break;
-  }
-  const tool = node.installation.programs['mariadb-binlog'];
+  const isDropped = ({ domain, server, sequence }: Gtid): boolean =>
+    domain === 0 && sequence > fork && servers.includes(server);
+  const { parts, gap } = await findParts(join(node.dir, 'data'), fork, isDropped);
+  const tool = programs['mariadb-binlog'];
   const tail = new TailBuilder();
   let rows: BinlogRowReader | undefined;
-  for (const { path, at } of parts) {
+  for (const { path, at, ...found } of parts) {
     if (tool === undefined)
       return createUnknownTail(`${node.id} has later transactions, and mariadb-binlog is not installed`);
     const flags = ['--no-defaults', '--verbose', '--base64-output=decode-rows', '--skip-annotate-row-events'];
-    const text = await runProgram([tool, ...flags, `--start-position=${at}`, path], {
+    // The tool writes the data of each LOAD DATA statement to a file.
+    flags.push(`--local-load=${join(node.dir, 'tmp')}`, `--start-position=${at}`);
+    const text = await runProgram([tool, ...flags, path], {
       prefix: parentDeathCommand() ?? [],
       signal: AbortSignal.timeout(20_000),
     });
@@ -48,25 +53,43 @@ export async function readBinlogTail(
       main: node.endpoint.database ?? '',
       isDropped,
     });
-    for (const row of rows.take(text, (await readFile(path)).subarray(at))) tail.add(() => row);
+    for (const row of rows.take(text, found)) tail.add(() => row);
   }
-  return tail.finish(hasAll ? null : `the binary log of ${node.id} begins after the fork`);
+  return tail.finish(gap && `the binary log of ${node.id} ${gap}`);
 }
 
-/** Most failovers drop nothing, and the headers of the events show that without another process. */
-function listGtidEvents(file: Buffer): readonly Record<'at' | 'server' | 'sequence', number>[] {
-  const found = [];
-  for (
-    let at = 4;
-    at + headerBytes + 8 <= file.length;
-    at += Math.max(headerBytes, file.readUInt32LE(at + 9))
-  ) {
-    if (file[at + 4] !== gtidEvent) continue;
-    found.push({
-      at,
-      server: file.readUInt32LE(at + 5),
-      sequence: Number(file.readBigUInt64LE(at + headerBytes)),
-    });
+/** Goes back through the files until the fork. `gap` says why the parts may not be all. */
+async function findParts(
+  data: string,
+  fork: number,
+  isDropped: (gtid: Gtid) => boolean,
+): Promise<{ readonly parts: readonly Part[]; readonly gap: string | null }> {
+  const names = (await readdir(data)).filter((name) => /^binlog\.\d+$/.test(name)).toSorted();
+  const parts: Part[] = [];
+  let [lowest, highest, hasOtherDomain] = [Infinity, 0, false];
+  for (const path of names.toReversed().map((name) => join(data, name))) {
+    let part: Part | undefined;
+    let endsInOtherDomain = false;
+    for (const event of listBinlogEvents(await readFile(path))) {
+      const { at, type, gtid } = event;
+      if (type === eventTypes.encryption) return { parts, gap: 'is encrypted' };
+      if (gtid === null) continue;
+      if (gtid.domain !== 0) endsInOtherDomain = true;
+      else [lowest, highest] = [Math.min(lowest, gtid.sequence), Math.max(highest, gtid.sequence)];
+      // The new leader has received all that lies before a shared transaction.
+      if (gtid.domain === 0 && gtid.sequence <= fork) endsInOtherDomain = false;
+      if (!isDropped(gtid)) continue;
+      const unreadable = describeUnreadable(event);
+      if (unreadable !== null) return { parts: [], gap: `has ${unreadable}` };
+      part ??= { path, at, transactions: 0, literals: new Set() };
+      if (type === eventTypes.gtid) part.transactions += 1;
+      for (const literal of listLiteralEscapes(readPlainBytes(event))) part.literals.add(literal);
+    }
+    if (part !== undefined) parts.unshift(part);
+    hasOtherDomain ||= endsInOtherDomain;
+    if (lowest <= fork) break;
   }
-  return found;
+  if (lowest > fork + 1) return { parts, gap: 'begins after the fork' };
+  if (highest < fork) return { parts, gap: 'ends before the fork' };
+  return { parts, gap: hasOtherDomain ? 'has transactions with another gtid_domain_id' : null };
 }

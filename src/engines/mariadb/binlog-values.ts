@@ -28,11 +28,16 @@ export function readBinlogValue(
   if (packedTypes.test(type)) return undefined;
   if (text.startsWith("'")) return readQuoted(text.slice(1, -1), column, literals);
   const [signed, unsigned = signed] = text.split(/ \(|\)/);
-  if (type.startsWith('enum('))
-    return type
-      .match(/'(?:[^']|'')*'/g)
-      ?.[Number(unsigned) - 1]?.slice(1, -1)
-      .replaceAll("''", "'");
+  if (type.startsWith('enum(')) {
+    const label = type.match(/'(?:[^']|'')*'/g)?.[Number(unsigned) - 1];
+    // The type has escapes for some characters, and `?` for those of four bytes.
+    return /[?\\]/.test(label ?? '?') ? undefined : label!.slice(1, -1).replaceAll("''", "'");
+  }
+  if (type.startsWith('float(')) {
+    // The text has six digits, and the column can show more.
+    const fixed = Number(text).toFixed(Number(/,(\d+)/.exec(type)![1]));
+    return fixed.replaceAll(/^[-0.]+|\./g, '').length > 6 ? undefined : fixed;
+  }
   if (type.startsWith('timestamp'))
     return text.replace(/^\d+/, (seconds) =>
       Number(text) === 0
@@ -54,7 +59,7 @@ function readQuoted(
   if (type === 'date') return text.replaceAll(':', '-');
   const isUtf8 = /^(?:utf8|$)/.test(charset)
     ? !text.includes('\uFFFD')
-    : !/^(?:utf|ucs)/.test(charset) && /^[ -~]*$/.test(text);
+    : !/^(?:utf|ucs|swe7)/.test(charset) && /^[ -~]*$/.test(text);
   if (!isUtf8 || text.match(escape)?.some((one) => literals.has(one))) return undefined;
   const value = text.replaceAll(escape, (one) => String.fromCodePoint(Number.parseInt(one.slice(2), 16)));
   const padding = Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0) - Buffer.byteLength(value);

@@ -26,12 +26,13 @@ async function readFile(connection: MariaConnection, file: string): Promise<read
     readonly head: string;
     readonly events: (readonly [type: string, info: string])[];
   }[] = [];
-  for (let from = 4, isFull = true; isFull;) {
+  // A page begins with the last event of the one before, because newer servers give 0 as the end of most events.
+  for (let from = 4, skipped = 0, isFull = true; isFull; skipped = 1) {
     const rows = await connection.readRows(
-      `SHOW BINLOG EVENTS IN '${file}' FROM ${from} LIMIT ${eventsPerPage}`,
+      `SHOW BINLOG EVENTS IN '${file}' FROM ${from} LIMIT ${skipped}, ${eventsPerPage}`,
     );
-    for (const [, , type, , end, info] of rows) {
-      from = Number(end);
+    for (const [, start, type, , , info] of rows) {
+      from = Number(start);
       if (type === 'Gtid') transactions.push({ head: String(info), events: [] });
       else if (!framingEvents.has(String(type)))
         transactions.at(-1)?.events.push([String(type), String(info)]);
@@ -41,7 +42,10 @@ async function readFile(connection: MariaConnection, file: string): Promise<read
   return transactions.map(({ head, events }) => {
     const gtids = parseGtids(head);
     const hasRows = events.some(([type]) => type === 'Table_map');
-    const text = events.flatMap(([type, info]) => describeEvent(type, info)).join('; ');
+    const isAnnotated = events.some(([type]) => type === 'Annotate_rows');
+    const phase = / ((?:START|COMMIT|ROLLBACK) ALTER)/.exec(head)?.[1];
+    const parts = events.flatMap(([type, info]) => describeEvent(type, info, isAnnotated));
+    const text = (phase === undefined ? '' : `${phase}: `) + parts.join('; ');
     return {
       offset: gtids[0]!.sequence,
       native: formatGtids(gtids),
@@ -51,9 +55,10 @@ async function readFile(connection: MariaConnection, file: string): Promise<read
   });
 }
 
-/** The server does not decode rows, but it logs the statement that has changed them as a remark. */
-function describeEvent(type: string, info: string): readonly string[] {
+/** The server does not decode rows. With `binlog_annotate_row_events`, it logs the statement that has changed them. */
+function describeEvent(type: string, info: string, isAnnotated: boolean): readonly string[] {
   if (type === 'Annotate_rows') return [`the rows of: ${info}`];
+  if (type === 'Table_map' && !isAnnotated) return [`rows of ${info.replace(/^.*?\((.*)\)$/s, '$1')}`];
   if (type === 'Table_map' || /_rows/.test(type) || info === 'COMMIT') return [];
-  return [info.replace(/^use `replab`; /, '')];
+  return [info.replace(/^use [`"]?replab[`"]?; /, '')];
 }

@@ -4,6 +4,9 @@ import type { ServerStatus } from '../../replication/single-leader/servers/statu
 import { readSettings } from '../../replication/single-leader/settings.ts';
 import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
+import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
+import { createUnknownTail } from '../../model/dropped-rows.ts';
+import { mariaFilters } from './options.ts';
 import { MariaAdmin } from './admin.ts';
 import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
@@ -33,6 +36,9 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   #hasClientsOfOldId = false;
   #wasDegraded = false;
   #started: ServerNode | null = null;
+  /** The last sequence number as a leader. Only `RESET MASTER` takes a leader below it. */
+  #highest = 0;
+  #hasResetLog = false;
 
   constructor(node: ServerView) {
     this.#node = node;
@@ -46,11 +52,13 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
         gtid: `0-${status.branch}-${status.received}`,
       });
     this.#wasDegraded = status.degraded;
+    this.#hasResetLog ||= status.leads && status.applied < this.#highest;
+    this.#highest = status.leads ? status.applied : 0;
     return status;
   }
 
   async begin(node: ServerNode): Promise<void> {
-    this.#started = node;
+    [this.#started, this.#highest, this.#hasResetLog] = [node, 0, false];
     this.#leads = false;
     await this.#admin.pace.change(node);
     const [channel] = await this.#admin.listChannels();
@@ -77,9 +85,18 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   openTail(last: ServerStatus, fork: number, next: MariaLeaderControl): TailReader {
     // Without an answer, columns have numbers in place of names.
     const tables = within(readBinlogTables(next.#admin), 10_000).catch(() => null);
+    const filter = next.#findFilter();
+    const hasResetLog = this.#hasResetLog;
+    const waitsAlone = readNodeConfig(this.#node)['rpl_semi_sync_master_wait_no_slave'] ?? 'ON';
     return {
-      read: () => readBinlogTail(this.#started!, last, fork, tables),
-      waitsForFollowers: next.#node.readSetting().options['on-sync-lost'] === 'block',
+      read: async () => {
+        if (hasResetLog || this.#hasResetLog)
+          return createUnknownTail(`${this.#node.id} has reset its binary log`);
+        const tail = await readBinlogTail(this.#started!, last, fork, tables);
+        return { ...tail, unknown: tail.unknown ?? (await filter) };
+      },
+      waitsForFollowers:
+        next.#node.readSetting().options['on-sync-lost'] === 'block' && /^(?:on|1|true)$/i.test(waitsAlone),
     };
   }
 
@@ -134,6 +151,16 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
       await this.#admin.ask(
         `SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`,
       );
+  }
+
+  /** An admin can also set a filter while the server runs. */
+  async #findFilter(): Promise<string | null> {
+    const asked = this.#admin.acting().readRows("SHOW GLOBAL VARIABLES LIKE 'replicate%'");
+    const rows = (await within(asked, 10_000).catch(() => null)) ?? [];
+    const live = Object.fromEntries(rows.map(([name, value]) => [String(name), String(value)]));
+    return (
+      describeFilter(mariaFilters, this.#node.readSetting().config) ?? describeFilter(mariaFilters, live)
+    );
   }
 
   /** False after a handover. The clients then keep their connections, as at a demoted server in production. */

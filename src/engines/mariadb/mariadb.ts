@@ -10,7 +10,7 @@ import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { electionTimeout, wordOption } from '../../replication/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
-import { binlogOption } from './options.ts';
+import { binlogOption, mariaFilters } from './options.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
@@ -115,6 +115,7 @@ export const mariadbEngine = defineServerEngine({
     'a baseline with SET GLOBAL, MEMORY rows or sequence caches': 'reset starts from a copy of the disks',
   },
   drops: 'the rows and statements in the binary log of the old leader, if mariadb-binlog is installed',
+  filters: mariaFilters,
   modes: {
     'single-leader': leaderMode,
     'multi-leader': meshMode,

@@ -23,3 +23,7 @@ export function readBinlogFormat(options: ModeOptions): string {
 export function readSilenceSeconds(options: ModeOptions): number {
   return Math.ceil(parseDuration(options['election-timeout'] ?? electionTimeout.fallback)! / 1000);
 }
+
+/** With these, a leader logs only some changes, or a follower applies only some. */
+export const mariaFilters =
+  /^(?:(?:binlog|replicate)_(?:wild_)?(?:do|ignore|rewrite)_\w+=.|replicate_events_marked_for_skip=f|slave_skip_errors=(?!off|$))/i;

@@ -1,0 +1,67 @@
+// The events of a binary log have headers with a type and a length. They show without another process whether a failover
+// has dropped anything, and whether the text of mariadb-binlog will tell all of it.
+import { inflateSync } from 'node:zlib';
+import type { Gtid } from './gtid.ts';
+
+export interface BinlogEvent {
+  readonly at: number;
+  readonly type: number;
+  readonly body: Buffer;
+  /** Of the transaction that began last; null before the first one of a file. */
+  readonly gtid: Gtid | null;
+}
+
+export const eventTypes = { tableMap: 19, gtid: 162, encryption: 164, compressedUpdate: 167 } as const;
+/** The types that MariaDB 10.11 writes: statements with their context, LOAD DATA, rows, XA, and its own from 160 on. */
+const knownTypes = new Set([
+  2, 3, 4, 5, 9, 11, 13, 14, 15, 16, 17, 18, 19, 23, 24, 25, 38, 160, 161, 162, 163, 165, 166, 167, 168,
+]);
+const compressedRowTypes = new Set([166, 167, 168]);
+const incidentType = 26;
+/** TIMESTAMP, TIME and DATETIME without `mysql56_temporal_format`. The log does not say how many bytes they have. */
+const oldTimeTypes = new Set([7, 11, 12]);
+const headerBytes = 19;
+const tableIdBytes = 8;
+
+/** It ends at an event that is incomplete, and after the one with which encryption begins. */
+export function* listBinlogEvents(file: Buffer): Generator<BinlogEvent> {
+  let gtid: Gtid | null = null;
+  for (let at = 4, end; at + headerBytes <= file.length; at = end) {
+    end = at + file.readUInt32LE(at + 9);
+    if (end < at + headerBytes || end > file.length) return;
+    const [type, body] = [file[at + 4]!, file.subarray(at + headerBytes, end)];
+    if (type === eventTypes.gtid) {
+      const sequence = Number(body.readBigUInt64LE(0));
+      gtid = { domain: body.readUInt32LE(8), server: file.readUInt32LE(at + 5), sequence };
+    }
+    yield { at, type, body, gtid };
+    if (type === eventTypes.encryption) return;
+  }
+}
+
+/** What keeps replab from reading an event of a transaction; null if nothing does. */
+export function describeUnreadable({ type, body }: BinlogEvent): string | null {
+  if (type === incidentType) return 'a gap, where the server could not log a change';
+  if (!knownTypes.has(type)) return `an event of the unknown type ${type}`;
+  if (type !== eventTypes.tableMap) return null;
+  const table = tableIdBytes + body[tableIdBytes]! + 2;
+  const { count, end } = readColumnCount(body, table + body[table]! + 2);
+  return body.subarray(end, end + count).some((column) => oldTimeTypes.has(column))
+    ? 'times in the format of mysql56_temporal_format=OFF'
+    : null;
+}
+
+/** The bytes of an event that contain its values, also with `log_bin_compress`. */
+export function readPlainBytes({ type, body }: BinlogEvent): Buffer {
+  if (!compressedRowTypes.has(type)) return body;
+  const { count, end } = readColumnCount(body, tableIdBytes);
+  // Each image of a row has a bitmap of its columns. The next byte says how many bytes the plain length takes.
+  const packed = end + Math.ceil(count / 8) * (type === eventTypes.compressedUpdate ? 2 : 1);
+  return inflateSync(body.subarray(packed + 1 + (body[packed]! % 8)));
+}
+
+function readColumnCount(body: Buffer, at: number): Record<'count' | 'end', number> {
+  return body[at]! < 251
+    ? { count: body[at]!, end: at + 1 }
+    : { count: body.readUInt16LE(at + 1), end: at + 3 };
+}
