@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { once } from 'node:events';
 import { createReadStream, linkSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -7,15 +6,10 @@ import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { within } from '../../cluster/control/poll.ts';
 import type { TailReader } from '../../cluster/servers/leader-control.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import {
-  createUnknownTail,
-  TailBuilder,
-  type DroppedRow,
-  type DroppedTail,
-} from '../../model/dropped-rows.ts';
-import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
+import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
-import { listItems, readScalar, requireReply, type RedisCommand, type RedisLine } from './connection.ts';
+import { decodeCommands, describeWrite } from './aof-commands.ts';
+import { listItems, readScalar, type RedisCommand, type RedisLine } from './connection.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 import { isRedisMaster } from './log-point.ts';
 
@@ -35,6 +29,8 @@ interface Server {
 /** These change no key, and the stream and the file differ in them. */
 const notWrites = /^(?:select|multi|exec|ping|replconf|s?publish)$/i;
 const mostMarks = 100_000;
+/** The files of these versions were compared with real writes. Valkey also claims a version of Redis. */
+const knownVersions = /^(?:Redis (?:7\.\d+|8\.[0-8])|Valkey (?:[78]\.\d+|9\.[01]))\./;
 
 /** Remembers where the offsets of a master are in its append-only file, to find the writes after a fork there. */
 export class AofMarks {
@@ -43,7 +39,9 @@ export class AofMarks {
   #marks: Mark[] = [];
   /** The marks hold for one branch, and until a rewrite. */
   #branch = '';
-  #manifest = '';
+  #files: readonly string[] = [];
+  /** With `appendfsync everysec`, Redis keeps answered writes in memory while an fsync runs. */
+  #delaysWrites = false;
   #info: RedisInfo | null = null;
 
   constructor(node: { readonly id: string; readonly dir: string }, line: RedisLine) {
@@ -51,15 +49,19 @@ export class AofMarks {
   }
 
   note(info: RedisInfo): void {
-    const isNew = ['master_replid', 'aof_rewrites', 'aof_rewrite_in_progress'].some(
+    const isNew = ['master_replid', 'aof_enabled', 'aof_rewrites', 'aof_rewrite_in_progress'].some(
       (name) => info.get(name) !== this.#info?.get(name),
     );
     this.#info = info;
-    if (!isRedisMaster(info) || info.get('aof_enabled') !== '1') return;
-    if (isNew)
-      [this.#marks, this.#branch, this.#manifest] = [[], info.get('master_replid')!, this.#readManifest()];
+    if (!isRedisMaster(info)) return;
+    if (isNew) [this.#marks, this.#branch, this.#files] = [[], info.get('master_replid')!, this.#listFiles()];
+    if (info.get('aof_enabled') !== '1') return;
     const offset = Number(info.get('master_repl_offset'));
     if (this.#marks.at(-1)?.offset === offset || info.get('aof_rewrite_in_progress') === '1') return;
+    this.#line.call(['CONFIG', 'GET', 'appendfsync']).then(
+      (reply) => (this.#delaysWrites = listItems(reply).map(readScalar).includes('everysec')),
+      () => {},
+    );
     if (this.#marks.length === mostMarks) this.#marks.splice(0, mostMarks / 2);
     this.#marks.push({
       offset,
@@ -68,56 +70,70 @@ export class AofMarks {
     });
   }
 
-  openTail(fork: number, next: Server): TailReader {
+  /** `filter`: why the new master may also lack writes from before the fork. */
+  openTail(fork: number, next: Server, filter: string | null): TailReader {
     const { id } = this.#node;
-    const [marks, branch] = [this.#marks, this.#branch];
+    const [marks, branch, files] = [this.#marks, this.#branch, this.#files];
     const mark = marks.findLast(({ offset }) => offset <= fork);
     const file = mark === undefined ? null : tryOr(() => this.#keepFile(mark), null);
     let shared: readonly RedisCommand[] | undefined;
     const read = async (): Promise<DroppedTail> => {
-      if (this.#info?.get('aof_enabled') !== '1' && file === null)
+      const valkey = this.#info!.get('valkey_version');
+      const version = valkey === undefined ? `Redis ${this.#info!.get('redis_version')}` : `Valkey ${valkey}`;
+      if (!knownVersions.test(version))
+        return createUnknownTail(`replab does not know the append-only file of ${version}`);
+      if (this.#info!.get('aof_enabled') !== '1' && file === null)
         return createUnknownTail('Redis keeps a log of its writes only with --persistence aof');
       if (file === null) return createUnknownTail(`the append-only file of ${id} does not show the fork`);
+      const before = await this.#askInfo();
       const tail = await readWrites(
         file,
         next.endpoint.database ?? '0',
         async () => (shared ??= await readStream(next, branch, mark!.offset, fork)),
       );
+      const now = tail.count > 0 ? await this.#askInfo() : before;
       // A replica that needed no full copy had nothing after the fork, and its file goes on with the new master's writes.
-      if (tail.count > 0 && (await this.#readLastInfo()).get('master_replid2') === branch)
-        return new TailBuilder().finish();
-      return this.#marks === marks ? tail : { ...tail, unknown: `${id} has rewritten its append-only file` };
+      if (tail.count > 0 && (now ?? this.#info!).get('master_replid2') === branch)
+        return new TailBuilder().finish(filter);
+      // A replica has new files after its full copy. A master may have died before a probe saw its rewrite.
+      const hasNewFile = isRedisMaster(now ?? this.#info!) && this.#listFiles().at(-1) !== files.at(-1);
+      if (this.#marks !== marks || hasNewFile)
+        return { ...tail, unknown: `${id} has rewritten its append-only file, or turned it off` };
+      const isFlushed =
+        before?.get('run_id') === this.#info!.get('run_id') && before?.get('aof_buffer_length') === '0';
+      return this.#delaysWrites && !isFlushed
+        ? { ...tail, unknown: `with appendfsync everysec, the file of ${id} may lack its last writes` }
+        : { ...tail, unknown: filter };
     };
     return { read, waitsForFollowers: false };
   }
 
-  /** A paused server does not answer. */
-  async #readLastInfo(): Promise<RedisInfo> {
-    const asked = this.#line.call(['INFO', 'replication']).then(parseRedisInfo, () => null);
-    return (await within(asked, 300)) ?? this.#info!;
+  /** A dead or paused server does not answer. */
+  async #askInfo(): Promise<RedisInfo | null> {
+    return (
+      (await within(
+        this.#line.call(['INFO']).then(parseRedisInfo, () => null),
+        300,
+      )) ?? null
+    );
   }
 
-  #readManifest(): string {
-    return tryOr(
-      () => readFileSync(join(this.#node.dir, 'appendonlydir', 'appendonly.aof.manifest'), 'utf8'),
-      '',
-    );
+  /** The base file, and then the others in their order. Redis 8 adds offsets to their lines when it stops. */
+  #listFiles(): readonly string[] {
+    const dir = join(this.#node.dir, 'appendonlydir');
+    const manifest = tryOr(() => readFileSync(join(dir, 'appendonly.aof.manifest'), 'utf8'), '');
+    return [...manifest.matchAll(/^file (\S+) .*type [bi]/gm)].map(([, name]) => join(dir, name!));
   }
 
   /** A second name keeps the file when a full copy replaces it. */
   #keepFile({ bytes, countsBase }: Mark): { readonly path: string; readonly start: number } | null {
-    if (this.#readManifest() !== this.#manifest) return null;
-    const { dir } = this.#node;
-    const files = [...this.#manifest.matchAll(/^file (\S+) .*type [bi]/gm)].map(([, name]) =>
-      join(dir, 'appendonlydir', name!),
-    );
-    const path = join(dir, 'forked.aof');
+    const files = [...this.#listFiles()];
+    if (files.join() !== this.#files.join()) return null;
+    const path = join(this.#node.dir, 'forked.aof');
     rmSync(path, { force: true });
     linkSync(files.pop()!, path);
-    return {
-      path,
-      start: files.slice(countsBase ? 0 : 1).reduce((rest, file) => rest - statSync(file).size, bytes),
-    };
+    const start = files.slice(countsBase ? 0 : 1).reduce((rest, file) => rest - statSync(file).size, bytes);
+    return start >= 0 && start <= statSync(path).size ? { path, start } : null;
   }
 }
 
@@ -186,36 +202,4 @@ async function readStream(
     if (offset >= to) return writes;
   }
   throw new Error('the new master has closed its stream');
-}
-
-async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGenerator<RedisCommand> {
-  const decoder = new RespReplyDecoder('latin1');
-  for await (const chunk of source) {
-    decoder.push(chunk);
-    for (let next = decoder.next(); next !== null; next = decoder.next()) {
-      if (next.type === 'fault') throw new Error(next.detail);
-      const items = listItems(requireReply(next.value));
-      if (items.length > 0) yield items.map((item) => readScalar(item) ?? '');
-    }
-  }
-}
-
-function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
-  const [name, key, ...rest] = command.map((bytes) => printBytes(bytes));
-  const words = rest.map((word) =>
-    rest.length > 1 && /^$|[\s']/.test(word) ? `'${word.replaceAll("'", "\\'")}'` : word,
-  );
-  const values = {
-    ...(key !== undefined && { key }),
-    ...(rest.length > 0 && { value: words.join(' ') }),
-    ...(database !== null && { database }),
-  };
-  return { action: name!.toLowerCase(), table: null, values };
-}
-
-/** Bytes that are no text get the escapes of redis-cli. */
-function printBytes(latin1: string): string {
-  const bytes = Buffer.from(latin1, 'latin1');
-  if (isUtf8(bytes)) return bytes.toString();
-  return latin1.replaceAll(/[^ -~]|\\/g, (one) => `\\x${one.codePointAt(0)!.toString(16).padStart(2, '0')}`);
 }

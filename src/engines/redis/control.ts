@@ -7,12 +7,12 @@ import { RedisConnection, RedisLine } from './connection.ts';
 import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
 import { findRedisPort, saveSource } from './files.ts';
-import { readRedisMs } from './mode.ts';
+import { readRedisMs, redisFilters } from './mode.ts';
 import { isRedisMaster, listRedisAncestors, readRedisPoint } from './log-point.ts';
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
-import { resolveRows } from '../../cluster/servers/setting-table.ts';
+import { describeFilter, resolveRows } from '../../cluster/servers/setting-table.ts';
 import { redisLiveRows } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
@@ -128,7 +128,8 @@ export class RedisControl implements LeaderControl {
   }
 
   openTail(_last: ServerStatus, fork: number, next: RedisControl): TailReader {
-    return this.#marks!.openTail(fork, { endpoint: next.#view.endpoint, line: next.#line });
+    const filter = describeFilter(redisFilters, this.#view.readSetting().config);
+    return this.#marks!.openTail(fork, { endpoint: next.#view.endpoint, line: next.#line }, filter);
   }
 
   close(): void {

@@ -91,3 +91,6 @@ export const redisLeaderMode: ServerMode = {
   loadRecipe: async (given) =>
     (await import('./recipe.ts')).createRedisRecipe(given['failover'] === 'sentinel'),
 };
+
+/** With this, a replica evicts keys that its master keeps. */
+export const redisFilters = /^replica-ignore-maxmemory=no/i;

@@ -1,6 +1,6 @@
 import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { findLoneServer } from '../../cluster/servers/find-program.ts';
-import { redisLeaderMode } from './mode.ts';
+import { redisFilters, redisLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
 
 export const redisEngine = defineServerEngine({
@@ -23,6 +23,7 @@ export const redisEngine = defineServerEngine({
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   lacks: { 'a baseline with ACL users, CONFIG SET or cached scripts': 'reset loads a snapshot of the data' },
   drops: 'the commands of the old leader, with --persistence aof',
+  filters: redisFilters,
   modes: { 'single-leader': redisLeaderMode },
   find: (env) => findLoneServer(['redis-server', 'valkey-server'], env),
   dumps: {

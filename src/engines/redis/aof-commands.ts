@@ -1,0 +1,61 @@
+import { isUtf8 } from 'node:buffer';
+import type { DroppedRow } from '../../model/dropped-rows.ts';
+import { ByteFeed } from '../../node/process/byte-feed.ts';
+import { takeBulk, takeLine } from '../../wire/resp/feed.ts';
+import type { RedisCommand } from './connection.ts';
+
+/** The logged commands whose first argument is no key, with the place of the key that they change. -1: there is none. */
+const keyPlaces = new Map([
+  ...['bitop', 'msetex', 'xgroup'].map((name) => [name, 1] as const),
+  ...['flushall', 'flushdb', 'function', 'script', 'swapdb'].map((name) => [name, -1] as const),
+]);
+
+/** The commands of an append-only file or a replication stream, with one character for each byte. */
+export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGenerator<RedisCommand> {
+  const feed = new ByteFeed();
+  let command: string[] = [];
+  let size = 0;
+  let bulkBytes: number | null = null;
+  for await (const chunk of source) {
+    feed.push(chunk);
+    for (;;) {
+      const text: string | null | false =
+        bulkBytes === null ? takeLine(feed, 1024, 'latin1') : takeBulk(feed, bulkBytes, 'latin1');
+      if (text === null) break;
+      if (text === false) throw new Error('a command is damaged');
+      if (bulkBytes !== null) {
+        bulkBytes = null;
+        if (command.push(text) < size) continue;
+        yield command;
+        [command, size] = [[], 0];
+      } else if (size > 0 && /^\$\d+$/.test(text)) bulkBytes = Number(text.slice(1));
+      else if (size === 0 && /^\*\d+$/.test(text)) size = Number(text.slice(1));
+      // The stream begins with `+` replies, and `aof-timestamp-enabled` writes `#` lines.
+      else if (size > 0 || !/^(?:[+#]|$)/.test(text))
+        throw new Error(`it has the line ${JSON.stringify(text.slice(0, 80))}`);
+    }
+  }
+}
+
+export function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
+  const [name, ...rest] = command.map((bytes) => printBytes(bytes));
+  const action = name!.toLowerCase();
+  const place = keyPlaces.get(action) ?? 0;
+  const [key] = place < 0 ? [] : rest.splice(place, 1);
+  const words = rest.map((word) =>
+    rest.length > 1 && /^$|[\s']/.test(word) ? `'${word.replaceAll("'", "\\'")}'` : word,
+  );
+  const values = {
+    ...(key !== undefined && { key }),
+    ...(rest.length > 0 && { value: words.join(' ') }),
+    ...(database !== null && { database }),
+  };
+  return { action, table: null, values };
+}
+
+/** Bytes that are no text get the escapes of redis-cli. */
+function printBytes(latin1: string): string {
+  const bytes = Buffer.from(latin1, 'latin1');
+  if (isUtf8(bytes)) return bytes.toString();
+  return latin1.replaceAll(/[^ -~]|\\/g, (one) => `\\x${one.codePointAt(0)!.toString(16).padStart(2, '0')}`);
+}
