@@ -36,7 +36,7 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
 /** Reads the commits after a fork from the files of an old leader, and changes none of them. */
 export interface TailReader {
   read(): Promise<DroppedTail>;
-  /** Under `sync`, the server answers no commit without its followers. */
+  /** Under `sync`, the server answers no commit without its followers. `read` may find that it does. */
   readonly waitsForFollowers: boolean;
 }
 

@@ -88,6 +88,13 @@ export async function changePgData<T>(node: ServerNode, change: () => Promise<T>
   return result;
 }
 
+/** The value that ALTER SYSTEM has given to a setting of a node. */
+export function readAlteredSetting(dir: string, name: string): string | undefined {
+  const file = join(locatePgFiles(dir).data, 'postgresql.auto.conf');
+  const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  return new RegExp(`^${name} = '(.*)'$`, 'm').exec(text)?.[1];
+}
+
 export async function emptyPgData(dir: string): Promise<void> {
   const { data } = locatePgFiles(dir);
   await rm(data, { recursive: true, force: true });

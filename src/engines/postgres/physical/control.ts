@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import { assert } from '../../../lib/assert.ts';
+import type { DroppedTail } from '../../../model/dropped-rows.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import { identify, killIdentity } from '../../../cluster/control/process-identity.ts';
@@ -21,7 +22,7 @@ import { preparePgCopy } from '../baseline.ts';
 import { createTemplateReset } from './templates.ts';
 import type { ServerPace } from '../../../cluster/servers/lagging.ts';
 import { readDatabaseFacts } from './tail/fork-catalog.ts';
-import { readWalTail } from './tail/wal-tail.ts';
+import { readWalTail, waitsForStandbys } from './tail/wal-tail.ts';
 import { fitStandbySlots } from './slots.ts';
 import type { Repeated, SuspectRead } from '../../../wire/reads/read.ts';
 import { PgReadRepeater } from './read-repeater.ts';
@@ -117,7 +118,14 @@ export class PhysicalControl implements LeaderControl {
     const facts = within(line.connect().then(readDatabaseFacts), 10_000)
       .catch(() => null)
       .finally(() => line.close());
-    return { read: () => readWalTail(this.#node, last, fork, facts), waitsForFollowers: true };
+    const reader = {
+      waitsForFollowers: true,
+      read: async (): Promise<DroppedTail> => {
+        reader.waitsForFollowers &&= waitsForStandbys(this.#node, (await facts) ?? []);
+        return await readWalTail(this.#node, last, fork, facts);
+      },
+    };
+    return reader;
   }
 
   repeatRead(read: SuspectRead): Promise<Repeated> {

@@ -131,10 +131,11 @@ export class DropLedger {
       const hasNewRule = this.#world.events
         .after(old.since)
         .some(({ name, fields }) => name === 'set' && ('sync' in fields || 'on-sync-lost' in fields));
+      const mayNotWait = fork.drop.acknowledged === 'no' && !reader.waitsForFollowers;
       fork.drop = {
         ...fork.drop,
         ...(tail.unknown !== null && tail.count < fork.drop.count ? { unknown: tail.unknown } : tail),
-        ...(hasNewRule && { acknowledged: 'perhaps' }),
+        ...((hasNewRule || mayNotWait) && { acknowledged: 'perhaps' }),
       };
       this.#save(fork.drop);
     });

@@ -1,5 +1,5 @@
 import type { PgConnection } from '../../connection.ts';
-import { withoutRoleLimits } from '../../session-settings.ts';
+import { inPgSnapshot } from '../../session-settings.ts';
 import type { HeapChange } from './heap-changes.ts';
 import { TemporaryObjects } from './temporary-objects.ts';
 import { decodeTuple, printPgName, type StoredColumn, type StoredTypes } from './tuple-values.ts';
@@ -21,30 +21,42 @@ export interface DatabaseFacts extends StoredTypes {
   readonly tables: readonly StoredTable[];
   /** The names of the tables whose rows no WAL has. */
   readonly unlogged: readonly string[];
+  /** The values of `synchronous_commit` that roles and databases have. */
+  readonly commitLevels: readonly string[];
 }
 
-const oids = { attributes: 1249, classes: 1259, schemas: 2615, toastSchema: 99, firstOfUsers: 16_384 };
+const oids = {
+  attributes: 1249,
+  classes: 1259,
+  schemas: 2615,
+  labels: 3501,
+  toastSchema: 99,
+  firstOfUsers: 16_384,
+};
 
 /** The row of a table in `pg_class` begins with these fields in all versions. */
 const classRow = { name: 4, schema: 68, file: 88, bytes: 92 };
-const attributeRow = { name: 4, bytes: 68 };
+const attributeRow = { name: 4, type: 68, bytes: 72 };
 
-const selectFacts = `${withoutRoleLimits} select json_build_object(
+const selectFacts = `select json_build_object(
   'oid', (select oid::int8 from pg_database where datname = current_database()), 'name', current_database(),
   'schemas', (select json_object_agg(oid, nspname) from pg_namespace),
-  'outputs', (select json_object_agg(oid, typoutput::text) from pg_type where typcategory not in ('A', 'C')),
+  'outputs', (select json_object_agg(t.oid, proname) from pg_type t join pg_proc p on p.oid = typoutput where typcategory not in ('A', 'C')),
   'unlogged', array(select relname from pg_class where relkind = 'r' and relpersistence = 'u' order by 1),
+  'commitLevels', array(select split_part(one, '=', 2) from pg_db_role_setting, unnest(setconfig) one where one ^@ 'synchronous_commit='),
+  'encoding', getdatabaseencoding(),
   'labels', (select json_object_agg(oid, enumlabel) from pg_enum),
   'tables', (select json_agg(json_build_object('oid', c.oid::int8, 'name', relname, 'schema', relnamespace::int8,
       'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'place', c.ctid, 'columns', array(
-        select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign, 'place', ctid)
+        select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign,
+          'isVirtual', attgenerated = 'v', 'place', ctid)
         from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes}) order by attnum)))
     from pg_class c where relkind in ('r', 't') or c.oid >= ${oids.firstOfUsers})) as facts`;
 
 /** The tables of all databases that can be read. The database of the connection comes first. */
 export async function readDatabaseFacts(connection: PgConnection): Promise<readonly DatabaseFacts[]> {
   const read = async (one: PgConnection): Promise<DatabaseFacts> =>
-    JSON.parse((await one.query(selectFacts))[0]!['facts']!) as DatabaseFacts;
+    JSON.parse((await inPgSnapshot(one, () => one.query(selectFacts)))[0]!['facts']!) as DatabaseFacts;
   const all = [await read(connection)];
   const others = await connection.query<{ datname: string }>(
     'select datname from pg_database where datallowconn and not datistemplate and datname <> current_database()',
@@ -101,11 +113,13 @@ export class ForkCatalog {
     if (tuple === null) return;
     if (table.oid === oids.classes) return this.#followClass(change, tuple.data);
     if (table.oid === oids.attributes && action === 'update') this.#followColumn(change, tuple.data);
+    // RENAME VALUE has outdated a label.
+    if (table.oid === oids.labels && action === 'update') this.types.labels = null;
     if (action !== 'insert') return;
     if (table.oid === oids.schemas)
       this.#schemas[tuple.data.readUInt32LE()] = printPgName(tuple.data.subarray(4));
     if (table.oid !== oids.attributes) return;
-    const { attrelid, attnum, attname, atttypid, attlen, attalign } = decodeTuple(
+    const { attrelid, attnum, attname, atttypid, attlen, attalign, attgenerated } = decodeTuple(
       tuple,
       table.columns,
       this.types,
@@ -118,20 +132,23 @@ export class ForkCatalog {
       type: Number(atttypid),
       bytes: Number(attlen),
       align: attalign!,
+      isVirtual: attgenerated === 'v',
     };
   }
 
-  /** RENAME COLUMN and DROP COLUMN both change the name. */
+  /** RENAME COLUMN and DROP COLUMN both change the name. Some changes of the type need no rewrite. */
   #followColumn({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
     for (const { columns } of this.#byOid.values()) {
       const old = columns.find((one: StoredColumn | undefined) => one?.place === formerPlace);
       if (old === undefined || old.name === null) continue;
       const row = Buffer.alloc(attributeRow.bytes);
       row.write(old.name, attributeRow.name);
+      row.writeUInt32LE(old.type, attributeRow.type);
       data.copy(row, skipped);
       columns[columns.indexOf(old)] = {
         ...old,
         place,
+        type: row.readUInt32LE(attributeRow.type),
         name: nameColumn(printPgName(row.subarray(attributeRow.name))),
       };
     }

@@ -78,13 +78,10 @@ function readUpdate({ main, blocks }: WalRecord, block: WalBlock): HeapChange {
 }
 
 /** A record with an image of the page may have the row only there. */
-function readNewRow(
-  { number, image }: WalBlock,
-  item: number,
-  logged: Buffer,
-): Pick<HeapChange, 'tuple' | 'place'> {
-  const place = `(${number},${item})`;
-  if (logged.length > 0 || image.length === 0) return { place, tuple: readTuple(logged) };
+function readNewRow(block: WalBlock, item: number, logged: Buffer): Pick<HeapChange, 'tuple' | 'place'> {
+  const place = `(${block.number},${item})`;
+  if (logged.length > 0) return { place, tuple: readTuple(logged) };
+  const image = block.readImage();
   const pointer = image.readUInt32LE(20 + 4 * item);
   const start = (pointer & 0x7fff) - (pgPageBytes - image.length);
   return { place, tuple: readTuple(image.subarray(start + unloggedBytes, start + (pointer >>> 17))) };

@@ -1,4 +1,4 @@
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import type { DroppedRow } from '../../../../model/dropped-rows.ts';
 import type { HeapTuple } from './heap-changes.ts';
 import { alignUp } from './wal-records.ts';
@@ -11,6 +11,8 @@ export interface StoredColumn {
   readonly bytes: number;
   /** The letter of `pg_attribute.attalign`. */
   readonly align: string;
+  /** The server computes the value for each read, and stores a null. */
+  readonly isVirtual: boolean;
   /** The `ctid` of its row in `pg_attribute`. */
   readonly place: string | undefined;
 }
@@ -19,7 +21,9 @@ export interface StoredTypes {
   /** By oid: the name of the function that prints a type, such as `int4out`. A domain has that of its base. */
   readonly outputs: Readonly<Record<number, string>>;
   /** The values of enums, by oid. */
-  readonly labels: Readonly<Record<number, string>> | null;
+  labels: Readonly<Record<number, string>> | null;
+  /** The encoding of the database, such as `UTF8`. */
+  readonly encoding: string;
 }
 
 const alignments: Readonly<Record<string, number>> = { c: 1, s: 2, i: 4, d: 8 };
@@ -33,7 +37,7 @@ export function decodeTuple(
   let at = 0;
   for (let i = 0; i < stored && columns[i] !== undefined; i += 1) {
     const column = columns[i]!;
-    let text: string | null | undefined = null;
+    let text: string | null | undefined = column.isVirtual ? undefined : null;
     if (present === null || present[i >> 3]! & (1 << (i & 7))) {
       const { value, end } = cutValue(data, at, column);
       text = value === null ? undefined : printers.get(types.outputs[column.type] ?? '')?.(value, types);
@@ -93,8 +97,8 @@ const printers = new Map(
   }),
 );
 
-function printText(value: Buffer): string | undefined {
-  return isUtf8(value) ? value.toString() : undefined;
+function printText(value: Buffer, { encoding }: StoredTypes): string | undefined {
+  return (encoding === 'UTF8' ? isUtf8 : isAscii)(value) ? value.toString() : undefined;
 }
 
 /** The fewest digits that mean the same 32 bits. */

@@ -1,5 +1,6 @@
 /** The format is that of xlogrecord.h and xlog_internal.h, on a little-endian machine with pages of 8 kB. */
 import { crc32c } from '../../crc32c.ts';
+import { findUnpacker } from './page-images.ts';
 
 export interface WalRecord {
   /** The LSN of its first byte. */
@@ -18,11 +19,12 @@ export interface WalBlock {
   readonly file: number;
   readonly number: number;
   readonly data: Buffer;
-  /** The page after the change, without its free space. Empty if the record has none, or a compressed one. */
-  readonly image: Buffer;
+  /** The page after the change, without its free space. Empty if the record has none. */
+  readImage(): Buffer;
 }
 
 export const walKinds = {
+  changedSettings: 0x060,
   commit: 0x100,
   commitPrepared: 0x130,
   runningTransactions: 0x810,
@@ -93,11 +95,11 @@ function decodeRecord(bytes: Buffer, start: number, major: number): WalRecord {
     else {
       const [flags, dataBytes] = [read(1), read(2)];
       const [imageBytes, , imageFlags] = flags & blockFlags.image ? [read(2), read(2), read(1)] : [0, 0, 0];
-      const isCompressed = (imageFlags & (major >= 15 ? 0x1c : 0x02)) !== 0;
+      const unpack = findUnpacker(imageFlags, major);
       // The length of the free space follows.
-      if (isCompressed && imageFlags & 1) read(2);
+      if (unpack !== null && imageFlags & 1) read(2);
       if (!(flags & blockFlags.sameFile)) [, database, file] = [read(4), read(4), read(4)];
-      heads.push({ database, file, number: read(4), dataBytes, imageBytes, isCompressed });
+      heads.push({ database, file, number: read(4), dataBytes, imageBytes, unpack });
       payload += imageBytes + dataBytes;
     }
   }
@@ -109,7 +111,7 @@ function decodeRecord(bytes: Buffer, start: number, major: number): WalRecord {
       file: head.file,
       number: head.number,
       data,
-      image: head.isCompressed ? cut(0) : image,
+      readImage: () => head.unpack?.(image) ?? image,
     };
   });
   const kind = bytes.readUInt16LE(16) & 0xff70;
@@ -141,6 +143,11 @@ export function listCommittedXids(
   cutList(has.statistics, major >= 18 ? 16 : 12);
   cutList(has.invalidations, 16);
   return [main.readUInt32LE(at), ...children];
+}
+
+/** The server has started with `wal_level=minimal`. With the flag, the same kind is a part of a checkpoint. */
+export function beginsMinimalLevel({ kind, isFlagged, main }: WalRecord): boolean {
+  return kind === walKinds.changedSettings && !isFlagged && main.readUInt32LE(20) === 0;
 }
 
 function hasRightChecksum(record: Buffer): boolean {

@@ -9,13 +9,22 @@ import {
   type DroppedTail,
 } from '../../../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/servers/status.ts';
-import { locatePgFiles } from '../../data-dir.ts';
+import { locatePgFiles, readAlteredSetting } from '../../data-dir.ts';
 import { readMajorVersion } from '../../find-postgres.ts';
 import { readTimeline } from '../../wal-point.ts';
-import { classifyTable, ForkCatalog, type DatabaseFacts } from './fork-catalog.ts';
+import { classifyTable, ForkCatalog, type DatabaseFacts, type StoredTable } from './fork-catalog.ts';
 import { listHeapChanges, type HeapChange } from './heap-changes.ts';
 import { decodeTuple } from './tuple-values.ts';
-import { listCommittedXids, WalDecoder, walKinds, type WalRecord } from './wal-records.ts';
+import {
+  beginsMinimalLevel,
+  listCommittedXids,
+  WalDecoder,
+  walKinds,
+  type WalRecord,
+} from './wal-records.ts';
+
+/** A newer version may log rows in records that this reader would pass over. */
+const newestKnownVersion = 18;
 
 interface Segment {
   readonly path: string;
@@ -30,21 +39,26 @@ export async function readWalTail(
   facts: Promise<readonly DatabaseFacts[] | null>,
 ): Promise<DroppedTail> {
   const major = readMajorVersion(node.installation);
+  if (major > newestKnownVersion)
+    return createUnknownTail(`replab reads the WAL of PostgreSQL only up to version ${newestKnownVersion}`);
   const segments = await listSegments(node, status);
   const atFork = segments.findLastIndex(({ lsn }) => lsn <= fork);
   const removed = `${node.id} has removed a part of its WAL (see --log-keep)`;
   let first = Math.max(0, atFork);
   const transactions = new Map<number, number>();
   const truncating = new Set<number>();
+  let gap: string | null = null;
   await scan(segments.slice(first), major, (record) => {
     if (record.kind === walKinds.truncate) truncating.add(record.xid);
-    const xids = record.start < fork ? [] : listCommittedXids(record, major);
+    if (record.start < fork) return;
+    if (beginsMinimalLevel(record))
+      gap = 'with wal_level=minimal, the WAL lacks the rows that fill a new table';
+    const xids = listCommittedXids(record, major);
     for (const xid of xids) transactions.set(xid, xids[0]!);
   });
   const databases = await facts;
-  const [unlogged] = databases?.flatMap((one) => one.unlogged) ?? [];
-  const emptied = unlogged === undefined ? null : `a failover empties unlogged tables, such as ${unlogged}`;
-  if (transactions.size === 0) return new TailBuilder().finish(atFork < 0 ? removed : emptied);
+  gap ??= await describeUnloggedRows(node, databases ?? []);
+  if (transactions.size === 0) return new TailBuilder().finish(atFork < 0 ? removed : gap);
   if (databases === null)
     return createUnknownTail('the new leader did not answer when replab asked for its tables');
   // A transaction can have written long before its commit. The server logs its next xid every 15 seconds.
@@ -62,7 +76,34 @@ export async function readWalTail(
     if (transactions.has(record.xid))
       rows.take(record, transactions.get(record.xid)!, truncating.has(record.xid));
   });
-  return rows.tail.finish(hasAll && atFork >= 0 ? emptied : removed);
+  return rows.tail.finish(hasAll && atFork >= 0 ? (gap ?? rows.gap) : removed);
+}
+
+/** Says why committed rows may be in no record of the WAL. */
+async function describeUnloggedRows(
+  node: ServerNode,
+  databases: readonly DatabaseFacts[],
+): Promise<string | null> {
+  const [unlogged] = databases.flatMap((one) => one.unlogged);
+  if (unlogged !== undefined) return `a failover empties unlogged tables, such as ${unlogged}`;
+  // A table that became unlogged after the fork shows only by the file of its empty state.
+  const files = await readdir(join(locatePgFiles(node.dir).data, 'base'), { recursive: true });
+  if (files.some((name) => name.endsWith('_init'))) return 'a failover empties unlogged tables';
+  return listCommitLevels(node, databases).some((level) => /^(?:off|false|no|0)$/i.test(level))
+    ? 'with synchronous_commit=off, the WAL may lack the last commits'
+    : null;
+}
+
+/** No default of the server, of a role or of a database lets a commit end without the standbys of `--sync`. */
+export function waitsForStandbys(node: ServerNode, databases: readonly DatabaseFacts[]): boolean {
+  return (
+    readAlteredSetting(node.dir, 'synchronous_standby_names') === undefined &&
+    !listCommitLevels(node, databases).some((level) => /^(?:off|false|no|0|local)$/i.test(level))
+  );
+}
+
+function listCommitLevels({ dir }: ServerNode, databases: readonly DatabaseFacts[]): readonly string[] {
+  return [readAlteredSetting(dir, 'synchronous_commit') ?? 'on', ...(databases[0]?.commitLevels ?? [])];
 }
 
 /** The first segment of a timeline repeats the end of the one before, so each place needs only one file. */
@@ -95,6 +136,8 @@ async function scan(
 
 class RowCollector {
   readonly tail = new TailBuilder();
+  /** Why `tail` may lack rows. */
+  gap: string | null = null;
   readonly #databases: readonly DatabaseFacts[];
   readonly #main: string;
   readonly #catalogs = new Map<number, ForkCatalog>();
@@ -116,14 +159,20 @@ class RowCollector {
       const { database, file } = blocks[0]!;
       const catalog = this.#catalogOf(database);
       const table = catalog.findByFile(file);
-      const owner = table === undefined ? 'user' : classifyTable(table);
-      const describe = (): DroppedRow => describeChange(catalog, file, change);
+      if (table === undefined) {
+        // The file may belong to the catalog, so its rows do not count.
+        this.gap =
+          'some rows are in files that replab cannot match to a table, as after VACUUM FULL or in a copied database';
+        continue;
+      }
+      const owner = classifyTable(table);
+      const describe = (): DroppedRow => describeChange(catalog, table, change);
       if (change.isSpeculative === true) this.#speculative.set(transaction, describe);
       else if (owner === 'user') this.tail.add(describe);
       else if (owner === 'system') {
         const former = catalog.files;
-        catalog.follow(table!, change);
-        if (catalog.temporary.take(table!.name, change)) continue;
+        catalog.follow(table, change);
+        if (catalog.temporary.take(table.name, change)) continue;
         // TRUNCATE changes `pg_class` too, but only to name new files.
         const isNewFile = change.action === 'update' && catalog.files > former;
         if ((isNewFile && logsTruncate) || this.#defining.has(transaction)) continue;
@@ -152,18 +201,14 @@ class RowCollector {
 
 function describeChange(
   catalog: ForkCatalog,
-  file: number,
+  table: StoredTable,
   { action, tuple, skipped }: HeapChange,
 ): DroppedRow {
-  const table = catalog.findByFile(file);
-  const row = {
-    action,
-    table: table === undefined ? `(file ${file})` : catalog.nameTable(table.oid),
-    values: {},
-  };
-  if (table === undefined) return row;
+  const row = { action, table: catalog.nameTable(table.oid), values: {} };
   const isWhole = tuple !== null && skipped === undefined;
-  const decoded = isWhole ? tryOr(() => decodeTuple(tuple, table.columns, catalog.types), null) : null;
+  // A virtual column is no part of a key.
+  const columns = table.columns.map((one) => (action === 'delete' ? { ...one, isVirtual: false } : one));
+  const decoded = isWhole ? tryOr(() => decodeTuple(tuple, columns, catalog.types), null) : null;
   const unread = table.columns.flatMap(({ name }) => name ?? []);
   if (action !== 'delete') return { ...row, ...(decoded ?? (unread.length > 0 && { unread })) };
   // The WAL has nulls in place of the columns that are no part of the key.
