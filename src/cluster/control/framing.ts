@@ -1,4 +1,5 @@
 import { maxControlLineBytes } from './message.ts';
+import { parseJson } from '../../lib/parse-json.ts';
 
 export function encodeLine(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
@@ -33,7 +34,7 @@ export function createLineReader(
     if (line.length === 0) return;
     let value: unknown;
     try {
-      value = JSON.parse(line.toString('utf8'));
+      value = parseJson(line.toString('utf8'));
     } catch {
       fail('a line is not JSON');
       return;

@@ -5,6 +5,7 @@ import { onlyCluster } from './attach.ts';
 import { ReplabError } from './errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
 import { clusterDir, listClusters, makePrivateDir, paths } from './state-dir.ts';
+import { parseJson } from '../../lib/parse-json.ts';
 
 /**
  * The results that `--save NAME` has kept for later expectations, one file each. Expectations use them next to the
@@ -57,7 +58,7 @@ export function readSaved(clusterDirectory: string): SavedResults {
   return Object.fromEntries(
     namesOfFiles(dir, '.json').map((name) => [
       name,
-      JSON.parse(readFileSync(namedFile(dir, name, '.json'), 'utf8')) as SavedResult,
+      parseJson(readFileSync(namedFile(dir, name, '.json'), 'utf8')) as SavedResult,
     ]),
   );
 }

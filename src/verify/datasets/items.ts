@@ -3,6 +3,7 @@ import { dropCommon, pickEach } from '../../lib/paged.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { DataFields, DataKey, DataTable, Dataset } from '../../model/dataset.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
+import { parseJson } from '../../lib/parse-json.ts';
 
 /** The unit of a comparison: a row of a table, a string or a hash, or a member of a list, a set or a stream. */
 export interface DataItem {
@@ -155,7 +156,7 @@ export function listLeaves({ fields }: DataItem): readonly DataLeaf[] {
   const leaves: DataLeaf[] = [];
   const add = (path: readonly string[], value: unknown): void => {
     if (value === null) return;
-    const inner = typeof value === 'string' ? parseJson(value) : (value as object);
+    const inner = typeof value === 'string' ? parseIfJson(value) : (value as object);
     if (typeof inner !== 'object') leaves.push({ path, value: inner });
     else if (Object.keys(inner).length === 0) leaves.push({ path, value: JSON.stringify(inner) });
     else if (Array.isArray(inner)) for (const element of inner) add(path, element);
@@ -166,11 +167,11 @@ export function listLeaves({ fields }: DataItem): readonly DataLeaf[] {
 }
 
 /** Returns other texts unchanged. Numbers stay texts, because a double would round long ones. */
-function parseJson(text: string): object | string {
+function parseIfJson(text: string): object | string {
   if (!/^\s*[[{]/.test(text) || isJsonDeeperThan(text, deepestJson)) return text;
-  const revive = (_: string, value: unknown, context?: { readonly source: string }): unknown =>
+  const revive = (_: string, value: unknown, context?: { readonly source?: string }): unknown =>
     typeof value === 'number' || typeof value === 'boolean' ? (context?.source ?? String(value)) : value;
-  return tryOr(() => JSON.parse(text, revive) as object, text);
+  return tryOr(() => parseJson(text, revive) as object, text);
 }
 
 export type TwoSides<T> = readonly [readonly T[], readonly T[]];

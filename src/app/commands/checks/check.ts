@@ -24,6 +24,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
+import { parseJson } from '../../../lib/parse-json.ts';
 
 export const verdictExits = {
   valid: exitCodes.ok,
@@ -92,7 +93,7 @@ export const checkCommand = defineCommand({
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
     const recorded = await bytesOf(context, given);
-    const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
+    const initial = options.initial === null ? undefined : (parseJson(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
     const lacksLogs = given !== args.history && !recorded.includes('"process":"log"');
     const { report, exported } = await checkInThread(

@@ -5,6 +5,7 @@ import { explainUnreadable } from '../../../cluster/control/user-files.ts';
 import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';
+import { parseJson } from '../../../lib/parse-json.ts';
 
 export interface PlacedDocument extends DocumentKey {
   readonly document: SinkDocument;
@@ -43,7 +44,7 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
     let answer: unknown;
     try {
       // The copies keep the sink's data from the rule, and give the answer the form that the store will return.
-      answer = JSON.parse(JSON.stringify(await exported[name]!(structuredClone(input))) ?? 'false');
+      answer = parseJson(JSON.stringify(await exported[name]!(structuredClone(input))) ?? 'false');
     } catch (error) {
       throw fail(`its function ${name} failed for ${about}: ${String(error)}`);
     }
