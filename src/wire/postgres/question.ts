@@ -24,12 +24,15 @@ export const hasPgLock = (modes: string): string => `l.mode ${is} any ('{${modes
 const wasTruncated = `${hasPgLock('ShareLock')} and c.relpages ${is} 0 and c.relkind ${is} 'r' and not c.relfilenode ${is} c.oid`;
 
 /** An id below 16384 does not prove that a table is the system's: replab creates its table of keys in single-user mode. */
-export const askForPgTables = (condition: string): string => `select distinct n.nspname, c.relname
+export const askForPgTables = (
+  condition: string,
+  kinds = 'r,p,f',
+): string => `select distinct n.nspname, c.relname
   from pg_catalog.pg_lock_status() l
   join pg_catalog.pg_class c on c.oid ${is} l.relation
   join pg_catalog.pg_namespace n on n.oid ${is} c.relnamespace
   where l.pid ${is} pg_catalog.pg_backend_pid() and (${condition})
-  and c.relkind ${is} any ('{r,p,f}') and c.relpersistence ${is} any ('{p,u}')
+  and c.relkind ${is} any ('{${kinds}}') and c.relpersistence ${is} any ('{p,u}')
   and (not n.nspname ${is} 'pg_catalog' or c.relname ${is} 'pg_largeobject')
   order by 1, 2 limit ${mostPgTables}`;
 

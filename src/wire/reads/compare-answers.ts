@@ -7,8 +7,6 @@ export interface AnswerColumn {
   readonly name: string;
   /** It is a column of a table or view, and no expression such as `count(*)`. */
   readonly isStored: boolean;
-  /** One value can hold whole rows, as JSON does. */
-  readonly isCompound: boolean;
   /** The value for a sentence; null if it has no readable form. */
   show(value: string): string | null;
 }
@@ -23,12 +21,15 @@ const reordered = {
   reason: 'the leader gave another order: it is stale, or its ORDER BY has ties',
 } as const;
 
-/** The leader's two answers come from one snapshot. Columns that differ between them, such as `now()`, do not count. */
+/**
+ * The leader's two answers come from one snapshot. A column that differs between them cannot be compared, and may hide a stored
+ * value, as `now() - seen_at` does. `dataless` is the number of columns that always differ and have no such value, as `now()`.
+ */
 export function compareAnswers(
   replica: readonly Row[],
   [first, second]: readonly [readonly Row[], readonly Row[]],
   columns: readonly AnswerColumn[],
-  isOrdered: boolean,
+  { isOrdered, dataless }: { readonly isOrdered: boolean; readonly dataless: number },
 ): Compared {
   if (first.length !== second.length) return varying;
   if (replica.length !== first.length) {
@@ -42,7 +43,7 @@ export function compareAnswers(
   if ((hasVaried && steady.length === 0) || subtractRows(first, second, steady).length > 0) return varying;
   const old = subtractRows(replica, first, steady);
   if (old.length === 0) {
-    if (columns.some(({ isCompound }, at) => isCompound && !steady.includes(at))) return varying;
+    if (columns.length - steady.length > dataless) return varying;
     const hasMoved = isOrdered && replica.some((row, i) => steady.some((at) => row[at] !== first[i]![at]));
     return hasMoved ? reordered : { kind: 'same' };
   }

@@ -86,7 +86,9 @@ export class ReadCheck {
       });
     };
     const isSuspect =
-      error !== null || (this.ledger.acknowledged > 0 && keepWriters(lacking, tables).length > 0);
+      error !== null ||
+      read.unfollowed !== undefined ||
+      (this.ledger.acknowledged > 0 && keepWriters(lacking, tables).length > 0);
     if (!isSuspect || typeof repeat === 'string') {
       note(isSuspect ? { kind: 'unknown', reason: repeat as string } : { kind: 'same' });
       return null;
@@ -120,7 +122,7 @@ export class ReadCheck {
     const leaveOpen = (detail: string): Verdict => ({ list: 'unjudged', detail, missed });
     if (repeated.kind === 'unknown') return leaveOpen(repeated.reason);
     if (error !== null) return { list: 'failed', detail: error, missed };
-    if (writers.length === 0) return null;
+    if (writers.length === 0) return read.unfollowed === undefined ? null : leaveOpen(read.unfollowed);
     if (moment === null || missed.length === 0)
       return leaveOpen('the replica lacked more commits than replab remembers');
     if (this.ledger.hasLaterWrite(moment, tables, repeated.snapshot))

@@ -91,6 +91,8 @@ export interface ReplicaRead {
   readonly repeat: SuspectRead | string;
   /** A clause that says why other rows at the leader would prove nothing. */
   readonly doubt: string | null;
+  /** Present if it reads data that change without a commit in the ledger: a clause that names them. */
+  readonly unfollowed?: string;
   /** As `LeaderRead.rows`; null without an answer. */
   readonly rows: number | null;
   /** The writes of the program's transactions that were open when it came. */

@@ -21,6 +21,13 @@ const schema = `
   create operator !! (function = "Re set", rightarg = int); create view hiding as select !! id from users;
   create function built() returns int language plpgsql as $$ begin execute 'select ' || 1; return 1; end $$;
   create function gate() returns int language sql as 'select pg_advisory_xact_lock(8); select 1' set lock_timeout = 0;
+  create materialized view frozen as table quiet; create materialized view sums as select sum(balance) from users;
+  create view over_sums as table sums; create sequence numbers;
+  create materialized view stamp as select now() as at;
+  create function find_stamp() returns text language plpgsql as
+    'declare t text; begin select at into t from stamp; perform 1 / 0; exception when others then return t; end';
+  create extension file_fdw; create server files foreign data wrapper file_fdw;
+  create foreign table far (id int) server files options (filename '/dev/null');
   select lo_from_bytea(7, 'a');
   create schema other; create table other.users as table users;
   create role app; create table notes (id int); alter table notes enable row level security;
@@ -29,6 +36,8 @@ const schema = `
 const pay = 'update users set balance = balance - $1 where id = 1';
 const gated = 'select gate(), now(), balance from users where id = $1';
 const old = 'the replica gave balance = 100; the leader had 90';
+const varying = 'its answer changes each time, also at the leader';
+const unrefreshed = 'it reads a materialized view, and the replica may lack a refresh';
 const absent = 'the replica gave no row; the leader had 1 row';
 
 /** Statements for one session, and the finding about the last one. */
@@ -46,6 +55,15 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [["select encode(lo_get(7), 'escape') file"], 'stale', 'the replica gave file = a; the leader had b'],
   [['select id from users order by balance desc, id'], 'unjudged', 'the leader gave another order: it is stale, or its ORDER BY has ties'],
   [['select id, json_build_array(now(), balance) from users'], 'unjudged', 'its answer changes each time, also at the leader'],
+  [["select id, now() - balance * interval '1s' as now from users"], 'unjudged', varying],
+  [['select id, now(), random() * balance from users'], 'unjudged', varying],
+  [['select id, now() from quiet union all select id, to_timestamp(random() + balance) from users'], 'unjudged', varying],
+  [['table sums'], 'unjudged', unrefreshed],
+  [['table over_sums'], 'unjudged', unrefreshed],
+  [['select last_value from numbers'], 'unjudged', 'it reads a sequence, and a replica has other values of it'],
+  [['set "app.user" = 1', "select 1 from users where id::text = current_setting('app.' || 'user', true) and balance < 100"], 'unjudged', 'it computes the name of a setting, so the leader may lack its value'],
+  [['table frozen']],
+  [['select id, current_timestamp as "a, b", random() r from users where id = 2']],
   [['table hiding'], 'unjudged', 'it uses the function pg_stat_reset, which could change the leader'],
   [['select built() from users'], 'unjudged', 'it uses the function built, which could change the leader'],
   [['select id from users order by id']],
@@ -153,6 +171,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       // At the leader, this transaction would not see the writes either.
       await replica.query('begin isolation level repeatable read; table quiet');
       await leader.query(pay, [10]);
+      await leader.query("refresh materialized view sums; select nextval('numbers'), nextval('numbers')");
       await leader.query("select lo_put(7, 0, 'b')");
       await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
       await leader.query(
@@ -296,6 +315,22 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 9, false]);
     },
   );
+
+  test('does not pass data that change without a commit of the program', { timeout: 120_000 }, async () => {
+    const { connectBoth, end } = await startRun();
+    const [leader, replica] = await connectBoth();
+    await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+    await leader.query('refresh materialized view stamp');
+    for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table frozen'])
+      await replica.query(text);
+    const { exit, json } = await end();
+    expect([exit, json.staleReads.commits]).toEqual([2, 0]);
+    expect(json.staleReads.unjudged.map(({ statement }) => statement)).toEqual([
+      'table stamp',
+      'select find_stamp()',
+      'table far',
+    ]);
+  });
 
   test(
     'passes a program that reads at no replica, and warns even with --quiet',

@@ -2,7 +2,11 @@ import type pg from 'pg';
 import type { Endpoint } from '../../../cluster/control/attachment.ts';
 import { readPgAnswer, type PgRawAnswer } from '../../../wire/postgres/reads/answer.ts';
 import { namePgReadTables, pgReadTablesQuestion } from '../../../wire/postgres/reads/questions.ts';
-import { asksForPgOrder } from '../../../wire/postgres/reads/repeatable.ts';
+import {
+  asksForPgOrder,
+  computesPgSettingName,
+  countPgDatalessColumns,
+} from '../../../wire/postgres/reads/repeatable.ts';
 import { PgSources } from '../../../wire/postgres/reads/sources.ts';
 import { compareAnswers } from '../../../wire/reads/compare-answers.ts';
 import {
@@ -78,13 +82,16 @@ async function compareWithLeader(
     sources.addAnswer(results[0]!.rows);
   }
   if (sources.danger !== null) return { kind: 'unknown', reason: sources.danger };
+  if (computesPgSettingName(sources.texts))
+    return { kind: 'unknown', reason: 'it computes the name of a setting, so the leader may lack its value' };
   const first = await runOnce(connection, read, snapshot);
   if ('kind' in first) return first;
   const seen = { tables: sources.hidesTables ? null : first.tables, snapshot: readEdges(snapshot) };
   if (read.errorCode !== null) return { kind: 'differs', ...seen, detail: 'the leader gave no error' };
   const atReplica = readPgAnswer(read.answer).rows;
+  const shape = { isOrdered: asksForPgOrder(sources.texts), dataless: countPgDatalessColumns(read.text) };
   const compare = ({ rows }: PgRawAnswer): ReturnType<typeof compareAnswers> =>
-    compareAnswers(atReplica, [first.rows, rows], first.columns, asksForPgOrder(sources.texts));
+    compareAnswers(atReplica, [first.rows, rows], first.columns, shape);
   if (seen.tables?.length === 0 || compare(first).kind === 'same') return { kind: 'same' };
   const second = await runOnce(connection, read, snapshot);
   if ('kind' in second) return second;

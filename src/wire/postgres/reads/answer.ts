@@ -11,9 +11,7 @@ export interface PgRawAnswer {
 
 /** Reads the complete replies to one statement. Each line of a COPY is a row with one column. */
 export function readPgAnswer(bytes: Uint8Array): PgRawAnswer {
-  let columns: readonly AnswerColumn[] = [
-    { name: 'a line', isStored: false, isCompound: true, show: () => null },
-  ];
+  let columns: readonly AnswerColumn[] = [{ name: 'a line', isStored: false, show: () => null }];
   const rows: (string | null)[][] = [];
   for (let at = 0; at < bytes.length;) {
     const message = bytes.subarray(at, at + 1 + readPgInt(bytes, at + 1));
@@ -38,16 +36,12 @@ function readColumns(message: Uint8Array): readonly AnswerColumn[] {
     columns.push({
       name,
       isStored: readPgInt(message, at) !== 0,
-      isCompound: compoundTypes.has(readPgInt(message, at + 6)),
       show: isShown ? show : () => null,
     });
     at += 18;
   }
   return columns;
 }
-
-/** `json`, `jsonb`, `record` and their arrays, and `xml`. */
-const compoundTypes = new Set([114, 199, 3802, 3807, 2249, 2287, 142]);
 
 /** `bigint`, `smallint`, `integer`, `text` and `varchar`. */
 const showByBinaryType: Readonly<Record<number, AnswerColumn['show']>> = {

@@ -18,11 +18,14 @@ import { PgLeaderProbe } from './leader.ts';
 import { namePgRead } from './naming.ts';
 import {
   askForPgCustomSettings,
+  describePgUnfollowed,
   namePgReadTables,
   pgReadTablesQuestion,
   pgStandbyQuestion,
+  pgUnfollowedQuestion,
   readPgCustomSettings,
   readPgStandbyFacts,
+  readsPgForeignData,
   type PgStandbyFacts,
 } from './questions.ts';
 import {
@@ -244,22 +247,30 @@ export class PgReadProbe {
     let { settings } = facts;
     let texts = [name.text];
     const hasLocks = errorCode === null && (request.type === 'E' || session.status === 'T');
-    if (tables === null && isLate && facts.seesLocks && hasLocks) {
-      const way = request.type === 'Q' ? 'run' : 'ask';
+    const way = request.type === 'Q' ? 'run' : 'ask';
+    const canAsk = tables === null && facts.seesLocks && hasLocks;
+    const relations = canAsk ? yield* this.#ask(pgUnfollowedQuestion, way) : [];
+    if (relations === null) return null;
+    let unfollowed: string | null = null;
+    if (canAsk && (isLate || relations.length > 0)) {
       const sources = new PgSources(name.text);
       const locked = yield* this.#ask(pgReadTablesQuestion, way);
       const custom = locked && (yield* this.#askAboutSources(sources, way));
       if (locked === null || custom === null) return null;
       tables = sources.hidesTables ? null : namePgReadTables(locked);
+      unfollowed = describePgUnfollowed(relations, (relation) => sources.mayHide(relation));
       texts = sources.texts;
       settings = [...readPgCustomSettings(custom), ...settings];
     }
+    if (texts.some((text) => /\bdblink\s*\(/i.test(text))) unfollowed = readsPgForeignData;
     const obstacle = hasRun
       ? usesPgCursor
       : answer.length > mostAnswerBytes
         ? answerTooLong
         : findPgRepeatObstacle(statement);
-    const messages = obstacle ?? buildPgRepeat(request, limit);
+    // The leader would ask the same other server, so an equal answer proves nothing.
+    const messages =
+      unfollowed === readsPgForeignData ? unfollowed : (obstacle ?? buildPgRepeat(request, limit));
     return {
       name,
       moment,
@@ -270,6 +281,7 @@ export class PgReadProbe {
           ? messages
           : { database: moment.database, settings, text: name.text, request: messages, answer, errorCode },
       doubt: findPgDoubt(texts),
+      ...(unfollowed !== null && { unfollowed }),
       rows: errorCode === null ? this.#rows.last : null,
       uncommitted: read.uncommitted.filter(
         (commit) => (tables !== null && !read.sharesLocks) || namesTableOf(commit, texts),

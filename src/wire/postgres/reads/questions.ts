@@ -43,8 +43,34 @@ export function readPgStandbyFacts([row]: PgRows): PgStandbyFacts | null {
   return row === undefined ? null : (JSON.parse(decodeHex(row[0]!)) as PgStandbyFacts);
 }
 
-/** A read of a large object takes the lock of a write. */
-export const pgReadTablesQuestion = askForPgTables(hasPgLock('AccessShareLock,RowExclusiveLock'));
+/** A read of a large object takes the lock of a write. Materialized views and sequences count as tables here. */
+export const pgReadTablesQuestion = askForPgTables(
+  hasPgLock('AccessShareLock,RowExclusiveLock'),
+  'r,p,f,m,S',
+);
+
+/**
+ * The relations whose changes are no commits of the program: materialized views (`m`), foreign tables (`f`) and sequences
+ * (`S`). Each row has a kind, whether the session has locked it, and its name. Most databases have sequences, so only locked ones count.
+ */
+export const pgUnfollowedQuestion = `select relkind, relation is not null, ${inHex('relname')} from pg_catalog.pg_class
+  left join pg_catalog.pg_lock_status() on relation ${op('=')} oid and pid ${op('=')} pg_catalog.pg_backend_pid()
+  where relkind ${op('=')} any ('{m,f}') or relkind ${op('=')} 'S' and relation is not null`;
+
+export const readsPgForeignData = 'it reads the data of another server, whose writes replab does not see';
+const unfollowed: Readonly<Record<string, string>> = {
+  f: readsPgForeignData,
+  m: 'it reads a materialized view, and the replica may lack a refresh',
+  S: 'it reads a sequence, and a replica has other values of it',
+};
+
+/** See `ReplicaRead.unfollowed`. `mayHide`: the read may have used this relation without keeping its lock. */
+export function describePgUnfollowed(rows: PgRows, mayHide: (name: string) => boolean): string | null {
+  const kinds = rows.flatMap(([kind, isLocked, name]) =>
+    isLocked === 't' || mayHide(decodeHex(name!)) ? kind : [],
+  );
+  return Object.entries(unfollowed).find(([kind]) => kinds.includes(kind))?.[1] ?? null;
+}
 
 /** Null if the list may be incomplete. */
 export function namePgReadTables(rows: PgRows): readonly string[] | null {

@@ -34,6 +34,11 @@ export class PgSources {
     }
   }
 
+  /** Whether the read may use this relation although no lock shows it. */
+  mayHide(relation: string): boolean {
+    return this.hidesTables && (this.danger !== null || this.#names.has(relation));
+  }
+
   addAnswer(rows: PgRows): void {
     for (const [kind, hexName, hexText] of rows) {
       const [name, text] = [decodeHex(hexName!), decodeHex(hexText ?? '')];
