@@ -191,6 +191,16 @@ test('a conflict with a deletion is replaced once a later write has changed the 
   });
 });
 
+test('a loser with the value of the winner is not lost, however long the values are', async () => {
+  const { type, json } = await start('--nodes 2');
+  const long = 'v'.repeat(600);
+  await type('offline n2', `put same ${long} --at n1`, `put same ${long} --at n2`);
+  await type(`put other ${long}1 --at n1`, `put other ${long}2 --at n2`, 'online n2', 'wait converged');
+  expect(await json('conflicts', 'other')).toMatchObject({ total: 1, lost: 1 });
+  await type('put same later', 'wait converged');
+  expect(await json('conflicts', 'same')).toMatchObject({ total: 1, lost: 0 });
+});
+
 test('the conflict of a field stays when other fields change', async () => {
   const { type, json } = await start('--nodes 2');
   await type('offline n2', 'edit m set f 1 --at n1', 'edit m set f 2 --at n2', 'online n2', 'wait converged');

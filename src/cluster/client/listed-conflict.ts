@@ -27,7 +27,7 @@ export interface ConflictVersion {
   readonly time: number;
   /** The time that last-write-wins compared, in ms. A hybrid clock counts fractions. Null if no time has decided. */
   readonly timestamp: number | null;
-  /** The write was acknowledged, but the result does not show it. */
+  /** The write was acknowledged, but the result does not show its value. A loser with the winner's value is not lost. */
   readonly lost: boolean;
 }
 

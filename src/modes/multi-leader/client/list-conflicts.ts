@@ -133,6 +133,8 @@ function describeConflict(
   const current = found.filter(({ record, stored }) => isCurrent(record, stored, settings));
   const { record, stored: now } = current[0] ?? found[0]!;
   const { losers, resolution } = record;
+  // A record of an older release lacks `equals`, but `recordLive` adds one while the key has its versions.
+  const equals = same.flatMap((one) => one.record.equals ?? []);
   const { usesHandler, timeOf, ignoresCauses } = rowOfPolicy(settings.policy);
   // A write survives a concurrent deletion whatever their times are, unless the policy ignores causes.
   const isOrdered = versions.every(
@@ -171,6 +173,7 @@ function describeConflict(
       // A loser shows again if the winner is deleted by a leader that has not seen the loser.
       lost:
         losers.includes(formatDot(one)) &&
+        !equals.includes(formatDot(one)) &&
         !(
           current.length === 0 &&
           found.some(({ stored }) => hasVersion({ versions: viewKey(stored, settings).sources }, one))

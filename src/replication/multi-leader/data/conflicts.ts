@@ -13,6 +13,8 @@ export interface ConflictRecord {
   readonly shown: readonly string[];
   /** The versions whose values reads did not show. */
   readonly losers: readonly string[];
+  /** The losers that had the same value as a winner. Absent if there are none, and in records of older releases. */
+  readonly equals?: readonly string[];
   /** How the conflict was resolved, as a clause. */
   readonly resolution: string;
   /** Why the handler gave no value. */
@@ -68,13 +70,19 @@ export function recordConflict(
 ): ConflictRecord {
   const { values, sources } = viewKey(stored, rules);
   const { error } = stored.computed ?? {};
+  const losers = versions.filter((one) => !hasVersion({ versions: sources }, one));
+  const equals = losers.filter(({ type, field, value }) => {
+    if (type === undefined) return value === null ? values.length === 0 : values.includes(value);
+    return sources.some((one) => one.type === type && one.field === field && one.value === value);
+  });
   return {
     key,
     versions: versions
       .toSorted(compareStamps)
       .map((one) => ({ ...one, value: one.type === 'text' ? '' : one.value && shorten(one.value) })),
     shown: values.map(shorten),
-    losers: versions.filter((one) => !hasVersion({ versions: sources }, one)).map(formatDot),
+    losers: losers.map(formatDot),
+    ...(equals.length > 0 && { equals: equals.map(formatDot) }),
     resolution: describeResolution(versions, stored, rules),
     ...(error !== undefined && { error }),
   };
