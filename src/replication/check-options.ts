@@ -56,11 +56,14 @@ export function completeOptions(
   return [...singles, ...pairs].find((one) => checkOptions(mode, one, members, inForce) === null) ?? null;
 }
 
-/** The options of kept data, with those of `given` that may change at a start. */
-export function renewKeptOptions(mode: ModeFace, kept: ModeOptions, given: ModeOptions): ModeOptions {
-  const changed = mode.options.filter(
-    ({ name, changesAtStart }) => changesAtStart && Object.hasOwn(given, name),
-  );
+/** The options of kept data, with those of `given` that have this mark. */
+export function renewKeptOptions(
+  mode: ModeFace,
+  kept: ModeOptions,
+  given: ModeOptions,
+  mark: 'changesAtStart' | 'actsAtStart' = 'changesAtStart',
+): ModeOptions {
+  const changed = mode.options.filter((option) => option[mark] && Object.hasOwn(given, option.name));
   if (changed.length === 0) return kept;
   return { ...kept, ...Object.fromEntries(changed.map(({ name }) => [name, given[name]!])) };
 }

@@ -20,6 +20,20 @@ test('hints and settings outlive their node and the supervisor, and a reset ends
   expect(await json('set')).toMatchObject({ settings: { sloppy: 'off' } });
 });
 
+test('kept data get a new hint-ttl before a node looks at its hints', async () => {
+  const { type, json } = await startLeaderless('--nodes 4 --sloppy on');
+  await type(
+    'kill n3',
+    'wait suspects',
+    'put basket milk --w all',
+    'kill n4',
+    'set hint-ttl=0s',
+    'down --keep',
+  );
+  await type('up --hint-ttl 1h', 'wait handed-off');
+  expect(await json('hints')).toMatchObject({ delivered: 1, expired: 0 });
+});
+
 test('a repair that cannot compare two nodes says so', async () => {
   const { type, say } = await startLeaderless('--nodes 2');
   await type('isolate n2', 'wait suspects');

@@ -28,6 +28,7 @@ import {
   removeClusterDir,
 } from '../control/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
 import { renewKeptOptions } from '../../replication/check-options.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
@@ -57,6 +58,8 @@ export interface Claim {
 
 export interface ClaimOptions extends MigrationWatch {
   readonly attached?: Attachment | undefined;
+  /** The options that the user gives now. Kept data take those with `actsAtStart` here, and the others by `set`. */
+  readonly settings?: ModeOptions | undefined;
   /** Kept data decide the kind, so it is known only under the lock. */
   loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
 }
@@ -70,7 +73,7 @@ export async function claimCluster(
   dir: string,
   name: string,
   spec: ClusterSpec | null,
-  { attached, loadKind, ...watch }: ClaimOptions,
+  { attached, settings = {}, loadKind, ...watch }: ClaimOptions,
 ): Promise<Claim> {
   refuseForeignDirectory(dir);
   const lock = await lockMade(dir);
@@ -90,7 +93,9 @@ export async function claimCluster(
     // The reaper may have died with the supervisor.
     if (existing?.reaper !== undefined) await cleanUpServers(dir, existing, kind.hosting);
     const next =
-      existing === null ? freshRecord(dir, kind, spec!, attached) : takenOver(dir, kind, existing, spec);
+      existing === null
+        ? freshRecord(dir, kind, spec!, attached)
+        : takenOver(dir, kind, existing, spec, settings);
     // This comes before the first write, so that data which it refuses stay as they are.
     const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);
@@ -168,11 +173,18 @@ function takenOver(
   kind: SupervisorKind,
   record: ClusterRecord,
   spec: ClusterSpec | null,
+  settings: ModeOptions,
 ): ClusterRecord {
   if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec, kind));
-  const kept = record.spec;
+  const { spec: kept, configuration } = record;
   return {
     ...record,
+    ...(configuration && {
+      configuration: {
+        ...configuration,
+        options: renewKeptOptions(kind.face, configuration.options, settings, 'actsAtStart'),
+      },
+    }),
     spec:
       spec === null
         ? kept

@@ -1,4 +1,5 @@
 import type { ClusterSpec } from '../../model/spec.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Facts } from '../control/message.ts';
 import type { Installation } from '../servers/kind.ts';
 import type { Attachment } from '../control/attachment.ts';
@@ -15,6 +16,7 @@ export interface ToSupervisor {
   readonly attached?: Attachment | undefined;
   readonly installation?: Installation | undefined;
   readonly address?: AddressChoice | undefined;
+  readonly settings?: ModeOptions | undefined;
   readonly isRecorded?: boolean | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;

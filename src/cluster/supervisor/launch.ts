@@ -37,6 +37,8 @@ export interface LaunchOptions {
   /** False: the cluster records no messages and no snapshots. */
   readonly isRecorded?: boolean;
   readonly address?: AddressChoice;
+  /** See `ClaimOptions.settings`. */
+  readonly settings?: ToSupervisor['settings'];
   /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (line: string) => void;
@@ -173,7 +175,7 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, attached, address, isRecorded, onProgress, bound = false }: LaunchOptions,
+  { name, spec, attached, address, settings, isRecorded, onProgress, bound = false }: LaunchOptions,
   installation: Installation | undefined,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
@@ -189,7 +191,16 @@ function greet(
       else if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
-    const start: ToSupervisor = { type: 'start', spec, installation, attached, address, isRecorded, bound };
+    const start: ToSupervisor = {
+      type: 'start',
+      spec,
+      installation,
+      attached,
+      address,
+      settings,
+      isRecorded,
+      bound,
+    };
     child.send(start, () => {});
   });
 }

@@ -79,6 +79,7 @@ export async function startCluster(
       replicaBehaviour: options['replica-address'] ?? undefined,
       port: options.port ?? undefined,
     },
+    settings: given,
     isRecorded: options.recording === 'on',
     signal: context.signal,
     onProgress: context.progress,
