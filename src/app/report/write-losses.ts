@@ -1,6 +1,7 @@
 import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
 import type { ModePage, PlacedWrite } from '../../replication/mode-page.ts';
 import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
+import { upheavals } from '../../verify/checkers/write-fates.ts';
 
 type Life = Pick<Recording, 'events' | 'snapshots'>;
 
@@ -13,9 +14,6 @@ export interface WriteLosses {
   /** True if no other write can be lost. */
   readonly knowsAllLosses: boolean;
 }
-
-/** After one of these events, a node may lack what the final reads of a load have seen. */
-const upheavals = new Set(['promoted', 'started', 'wiped', 'disk-restored']);
 
 /** The part of a recording between the resets around a history. */
 export function findLifeOf({ history, beganMs }: RecordedHistory, { events, snapshots }: Life): Life {

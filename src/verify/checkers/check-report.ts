@@ -8,9 +8,10 @@ import { promisesOf } from './promises.ts';
 import { initialValueShown } from './provenance.ts';
 import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
+import { addWriteFates, mayHaveUpheaval } from './write-fates.ts';
 import { HistoryMistake } from '../history/mistake.ts';
 import type { SkippedLines } from '../history/skipped.ts';
-import type { Header, History, Operation, OperationOutcome } from '../history/operation.ts';
+import type { Header, History, Operation, OperationOutcome, WriteFates } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import { writeElle } from '../history/write-elle.ts';
 import { readVisibility, type ReplicaVisibility } from '../history/replica-facts.ts';
@@ -27,6 +28,8 @@ export interface CheckRequest {
   /** A witness may use the rest of the budget, and not only as much time as its verdict took. */
   readonly shrink?: boolean;
   readonly exported: boolean;
+  /** Absent unless the history belongs to a running cluster with a single leader. */
+  readonly fates?: WriteFates | undefined;
 }
 
 export interface CheckedClaim {
@@ -136,7 +139,19 @@ export function checkHistory(
       if (!lacksStart)
         progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
     };
-    const claim = { ...claimOf(checker, promise, judged, request, now, onViolated), keys };
+    const isOfLosses = checker.name === 'lost-writes';
+    const check: Checker['check'] = (one, outOfTime) =>
+      addWriteFates(checker.check(one, outOfTime), one, history, request.fates);
+    const found = claimOf(
+      isOfLosses ? { ...checker, check } : checker,
+      promise,
+      judged,
+      request,
+      now,
+      onViolated,
+    );
+    const isLostLater = isOfLosses && (request.fates?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
+    const claim = { ...found, keys, ...(isLostLater && promise !== null && { promise: afterTheLoad }) };
     if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
     return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
@@ -170,6 +185,8 @@ function countKeys(subjects: readonly Subject[]): number {
   for (const { steps } of subjects) for (const own of steps) for (const { key } of own) keys.add(key);
   return keys.size;
 }
+
+const afterTheLoad: Promised = { state: 'allowed', why: 'the cluster lost writes after the load had ended' };
 
 const olderDataClaim = {
   verdict: 'unknown',

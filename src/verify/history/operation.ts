@@ -73,6 +73,14 @@ export interface LogRecord {
   readonly log: { readonly starts: readonly string[]; readonly last: string } | null;
 }
 
+/** What a running cluster knows about the acknowledged writes of one of its histories, by the lines of their invocations. */
+export interface WriteFates {
+  readonly lost: readonly number[];
+  readonly undecided: readonly number[];
+  /** A clause that says why the cluster could not judge the writes; null if it could. */
+  readonly doubt: string | null;
+}
+
 /** The data about a history that its file may contain. */
 export interface Header {
   /**

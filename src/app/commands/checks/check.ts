@@ -15,6 +15,7 @@ import { closestWord } from '../../../lib/closest-word.ts';
 import type { CheckReport } from '../../../verify/checkers/check-report.ts';
 import { checkText } from './check-text.ts';
 import { checkInThread } from '../shared/check-thread.ts';
+import type { ToChecker } from '../shared/check-worker.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { listOf } from '../shared/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
@@ -22,6 +23,7 @@ import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
 import { withCompletion, duration, flag, oneOf, optional, text, UsageError } from '../params.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
+import { findHistoryFates } from '../../../modes/single-leader/lost/history-fates.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
@@ -44,7 +46,7 @@ export const checkCommand = defineCommand({
     'If the cluster promised nothing, as with `--versions lww`, the exit code is 0 if the load violates no claim, and 2 if it violates one.',
     'Other histories, such as `manual`, have no promises: replab checks all claims that fit the operations, and a stale read on purpose violates some of them. Name the claims that you expect with --as. If a history is too short for a claim, the claim does not count for the exit code, unless --as names it.',
     '`--json`: `claims[].promise` has `state` (promised, allowed, unknown) and `why`. It is null if --as names the claims, or if nothing was promised.',
-    'If `lost-writes` is violated, the report lists each lost write; `--json` has them in `claims[].lost`.',
+    'If `lost-writes` is violated, the report lists each lost write; `--json` has them in `claims[].lost`. While the cluster is up, `--as lost-writes` also counts the writes of the history that `replab lost` lists.',
     'Keys of different kinds, such as registers and counters, are checked separately: `claims[].keys` names the keys that were checked together.',
     'The report counts the lines that are no operations: those of a nemesis, comments, and other messages in a log (`skipped` in `--json`). A process can be a number or a name.',
     'If the time budget ends before the answer is certain, the answer is "unknown".',
@@ -95,20 +97,18 @@ export const checkCommand = defineCommand({
     const recorded = await bytesOf(context, given);
     const initial = options.initial === null ? undefined : (parseJson(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
-    const lacksLogs = given !== args.history && !recorded.includes('"process":"log"');
+    const claims = options.as === null ? null : namesIn(options.as);
+    const present = given === args.history ? null : await askCluster(context, given, recorded, claims);
     const { report, exported } = await checkInThread(
       context,
       {
         file,
-        bytes: lacksLogs
-          ? Buffer.from(
-              await withLogsNow(context, given, decodeUserText(recorded, given, { allowNul: true })),
-            )
-          : recorded,
+        bytes: present?.bytes ?? recorded,
+        fates: present?.fates,
         format: options.format === 'guess' ? null : options.format,
         kind: options.model === 'guess' ? null : options.model,
         initial,
-        claims: options.as === null ? null : namesIn(options.as),
+        claims,
         budgetMs: options.budget,
         shrink: options.shrink,
         exported: options.export !== null,
@@ -180,30 +180,48 @@ function codeOf(error: unknown): string {
 }
 
 /**
- * Adds the current contents of the replication logs to a history that does not have their final contents: that of
- * single commands never has them, and that of a load lacks them if the load was killed. Returns the text unchanged if
- * the cluster is not up, or has other data since a `reset`. Throws ReplabError `load-running`, because an incomplete
+ * Asks the cluster what it knows now about one of its histories; null if it is not up, or has other data since a `reset`.
+ * `bytes` adds the current contents of the replication logs to a history that lacks them: that of single commands never has
+ * them, and that of a load lacks them if the load was killed. Throws ReplabError `load-running`, because an incomplete
  * history decides nothing.
  */
-async function withLogsNow(context: Context, file: string, history: string): Promise<string> {
+async function askCluster(
+  context: Context,
+  file: string,
+  recorded: Buffer<ArrayBuffer>,
+  claims: readonly string[] | null,
+): Promise<Pick<ToChecker, 'bytes' | 'fates'> | null> {
+  const hasLogs = recorded.includes('"process":"log"');
+  // The promises to a load end with it, so its logs are enough unless the user asks for losses.
+  if (hasLogs && claims?.includes('lost-writes') !== true) return null;
+  const history = decodeUserText(
+    hasLogs ? recorded.subarray(0, recorded.indexOf('\n') + 1) : recorded,
+    file,
+    { allowNul: true },
+  );
   try {
     return await withCluster(context, async (cluster) => {
-      if (dirname(file) !== paths.histories(cluster.dir)) return history;
+      if (dirname(file) !== paths.histories(cluster.dir)) return null;
       const id = basename(file, '.ndjson');
       const { loads } = await cluster.request('loads', {});
       if (loads.some((load) => load.id === id))
         throw new ReplabError('load-running', { cluster: cluster.name, id });
-      if (!history.endsWith('\n')) return history;
-      const logs = await readLogRecords(cluster);
-      if (readHeader(history)?.life !== cluster.life()) return history;
+      const logs = hasLogs || !history.endsWith('\n') ? [] : await readLogRecords(cluster);
+      const isAsked = claims?.includes('lost-writes') ?? logs.length === 0;
+      const fates = isAsked ? await findHistoryFates(cluster, id) : undefined;
+      if (readHeader(history)?.life !== cluster.life()) return null;
+      if (logs.length === 0) return { bytes: recorded, fates };
       const nodes = [...new Set(logs.map(({ node }) => node))];
-      const current = id === manualHistory && nodes.length > 0 ? replaceNodes(history, nodes) : history;
-      return current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
+      const current = id === manualHistory ? replaceNodes(history, nodes) : history;
+      return {
+        bytes: Buffer.from(current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('')),
+        fates,
+      };
     });
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'load-running') throw error;
     // The check itself reports mistakes in the file.
-    if (error instanceof ReplabError || error instanceof HistoryMistake) return history;
+    if (error instanceof ReplabError || error instanceof HistoryMistake) return null;
     throw error;
   }
 }

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { isEngineInstalled } from './engines/installed.ts';
+import { cluster } from './replab.ts';
+
+const engines = (await isEngineInstalled('redis')) ? ['replab', 'redis'] : ['replab'];
+
+test.for(engines)(
+  'on %s, check finds the writes that a failover loses after the last read',
+  async (engine) => {
+    const { ok, say } = await cluster('--engine', engine, '--nodes', '2');
+    const check = async (history: string) => await say(['check', history, '--as', 'lost-writes', '--json']);
+    await ok('put', 'kept', '1');
+    await ok('wait', 'caught-up');
+    await ok('isolate', 'n1');
+    await say(['load', 'register', '--ops', '10', '--reads', '0%', '--rate', 'max', '--settle', '100ms']);
+    await ok('put', 'x', '1');
+    for (const key of ['kept', 'x']) await ok('get', key);
+    expect((await check('manual')).exit).toBe(0);
+    await ok('kill', 'n1');
+    await ok('failover');
+    expect(JSON.parse((await say(['lost', '--json'])).stdout)).toMatchObject({ count: 11 });
+    const [load, manual] = [await check('l1'), await check('manual')];
+    expect([load.exit, manual.exit]).toEqual([1, 1]);
+    expect(JSON.parse(load.stdout)).toMatchObject({ claims: [{ figures: { lost: 10 } }] });
+    expect(JSON.parse(manual.stdout)).toMatchObject({ claims: [{ lost: [{ key: 'x' }] }] });
+  },
+);
