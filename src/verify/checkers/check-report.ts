@@ -8,7 +8,7 @@ import { promisesOf } from './promises.ts';
 import { initialValueShown } from './provenance.ts';
 import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
-import { addWriteFates, mayHaveUpheaval } from './write-fates.ts';
+import { addWriteFates, excuseLaterLoss } from './write-fates.ts';
 import { HistoryMistake } from '../history/mistake.ts';
 import type { SkippedLines } from '../history/skipped.ts';
 import type { Header, History, Operation, OperationOutcome, WriteFates } from '../history/operation.ts';
@@ -121,7 +121,7 @@ export function checkHistory(
   const fits = (checker: Checker, subject: Subject): boolean =>
     reasonNotApplicable(checker, subject) === null &&
     (madeFor === undefined || madeFor.includes(checker.name));
-  const asked = checkers.flatMap((checker) =>
+  const asked = addWriteFates(checkers, history, request.fates).flatMap((checker) =>
     parts
       .filter(({ subject }) =>
         request.claims === null ? fits(checker, subject) : request.claims.includes(checker.name),
@@ -133,25 +133,13 @@ export function checkHistory(
     history.header.hadData === true && request.initial === undefined && mayUseOlderData(history.operations);
   const claims = asked.map(({ checker, subject, keys }) => {
     progress(`checking ${checker.name}`);
-    const promise = promisedBy?.(checker.name) ?? null;
+    const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, request.fates);
     const judged = promise?.inTheEnd === true ? inTheEnd(subject) : subject;
     const onViolated = (): void => {
       if (!lacksStart)
         progress(`${checker.name} does not hold; looking for the fewest operations that show it`);
     };
-    const isOfLosses = checker.name === 'lost-writes';
-    const check: Checker['check'] = (one, outOfTime) =>
-      addWriteFates(checker.check(one, outOfTime), one, history, request.fates);
-    const found = claimOf(
-      isOfLosses ? { ...checker, check } : checker,
-      promise,
-      judged,
-      request,
-      now,
-      onViolated,
-    );
-    const isLostLater = isOfLosses && (request.fates?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
-    const claim = { ...found, keys, ...(isLostLater && promise !== null && { promise: afterTheLoad }) };
+    const claim = { ...claimOf(checker, promise, judged, request, now, onViolated), keys };
     if (claim.verdict === 'violated' && lacksStart) return { ...claim, ...olderDataClaim };
     return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
@@ -185,8 +173,6 @@ function countKeys(subjects: readonly Subject[]): number {
   for (const { steps } of subjects) for (const own of steps) for (const { key } of own) keys.add(key);
   return keys.size;
 }
-
-const afterTheLoad: Promised = { state: 'allowed', why: 'the cluster lost writes after the load had ended' };
 
 const olderDataClaim = {
   verdict: 'unknown',

@@ -3,7 +3,9 @@
  * history of a single leader also takes what the running cluster knows. Without that, such a doubt makes it `unknown`.
  */
 import type { History, WriteFates } from '../history/operation.ts';
-import { unknown, type Finding } from './checker.ts';
+import { unknown, type Checker, type Finding } from './checker.ts';
+import { lostWrites } from './lost-writes.ts';
+import type { Promised } from './promise.ts';
 import type { Subject } from './subject.ts';
 import { describeOperation } from './words.ts';
 
@@ -13,11 +15,35 @@ type Violation = Extract<Finding, { verdict: 'violated' }>;
 export const upheavals: ReadonlySet<string> = new Set(['promoted', 'started', 'wiped', 'disk-restored']);
 
 /** False only if the history records the events of its cluster, and none of them can lose a write. */
-export function mayHaveUpheaval({ happened }: History): boolean {
+function mayHaveUpheaval({ happened }: History): boolean {
   return happened?.some(({ name }) => upheavals.has(name)) ?? true;
 }
 
-export function addWriteFates(
+/** The same checkers, of which `lost-writes` also takes `fates`. */
+export function addWriteFates<One extends Checker>(
+  checkers: readonly One[],
+  history: History,
+  fates: WriteFates | undefined,
+): readonly One[] {
+  const check: Checker['check'] = (subject, outOfTime) =>
+    joinFates(lostWrites.check(subject, outOfTime), subject, history, fates);
+  return checkers.map((one) => (one.name === lostWrites.name ? { ...one, check } : one));
+}
+
+/** The promises to a load end with it. */
+export function excuseLaterLoss(
+  { name }: Checker,
+  promise: Promised | null,
+  history: History,
+  fates: WriteFates | undefined,
+): Promised | null {
+  const isLater = name === lostWrites.name && (fates?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
+  return isLater && promise !== null
+    ? { state: 'allowed', why: 'the cluster lost writes after the load had ended' }
+    : promise;
+}
+
+function joinFates(
   finding: Finding,
   subject: Subject,
   history: History,

@@ -317,9 +317,11 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
   );
 
   test('does not pass data that change without a commit of the program', { timeout: 120_000 }, async () => {
-    const { connectBoth, end } = await startRun();
+    const { own, connectBoth, end } = await startRun();
     const [leader, replica] = await connectBoth();
     await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+    // A standby delays only commits. Without an earlier one, it would replay the lock of the refresh, and block the read.
+    await own.ok('sql', 'insert into feed values (1)');
     await leader.query('refresh materialized view stamp');
     for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table frozen'])
       await replica.query(text);
