@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { paths } from '../../../cluster/control/state-dir.ts';
+import { describeFilter } from '../../../cluster/servers/setting-table.ts';
 import type { LostChange } from '../../../model/lost-report.ts';
 import type { WriteFates } from '../../../verify/history/operation.ts';
 import { withLeaders } from '../client/view.ts';
@@ -43,5 +44,5 @@ export async function findHistoryFates(
     if (state !== undefined)
       fates[state === 'undecided' ? 'undecided' : 'lost'].push(invoked.get(line.process)!);
   }
-  return fates;
+  return { ...fates, doubt: describeFilter(engine.filters, cluster.spec.config) };
 }
