@@ -1,11 +1,13 @@
 import type { ColumnValue, Row } from '../../replication/entry.ts';
-import { isKeyword, tokenizeSql } from '../../replication/sql/sql-tokens.ts';
+import { isKeyword } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { EngineMode } from '../servers/kind.ts';
+import { listWords, type SqlGrammar } from '../../lib/sql/split.ts';
+import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
 
 /** The result of a transaction, in the form that scripts and expectations use. */
 export interface SqlAnswer extends Omit<SqlResult, 'kind'> {
@@ -59,9 +61,9 @@ function isExactValue(value: unknown): value is ColumnValue {
  * Whether a real engine can run the request in a transaction that only reads. The text does not show whether a function
  * writes, so a request that begins with BEGIN counts as a write.
  */
-export function onlyReadsAtServer(sql: string): boolean {
-  if (isKeyword(tokenizeSql(sql)[0], 'begin')) return false;
-  return splitStatements(sql).every(
+export function onlyReadsAtServer(sql: string, grammar: SqlGrammar = sqliteGrammar): boolean {
+  if (listWords(sql, grammar, 1)[0] === 'begin') return false;
+  return splitStatements(sql, grammar).every(
     ({ tokens }) =>
       isKeyword(tokens[0], 'show', 'describe', 'desc') ||
       (isKeyword(tokens[0], 'select', 'values', 'with', 'explain', 'table', '(') &&

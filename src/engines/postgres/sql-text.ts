@@ -1,5 +1,6 @@
+import { pgGrammar } from '../../lib/sql/postgres.ts';
+import { listSpans, listWords, replaceTokens } from '../../lib/sql/split.ts';
 import type { Refused, SqlText } from '../../replication/sql/tables.ts';
-import { PgOutline, splitPgTokens } from '../../wire/postgres/tokens.ts';
 import { writePgValue } from './values.ts';
 
 /** A request of a user, in the parts that the driver sends. */
@@ -15,26 +16,19 @@ const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| tr
 
 /** Splits a request and fills in its parameters. Without parameters, `?` stays an operator of PostgreSQL. */
 export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransactionText | Refused {
-  const all = [{ text: '', outline: new PgOutline() }];
   let used = 0;
-  for (const text of splitPgTokens(sql)) {
-    const last = all.at(-1)!;
-    if (text === ';' && last.outline.canEnd) {
-      all.push({ text: '', outline: new PgOutline() });
-      continue;
-    }
-    if (text === '?' && params.length > 0) last.text += ` ${writePgValue(params[used++] ?? null)} `;
-    else last.text += text;
-    last.outline.add(text);
-  }
+  const fill = (token: string): string | undefined =>
+    token === '?' ? ` ${writePgValue(params[used++] ?? null)} ` : undefined;
+  const filled = params.length === 0 ? sql : replaceTokens(sql, pgGrammar, fill);
   if (used !== params.length) {
     const detail = `the number of ? in the text is ${used}, and the number of parameters is ${params.length}`;
     return { ok: false, code: 'sql-error', detail };
   }
-  // The line break ends a comment at the end of a statement.
-  const statements = all
-    .filter(({ outline }) => outline.words.length > 0)
-    .map(({ text, outline }) => ({ text: `${text}\n`, head: outline.words.join(' ') }));
+  // A statement keeps its comments, for the log of the server. The line break ends the last one.
+  const statements = Array.from(listSpans(filled, pgGrammar), ({ start, end }) => {
+    const text = `${filled.slice(start, end)}\n`;
+    return { text, head: listWords(text, pgGrammar, 5).join(' ') };
+  });
   const isWrapped = beginning.test(statements[0]?.head ?? '') && plainCommit.test(statements.at(-1)!.head);
   const inner = isWrapped ? statements.slice(1, -1) : statements;
   if (inner.some(({ head }) => beginning.test(head) || ending.test(head))) {

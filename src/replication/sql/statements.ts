@@ -1,4 +1,7 @@
-import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
+import type { SqlLexer } from '../../lib/sql/lexer.ts';
+import { listSpans, type SqlGrammar } from '../../lib/sql/split.ts';
+import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
+import { isKeyword, readSqlToken, type SqlToken } from './sql-tokens.ts';
 
 export interface SqlStatement {
   /** Without the semicolon that ends it. */
@@ -7,18 +10,14 @@ export interface SqlStatement {
 }
 
 /** The statements of a request. A request is one transaction, so BEGIN and COMMIT around all of it are left out. */
-export function splitStatements(sql: string): readonly SqlStatement[] {
+export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): readonly SqlStatement[] {
   const statements: SqlStatement[] = [];
   let tokens: SqlToken[] = [];
-  const endStatement = (): void => {
-    if (tokens.length > 0) statements.push({ text: sql.slice(tokens[0]!.start, tokens.at(-1)!.end), tokens });
+  const visit = (lexer: SqlLexer): void => void tokens.push(readSqlToken(lexer));
+  for (const { from, to } of listSpans(sql, grammar, { visit })) {
+    statements.push({ text: sql.slice(from, to), tokens });
     tokens = [];
-  };
-  for (const token of tokenizeSql(sql)) {
-    if (isKeyword(token, ';') && !isInsideTrigger(tokens)) endStatement();
-    else tokens.push(token);
   }
-  endStatement();
   const [first, last] = [statements[0], statements.at(-1)];
   const isWrapped = isOnly(first, 'begin') && isOnly(last, 'commit', 'end');
   return isWrapped ? statements.slice(1, -1) : statements;
@@ -35,13 +34,6 @@ function isOnly(statement: SqlStatement | undefined, ...verbs: readonly string[]
   const isOption = (token: SqlToken): boolean =>
     isKeyword(token, 'transaction', 'deferred', 'immediate', 'exclusive');
   return isKeyword(verb, ...verbs) && rest.every(isOption);
-}
-
-/** The body of a trigger has semicolons of its own, and ends with `; END`. */
-function isInsideTrigger(tokens: readonly SqlToken[]): boolean {
-  const isTrigger =
-    isKeyword(tokens[0], 'create') && isKeyword(tokens[isKeyword(tokens[1], 'temp') ? 2 : 1], 'trigger');
-  return isTrigger && !(isKeyword(tokens.at(-1), 'end') && isKeyword(tokens.at(-2), ';'));
 }
 
 export function changesSchema({ tokens }: SqlStatement): boolean {

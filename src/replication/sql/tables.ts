@@ -7,7 +7,7 @@ import { rowHash } from '../rows.ts';
 export interface SqlText {
   readonly sql: string;
   readonly params?: readonly ColumnValue[];
-  /** The refusal of a database server ends with `(statement N)`, as that of a built-in node does. */
+  /** The refusal of a database server ends with `(statement N)`, as that of a built-in node does, or with `(statement N, state SQLSTATE)`. */
   readonly isNumbered?: true;
 }
 

@@ -1,6 +1,7 @@
+import { findPgGrammar } from '../../lib/sql/postgres.ts';
+import { listWords, scanStatement } from '../../lib/sql/split.ts';
 import { readLatin1 } from '../latin1.ts';
 import { decodePgText, slicePgText } from './messages.ts';
-import { PgOutline, splitPgTokens } from './tokens.ts';
 import { wordPgStatement, type PgWording } from './wording.ts';
 
 /** `data` can read or write rows, and works the same inside a transaction. A `procedure` may commit by itself. */
@@ -31,7 +32,7 @@ const maxWordedBytes = 16_384;
 
 export class PgStatement {
   readonly kind: PgStatementKind;
-  /** See `PgOutline.words`. */
+  /** Its first five tokens: see `listWords`. */
   readonly words: readonly string[];
   /** Without the semicolon. */
   readonly bytes: Uint8Array;
@@ -96,19 +97,14 @@ export class PgSql {
 function splitStatements(bytes: Uint8Array, lexing: PgLexing): PgStatement[] {
   const text = readLatin1(bytes);
   const lastSemicolon = text.lastIndexOf(';');
+  const grammar = findPgGrammar(lexing.hasEscapes);
   const statements: PgStatement[] = [];
-  let [outline, from, at] = [new PgOutline(), 0, 0];
-  const end = (to: number): void => {
-    if (outline.words.length > 0)
-      statements.push(new PgStatement(outline.words, bytes.subarray(from, to), from, lexing));
-    [outline, from] = [new PgOutline(), to + 1];
-  };
-  for (const token of splitPgTokens(text, lexing.hasEscapes)) {
-    if (token === ';' && outline.canEnd) end(at);
-    else outline.add(token);
-    at += token.length;
-    if (statements.length === maxStatements || (at > lastSemicolon && outline.isKnown)) break;
+  for (let from = 0; from < text.length && statements.length < maxStatements;) {
+    // Most texts have no semicolon, and then their first words are enough.
+    const end = from > lastSemicolon ? text.length : scanStatement(text, from, grammar).end;
+    const words = listWords(text.slice(from, end), grammar, 5);
+    if (words.length > 0) statements.push(new PgStatement(words, bytes.subarray(from, end), from, lexing));
+    from = end + 1;
   }
-  end(text.length);
   return statements;
 }
