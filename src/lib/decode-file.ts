@@ -6,6 +6,8 @@ export interface DecodeOptions {
   readonly keepLineEnds?: boolean;
   /** For formats that write NUL in a string without an escape, as EDN does. */
   readonly allowNul?: boolean;
+  /** The bytes are a later piece of a file. */
+  readonly continues?: { readonly encoding: Encoding; readonly firstLine: number };
 }
 
 /** `wrong` continues a sentence that begins with the name of the file. */
@@ -16,7 +18,7 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 /** Every runtime has this class, and it is pure. Only its type comes with those of the platform. */
 declare const TextDecoder: new (
   encoding: Encoding,
-  options: { fatal: true },
+  options: { fatal: true; ignoreBOM: true },
 ) => { decode(bytes: Uint8Array): string };
 
 const saveAsText = 'Save it as plain text in UTF-8';
@@ -38,15 +40,18 @@ const signatures: readonly (readonly [string, string])[] = [
 
 /** Reads UTF-8 and UTF-16, drops the byte order mark, and ends lines with LF. It never replaces an invalid byte. */
 export function decodeFile(bytes: Uint8Array, options: DecodeOptions = {}): DecodedFile {
-  const head = String.fromCodePoint(...bytes.subarray(0, 16));
+  const { encoding, firstLine } = options.continues ?? { encoding: detectEncoding(bytes), firstLine: 1 };
+  const isStart = options.continues === undefined;
+  const head = isStart ? String.fromCodePoint(...bytes.subarray(0, 16)) : '';
   const foreign = signatures.find(([signature]) => head.startsWith(signature));
   if (foreign !== undefined) return { wrong: `is ${foreign[1]}. ${saveAsText}` };
-  const encoding = detectEncoding(bytes);
   // A tool that converts a file with a byte order mark may add a second one.
-  const text = decodeStrictly(bytes, encoding)?.replace(/^\uFEFF+/, '');
-  if (text === undefined) return { wrong: `${explainInvalid(bytes, encoding)}. ${saveAsText}` };
+  const text = decodeStrictly(bytes, encoding)?.replace(/^\uFEFF+/, isStart ? '' : '$&');
+  if (text === undefined) return { wrong: `${explainInvalid(bytes, encoding, firstLine)}. ${saveAsText}` };
   if (options.allowNul !== true && text.includes('\0'))
-    return { wrong: `is not text: line ${lineAt(text, text.indexOf('\0'))} has a NUL byte. ${saveAsText}` };
+    return {
+      wrong: `is not text: line ${firstLine - 1 + lineAt(text, text.indexOf('\0'))} has a NUL byte. ${saveAsText}`,
+    };
   return { text: options.keepLineEnds === true ? text : unifyLineEnds(text) };
 }
 
@@ -64,7 +69,7 @@ function unifyLineEnds(text: string): string {
 }
 
 /** Without a byte order mark, ASCII gives UTF-16 away: every second byte is zero. */
-function detectEncoding(bytes: Uint8Array): Encoding {
+export function detectEncoding(bytes: Uint8Array): Encoding {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
   const sample = bytes.subarray(0, 4096);
@@ -79,12 +84,12 @@ function detectEncoding(bytes: Uint8Array): Encoding {
 }
 
 function decodeStrictly(bytes: Uint8Array, encoding: Encoding): string | null {
-  return tryOr(() => new TextDecoder(encoding, { fatal: true }).decode(bytes), null);
+  return tryOr(() => new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes), null);
 }
 
-function explainInvalid(bytes: Uint8Array, encoding: Encoding): string {
+function explainInvalid(bytes: Uint8Array, encoding: Encoding, firstLine: number): string {
   if (encoding !== 'utf-8') return 'begins as UTF-16, but is cut off or continues in another encoding';
-  let line = 1;
+  let line = firstLine;
   for (let start = 0, end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, start)) {
     if (decodeStrictly(bytes.subarray(start, end), encoding) === null) break;
     start = end + 1;

@@ -1,22 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { checkDumpOfLab, locateDumpError, unpackDump } from '../../src/app/commands/shared/dump-file.ts';
-import type { Dump } from '../../src/cluster/client/dumps/contract.ts';
-import { findEngine } from '../../src/engines/engines.ts';
-
-/** Reads a file as a lab does. A text is the refusal. */
-async function read(engine: string, bytes: string | Buffer): Promise<Dump | string> {
-  const reader = await findEngine(engine)!.dumps!.loadReader();
-  const file = await unpackDump(new AbortController(), reader, 'f', Buffer.from(bytes));
-  try {
-    const dump = reader.read(file.text);
-    checkDumpOfLab({ startsPrograms: false }, dump);
-    return dump;
-  } catch (error) {
-    const { line, detail } = locateDumpError(file, error);
-    return `${line}: ${detail}`;
-  }
-}
+import type { PgDumpStatement } from '../../src/engines/postgres/dump/split.ts';
+import { readDump as read, type ReadDump } from './read-dump.ts';
 
 test.for([
   ['postgres', 'select 1;\n\\! id', '2: \\! is a command of psql'],
@@ -43,19 +28,81 @@ test.for([
   ['mariadb', 'create procedure p() begin select 1; commit; end', 1],
   ['replab', "pragma  main.table_info(t); select '\\', [;]", 2],
 ] as const)('a file of plain SQL stays one request on %s: %j', async ([engine, text, length]) => {
-  expect(await read(engine, text)).toMatchObject({ fitsRequest: 'yes', statements: { length } });
+  expect(await read(engine, text)).toMatchObject({ fitsRequest: true, statements: { length } });
 });
 
 test('a dump may have gzip, UTF-16 and the line ends of Windows', async () => {
   const text = "\uFEFF\\connect -reuse-previous=on \"dbname='a\\' b'\"\r\ncopy t from stdin;\r\né\r\n\\.\r\n";
-  expect(await read('postgres', gzipSync(Buffer.from(text, 'utf16le')))).toMatchObject({
-    statements: [{ database: "a' b" }, { rows: { text: '\xC3\xA9\r\n' } }],
-  });
+  const { statements } = (await read('postgres', gzipSync(Buffer.from(text, 'utf16le')))) as ReadDump;
+  expect(statements[0]).toMatchObject({ database: "a' b" });
+  const { file, at, end } = (statements[1] as PgDumpStatement).rows!;
+  expect(file.read(at, end)).toBe('\xC3\xA9\r\n');
 });
 
 test('commands for Redis have the quotes of redis-cli, or are RESP', async () => {
   const text = `# keys\nmset à "\\xff\\n\\"" 'it\\'s\\n' ""\r\n*2\r\n$3\r\ndel\r\n$2\r\n\r\n\r\n`;
   expect(await read('redis', text)).toMatchObject({
     statements: [{ words: ['mset', '\xC3\xA0', '\xFF\n"', "it's\\n", ''] }, { words: ['del', '\r\n'] }],
+  });
+});
+
+test.for([
+  ['postgres', "alter type mood add value 'sad'; insert into t values ('sad')"],
+  ['postgres', 'do $$ begin insert into t default values; commit; end $$'],
+  ['postgres', 'select 1; reindex /* all */ table concurrently t'],
+  ['postgres', "select 1; alter system set work_mem = '8MB'"],
+  ['postgres', "set standard_conforming_strings = off; select 'a\\'b'"],
+  ['postgres', "select 1; set client_encoding = 'LATIN1'"],
+  ['mariadb', 'create database if not exists app collate utf8mb4_bin'],
+  ['mariadb', 'set names latin1; select 1'],
+  ['replab', 'select 1; /* a */ pragma /* b */ foreign_keys = on'],
+] as const)(
+  'a file that a request of %s would change or refuse gets a session: %j',
+  async ([engine, text]) => {
+    expect(await read(engine, text)).toMatchObject({ fitsRequest: false });
+  },
+);
+
+test.for([
+  ['mariadb', { sql_mode: 'NO_BACKSLASH_ESCAPES' }, "select '\\'; select ';'"],
+  [
+    'mariadb',
+    {},
+    "set /* */ @@session.sql_mode = concat(@@sql_mode, ',NO_BACKSLASH_ESCAPES'); select '\\', ';'",
+  ],
+  ['mariadb', {}, "set @note = 'sql_mode = NO_BACKSLASH_ESCAPES'; select '\\';'"],
+  ['mariadb', {}, "delimiter $$\nselect 1; select '$$' end$$ select 2$$"],
+  ['postgres', { standard_conforming_strings: 'off' }, "select '\\';'; select 2"],
+] as const)('%s reads strings as its settings %j and the file say: %j', async ([engine, config, text]) => {
+  expect(await read(engine, text, { config })).toMatchObject({ statements: { length: 2 } });
+});
+
+test.for(['utf8', 'utf16le'] as const)(
+  'a large file in %s keeps each character and each line',
+  async (encoding) => {
+    const lines = Array.from({ length: 5000 }, (_, i) => `select '${'😀é'.repeat(150)}${i}'`);
+    const text = `${lines.join(';\n')};\n`;
+    const { texts } = (await read('postgres', Buffer.from(text, encoding))) as ReadDump;
+    expect(Buffer.from(texts.join(';\n'), 'latin1').toString() === lines.join(';\n')).toBe(true);
+    await expect(read('postgres', Buffer.from(`${text}\0`, encoding))).rejects.toThrow(
+      'line 5001 has a NUL byte',
+    );
+    expect(await read('postgres', Buffer.from(`${text}\\! id`, encoding))).toMatch(/^5001: /);
+  },
+);
+
+test('a statement or a row may be longer than a window, up to the limit of its engine', async () => {
+  const long = 'x'.repeat(9 * 2 ** 20);
+  expect(
+    await read('postgres', `select '${long}'; copy t from stdin;\n${long}\n\\.x\n\\.\nselect 1`),
+  ).toMatchObject({
+    statements: { length: 3 },
+  });
+  expect(await read('redis', `*2\r\n$3\r\ndel\r\n$${long.length}\r\n${long}\r\nping`)).toMatchObject({
+    statements: { length: 2 },
+  });
+  await expect(read('replab', `select 1;\nselect '${long}'`)).rejects.toMatchObject({
+    code: 'over-limit',
+    given: { source: 'The statement in f, line 2,', detail: 'A text of SQL has at most 8 MiB' },
   });
 });

@@ -223,9 +223,10 @@ class Line {
           progress.say('');
           if (!output.json) output.out(`${text(output.style, output.columns?.() || undefined)}\n`);
         },
-        stdin: async (limit) => {
-          const bytes = await this.host.stdin(limit);
-          this.running &&= { ...this.running, input: bytes };
+        stdin: async (limit, take) => {
+          let first: Buffer | undefined;
+          const bytes = await this.host.stdin(limit, take && ((piece) => ((first ??= piece), take(piece))));
+          this.running &&= { ...this.running, input: first ?? bytes };
           return bytes;
         },
         invoke: (line, how) => this.invoke(line, signal, how),

@@ -14,7 +14,7 @@ export interface RunningLine {
   readonly chance: Chance;
   readonly isSeedGiven: boolean;
   readonly beganMs: number;
-  /** The bytes that the command has read from standard input. */
+  /** The bytes that the command has read from standard input, or the first piece of many. */
   readonly input?: Buffer;
 }
 

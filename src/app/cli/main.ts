@@ -86,7 +86,8 @@ async function executeLine(): Promise<number> {
       return where === undefined ? calledAs(started) : calledElsewhere(started);
     },
     interrupts,
-    stdin: async (limit) => (await import('../commands/shared/input.ts')).readStandardInput(limit),
+    stdin: async (limit, take) =>
+      (await import('../commands/shared/input.ts')).readStandardInput(limit, take),
     progress: (enabled, isSparse) => createProgress(process.stderr, enabled, isSparse),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),

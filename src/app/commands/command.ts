@@ -140,10 +140,13 @@ export interface Context {
   /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
   show(text: DocumentResult['text']): void;
   /** Reads all of standard input, and refuses more than the limit. */
-  stdin(limit: InputLimit): Promise<Buffer>;
+  stdin(limit: InputLimit, take?: TakeBytes): Promise<Buffer>;
   /** Runs another command line in this process, for this command's cluster unless it names another. */
   invoke(words: readonly string[], how?: InvokeOptions): Promise<Invoked>;
 }
+
+/** Gets a large input in pieces, so that it is never whole in memory. The reader then returns only the rest. */
+export type TakeBytes = (piece: Buffer) => void;
 
 /** The context for work that has to be done even after an interruption. */
 export function forCleanup(context: Context): Context {

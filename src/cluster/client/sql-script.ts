@@ -4,30 +4,24 @@ import { findInvisible } from '../../lib/pasted.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { tooDeep } from '../control/user-files.ts';
 import type { SqlDialect } from '../servers/kind.ts';
-
-const sqliteToken = /(--|\/\*|['"`[])|[\w$\u0080-\uFFFF]+|\S/g;
-
-const closers: Readonly<Record<string, string>> = { '--': '\n', '#': '\n', '/*': '*/', '[': ']' };
+import { SqlLexer } from '../../lib/sql/lexer.ts';
+import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
+import { lineAt } from '../../lib/decode-file.ts';
 
 /** Throws `sql-error` for a command of a client such as psql or an invisible space, and `over-limit` for too many open parentheses. */
 export function checkSqlScript(sql: string, dialect: SqlDialect): void {
-  const token = new RegExp(dialect.token ?? sqliteToken);
   let depth = 0;
   let previous = ';';
-  for (let match = token.exec(sql); match !== null; match = token.exec(sql)) {
-    const [text, opener] = match;
-    if (opener !== undefined) {
-      token.lastIndex = skipQuoted(sql, token.lastIndex, opener, dialect);
-      continue;
-    }
+  for (const lexer = new SqlLexer(sql, (dialect.grammar ?? sqliteGrammar).lexicon); lexer.next();) {
+    if (lexer.kind !== 'word' && lexer.kind !== 'sign') continue;
+    const { token: text, start } = lexer;
     depth += text === '(' ? 1 : text === ')' ? -1 : 0;
     if (depth > inputLimits.sql.depth) throw tooDeep('The SQL', inputLimits.sql);
     const detail =
       (text === '\\' || previous === ';'
-        ? describeClientCommand(sql.slice(match.index, match.index + 1000), dialect)
+        ? describeClientCommand(sql.slice(start, start + 1000), dialect)
         : null) ?? describeInvisible(text);
-    if (detail !== null)
-      throw new ReplabError('sql-error', { line: sql.slice(0, match.index).split('\n').length, detail });
+    if (detail !== null) throw new ReplabError('sql-error', { line: lineAt(sql, start), detail });
     previous = text;
   }
 }
@@ -55,28 +49,4 @@ function describeClientCommand(text: string, { backslashClients = 'psql' }: SqlD
       ? 'the sqlite3 shell'
       : mariadb;
   return `${command} is a command of ${client}, and not SQL`;
-}
-
-/** Returns the index after the string or comment whose text begins at `from`. */
-export function skipQuoted(
-  sql: string,
-  from: number,
-  opener: string,
-  { escaping = [], nestsComments }: SqlDialect,
-): number {
-  const hasEscapes = escaping.includes(opener);
-  const closer = hasEscapes ? opener.at(-1)! : (closers[opener] ?? opener);
-  let open = 1;
-  let at = from;
-  while (at < sql.length && open > 0) {
-    if (hasEscapes && (sql[at] === '\\' || (sql[at] === closer && sql[at + 1] === closer))) at += 2;
-    else if (sql.startsWith(closer, at)) {
-      open -= 1;
-      at += closer.length;
-    } else if (nestsComments && opener === '/*' && sql.startsWith(opener, at)) {
-      open += 1;
-      at += opener.length;
-    } else at += 1;
-  }
-  return at;
 }

@@ -4,6 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';
+import type { SqlGrammar } from '../../lib/sql/split.ts';
 import type { Lagging } from './lagging.ts';
 import type { UrlForms } from './url-forms.ts';
 import type { SettingTable } from './setting-table.ts';
@@ -98,11 +99,7 @@ export interface Database extends Pick<Engine, 'title'> {
 
 /** The ways in which the SQL of an engine differs from that of SQLite. */
 export interface SqlDialect {
-  /** Matches the start of a string, a quoted name or a comment in its first group; else a word or a sign. */
-  readonly token?: RegExp;
-  /** The openers of strings in which a backslash escapes the next character. */
-  readonly escaping?: readonly string[];
-  readonly nestsComments?: true;
+  readonly grammar?: SqlGrammar;
   /** The clients from which a command with a backslash may come. The default is psql. */
   readonly backslashClients?: string;
   /** The query that lists the tables of users. */

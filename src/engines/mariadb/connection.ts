@@ -18,10 +18,13 @@ export type MariaRecord = Readonly<Record<string, unknown>>;
 export class MariaError extends Error {
   override name = 'MariaError';
   readonly errno: number;
+  /** The number of answers that the request had got before. */
+  readonly answered: number;
 
-  constructor(errno: number, message: string) {
+  constructor(errno: number, message: string, answered = 0) {
     super(message);
     this.errno = errno;
+    this.answered = answered;
   }
 }
 
@@ -72,11 +75,14 @@ export class MariaConnection {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
-      this.#client.query(sql, (error, results: unknown, fields: unknown) => {
-        if (error !== null) return this.#fail(error, reject);
-        this.#waiting.delete(reject);
-        resolve(listAnswers(results, fields));
-      });
+      let answered = 0;
+      this.#client
+        .query(sql, (error, results: unknown, fields: unknown) => {
+          if (error !== null) return this.#fail(error, reject, answered);
+          this.#waiting.delete(reject);
+          resolve(listAnswers(results, fields));
+        })
+        .on('fields', () => (answered += 1));
     });
   }
 
@@ -86,11 +92,12 @@ export class MariaConnection {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
       let fields: MariaAnswer['fields'] = [];
+      let answered = 0;
       this.#client
         .query(sql)
-        .on('fields', (all: unknown) => (fields = all as MariaAnswer['fields']))
+        .on('fields', (all: unknown) => ([fields, answered] = [all as MariaAnswer['fields'], answered + 1]))
         .on('result', (row: unknown) => take(row as readonly unknown[], fields))
-        .on('error', (error) => this.#fail(error, reject))
+        .on('error', (error) => this.#fail(error, reject, answered))
         .on('end', () => {
           // The event also follows an error, which has then rejected the promise.
           this.#waiting.delete(reject);
@@ -99,11 +106,19 @@ export class MariaConnection {
     });
   }
 
-  #fail(error: QueryError, reject: (error: Error) => void): void {
+  /** Runs statements, keeps no row, and returns the number of rows that they have changed. */
+  async execute(sql: string): Promise<number> {
+    let changed = 0;
+    // For a statement without rows, mysql2 gives its summary in place of a row.
+    await this.stream(sql, (row) => (changed += (row as Partial<ResultSetHeader>).affectedRows ?? 0));
+    return changed;
+  }
+
+  #fail(error: QueryError, reject: (error: Error) => void, answered: number): void {
     if (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
       return this.close(error);
     this.#waiting.delete(reject);
-    reject(new MariaError(error.errno ?? 0, error.message));
+    reject(new MariaError(error.errno ?? 0, error.message, answered));
   }
 
   /** The rows of the last statement. */

@@ -14,6 +14,7 @@ import { binlogOption, mariaFilters } from './options.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
+import { mariaGrammar } from '../../lib/sql/mariadb.ts';
 
 const syncOption: OptionSpec = {
   ...pickLeaderOptions('sync')[0]!,
@@ -103,9 +104,7 @@ export const mariadbEngine = defineServerEngine({
   },
   isLoginRefusal: ({ errno }) => errno === 1045,
   sql: {
-    // `\N` is NULL.
-    token: /(--(?=\s)|#|\/\*|['"`])|\\N|[\w$\u0080-\uFFFF]+|\S/g,
-    escaping: ["'", '"'],
+    grammar: mariaGrammar,
     listTables: `select if(table_schema = database(), table_name, concat(table_schema, '.', table_name)) as name
       from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
       and left(table_name, 7) <> 'replab_' order by 1`,

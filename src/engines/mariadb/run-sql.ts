@@ -1,12 +1,14 @@
 import { maxResult } from '../../replication/limits.ts';
 import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
-import type { MariaAnswer, MariaConnection } from './connection.ts';
+import { MariaError, type MariaAnswer, type MariaConnection } from './connection.ts';
 import { controlsMariaTransaction, splitMariaStatements } from './sql-text.ts';
 import { convertMariaRows } from './tables.ts';
 
 const liftLimit = 'SET max_statement_time = DEFAULT';
 /** The highest value that the variable takes. */
 const yearSeconds = 31_536_000;
+
+const asksAboutLast = /\b(?:row_count|found_rows|warning_count|diagnostics|show\s+warnings)\b/i;
 
 /** A lower limit of the user stays. */
 function limitUntil(endMs: number): string {
@@ -24,11 +26,7 @@ export async function runMariaSql(
     (one) => typeof one === 'string' && (one.includes('\\') || one.includes('\0')),
   );
   const mode = hasBackslash ? String(await connection.readRows('SELECT @@sql_mode LIMIT 1')) : '';
-  const parts = splitMariaStatements(
-    sql,
-    params,
-    mode.includes('NO_BACKSLASH_ESCAPES') ? 'plain' : 'escapes',
-  );
+  const parts = splitMariaStatements(sql, params, mode);
   if (typeof parts === 'string') return { ok: false, code: 'sql-error', detail: parts };
   if (parts.some(controlsMariaTransaction)) {
     const detail = 'a request is one transaction, so it cannot begin or end others, or lock tables';
@@ -36,18 +34,24 @@ export async function runMariaSql(
   }
   const statements: StatementResult[] = [];
   const warnings = new Set<string>();
-  for (const [i, { text, outline }] of parts.entries()) {
+  for (let i = 0, end = 1; i < parts.length; i = end, end += 1) {
+    // No statement of replab may come between one that asks about the last statement and that one.
+    while (end < parts.length && asksAboutLast.test(parts[end]!.text)) end += 1;
+    const joined = parts.slice(i, end);
     const [, ...answers] = await connection
-      .ask(`${limitUntil(endMs)};${text}`)
+      .ask(`${limitUntil(endMs)};${joined.map(({ text }) => text).join('\n;')}`)
       .catch(async (error: unknown) => {
         await connection.ask(liftLimit);
-        if (isNumbered && error instanceof Error) error.message += ` (statement ${i + 1})`;
+        if (isNumbered && error instanceof MariaError)
+          error.message += ` (statement ${Math.min(end, i + Math.max(1, error.answered))})`;
         throw error;
       });
-    statements.push(...answers.map((answer) => toStatementResult(answer, outline)));
+    statements.push(
+      ...answers.map((answer, k) => toStatementResult(answer, (joined[k] ?? joined[0]!).outline)),
+    );
     // A statement without a table keeps the warnings of the one before it, so the second query clears them.
     const [shown] = await connection.ask(
-      `SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared${i === parts.length - 1 ? `;${liftLimit}` : ''}`,
+      `SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared${end === parts.length ? `;${liftLimit}` : ''}`,
     );
     for (const [, , message] of shown!.rows) warnings.add(String(message).trim().replace(/\.?$/, '.'));
   }

@@ -1,3 +1,5 @@
+import { findMariaGrammar, followSqlMode } from '../../lib/sql/mariadb.ts';
+import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 
 /** The meaning of a backslash in a string, which depends on `sql_mode`. */
@@ -25,52 +27,38 @@ function quoteMariaValue(value: ColumnValue, backslash: Backslash): string {
 
 export interface MariaStatement {
   readonly text: string;
-  /** The text in lower case, without comments, and with `_` in place of each string and quoted name. */
+  /** See `outlineMariaStatement`. */
   readonly outline: string;
 }
 
-/** SQLite's rules do not fit: MariaDB has backslashes in strings, and comments that begin with `#`. */
-function buildPiecePattern(backslash: Backslash): RegExp {
-  const strings = backslash === 'plain' ? /'[^']*'?|"[^"]*"?/ : /'(?:[^'\\]+|\\[^])*'?|"(?:[^"\\]+|\\[^])*"?/;
-  const comments = /(?:#|--(?=\s|$))[^\n]*|\/\*(?!M?!)[^]*?(?:\*\/|$)/;
-  return new RegExp(`(?<quoted>${strings.source}|\`[^\`]*\`?)|(?<comment>${comments.source})|\\w+|[^]`, 'g');
+/** The start of a statement in one spelling, and without quotes. A dump has many inserts, whose rest does not matter. */
+export function outlineMariaStatement(text: string, grammar: SqlGrammar): string {
+  return /^insert\b/i.test(text) ? 'insert' : outlineSql(text, grammar, 1000).replaceAll(/['"]/g, '');
 }
 
 /** The outline of a BEGIN that a request may have around its statements. */
 export const mariaBegin = /^(?:begin|start\s+transaction)$/;
 
-/** The body of such a statement has semicolons of its own. */
-export const mariaCompound =
-  /^\s*(?:begin\s+not\b|create\b[^(]*\b(?:trigger|procedure|function|event)\b[^]*\bbegin\b)/;
-
-/**
- * Splits a request, and puts in the parameters. A compound statement stays together with the rest of the request,
- * which the server then splits. Returns a sentence if the number of parameters is wrong.
- */
+/** Splits a request, and puts in the parameters. Returns a sentence if the number of parameters is wrong. */
 export function splitMariaStatements(
   sql: string,
   params: readonly ColumnValue[],
-  backslash: Exclude<Backslash, 'unknown'> = 'escapes',
+  sqlMode = '',
 ): readonly MariaStatement[] | string {
   const statements: MariaStatement[] = [];
-  let [text, outline, marks] = ['', '', 0];
-  let quoting: Backslash = backslash;
-  const endStatement = (): void => {
-    if (outline.trim() !== '') statements.push({ text: text.trim(), outline: outline.trim() });
-    if (/sql_mode/i.test(text) && /\bset\b|^\s*(?:prepare|execute)\b/.test(outline)) quoting = 'unknown';
-    [text, outline] = ['', ''];
-  };
-  for (const { 0: found, groups } of sql.matchAll(buildPiecePattern(backslash))) {
-    if (found === ';' && !mariaCompound.test(outline)) {
-      endStatement();
-      continue;
-    }
-    text += found === '?' ? quoteMariaValue(params[marks++] ?? null, quoting) : found;
-    if (groups!['quoted'] === undefined)
-      outline += groups!['comment'] === undefined ? found.toLowerCase() : ' ';
-    else outline += '_';
+  const first = findMariaGrammar(sqlMode);
+  let quoting: Backslash = sqlMode.includes('NO_BACKSLASH_ESCAPES') ? 'plain' : 'escapes';
+  let marks = 0;
+  const fill = (token: string): string | undefined =>
+    token === '?' ? quoteMariaValue(params[marks++] ?? null, quoting) : undefined;
+  for (let at = 0, grammar = first; at < sql.length;) {
+    const { from, to, end } = scanStatement(sql, at, grammar);
+    const text = replaceTokens(sql.slice(at, end), grammar, fill).trim();
+    const outline = outlineMariaStatement(sql.slice(from, to), grammar);
+    if (from < to) statements.push({ text, outline });
+    if (/sql_mode/i.test(text) && /\bset\b|^(?:prepare|execute)\b/.test(outline)) quoting = 'unknown';
+    [at, grammar] = [end + 1, followSqlMode(text, grammar, first)];
   }
-  endStatement();
   if (marks !== params.length)
     return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
   const isWrapped = mariaBegin.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';

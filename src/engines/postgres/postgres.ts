@@ -2,6 +2,7 @@ import { findPostgres } from './find-postgres.ts';
 import { pgMeshMode } from './mesh-mode.ts';
 import { pgLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
+import { pgGrammar } from '../../lib/sql/postgres.ts';
 
 export const postgresEngine = defineServerEngine({
   name: 'postgres',
@@ -52,11 +53,7 @@ export const postgresEngine = defineServerEngine({
     }),
   },
   isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
-  sql: {
-    token: /(--|\/\*|[eE]?'|"|\$(?!\d)[\w\u0080-\uFFFF]*\$)|[\w$\u0080-\uFFFF]+|\S/g,
-    escaping: ["e'", "E'"],
-    nestsComments: true,
-  },
+  sql: { grammar: pgGrammar },
   lacks: {
     'connections that outlive a demotion':
       'the leader restarts to become a standby; with --address stale, a pool connects to it again',

@@ -23,22 +23,22 @@ export function splitCliLine(line: string): readonly string[] | null {
   return splitWords(line, cliWord);
 }
 
-/** Reads the array of bulk strings that begins at `from`, of any size. Null if it is invalid or cut off. */
+/** Reads the array of bulk strings that begins at `from`, of any size. If it is invalid or cut off at `end`, it has no words. */
 export function readCommandAt(
   text: string,
   from: number,
-): { readonly words: readonly string[]; readonly end: number } | null {
+): { readonly words: readonly string[] | null; readonly end: number } {
   countLine.lastIndex = from;
   const count = countLine.exec(text);
-  if (count === null) return null;
+  if (count === null) return { words: null, end: from };
   const words: string[] = [];
   let end = countLine.lastIndex;
   while (words.length < Number(count[1])) {
     lengthLine.lastIndex = end;
     const length = lengthLine.exec(text);
-    if (length === null) return null;
+    if (length === null) return { words: null, end };
     end = lengthLine.lastIndex + Number(length[1]);
-    if (!text.startsWith('\r\n', end)) return null;
+    if (!text.startsWith('\r\n', end)) return { words: null, end };
     words.push(text.slice(lengthLine.lastIndex, end));
     end += 2;
   }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
@@ -20,6 +20,15 @@ function save(bytes: string): string {
   const path = join(tempDir(), 'dump');
   writeFileSync(path, bytes, 'latin1');
   return path;
+}
+
+function saveFolder(files: Record<string, string>): string {
+  const folder = tempDir();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  return folder;
 }
 
 test('a dump of sqlite3 brings its rows, triggers and counters to a follower', slow, async () => {
@@ -128,3 +137,125 @@ test.skipIf(!(await isEngineInstalled('redis')))('Redis loads a file of commands
   );
   expect(await json('get', 'x')).toMatchObject({ value: 'a bc' });
 });
+
+test(
+  'the counters of SQLite outlast the requests of a long file, also under a statement log',
+  slow,
+  async () => {
+    const pad = `'${'x'.repeat(9000)}'`;
+    const order = `insert into orders values (null), (null); select ${pad};
+    insert into lines values (last_insert_rowid (), changes(), ${pad}), (last_insert_rowid(), 2, '');`;
+    const schema = `create table orders (id integer primary key);
+    create table lines (id, changes, note, primary key (id, note)) without rowid;`;
+    const { json, ok } = await cluster(
+      '--nodes',
+      '2',
+      '--log',
+      'statement',
+      '--init',
+      save(schema + order.repeat(30)),
+    );
+    const check = 'select count(*) as lines, sum(id) as ids, sum(changes) as changes from lines';
+    expect(await json('sql', check, '--read', 'n2')).toMatchObject({
+      rows: [{ lines: 60, ids: 1860, changes: 120 }],
+    });
+    const trigger =
+      'pragma foreign_keys = on; create /* audit */ trigger t after delete on orders begin select 1; end;';
+    expect(await ok('sql', '--file', save(trigger))).toContain('PRAGMA foreign_keys is left out');
+    const marked = '-- +goose Up\ncreate table pets (a);\n-- +goose Down\ndrop table pets;';
+    await ok('sql', '--file', save(marked));
+    await ok('sql', 'select * from pets');
+  },
+);
+
+/** Each file works only in one transaction, or only in several. */
+const transactionFiles = {
+  'a.sql': `create type mood as enum ('ok'); create table notes (id serial, note text, mood mood); create schema other;
+    create table parents (id int primary key); create table children (id int references parents initially deferred)`,
+  'b.sql':
+    "insert into notes default values; alter type mood add value 'sad'; insert into notes (mood) values ('sad')",
+  'c.sql': "do $$ begin insert into notes (note) values ('do'); commit; end $$",
+  'd.sql': 'lock notes; set local search_path = other; create table notes (a int)',
+  'e.sql': 'insert into children values (1); insert into parents values (1)',
+  'f.sql': 'insert into children values (1); create index on children (id)',
+  'g.sql': "set standard_conforming_strings = off; insert into notes (note) values ('it\\'s;')",
+  'h.sql': 'grant select on notes to reader',
+};
+
+test.skipIf(!(await isEngineInstalled('postgres')))(
+  '--init and sql --file leave the same data in PostgreSQL, and CREATE DATABASE keeps its options',
+  slow,
+  async () => {
+    const folder = saveFolder(transactionFiles);
+    const create = save(
+      "set search_path = nowhere; create database app template template0 locale 'C.UTF-8' owner boss",
+    );
+    const migrations = saveFolder({
+      '1_a.up.sql': 'create schema moved; set search_path = moved',
+      '1_a.down.sql': 'drop schema moved',
+      '2_b.up.sql': 'create table times as select now() as at; insert into times values (now())',
+      '10_c.up.sql': 'create index concurrently on times (at)',
+    });
+    const inits = [create, folder, migrations].flatMap((path) => ['--init', path]);
+    const { json, ok } = await cluster('--engine', 'postgres', '--nodes', '2', ...inits);
+    await ok('put', 'x', '1');
+    const state = `select (select string_agg(concat(id, note, mood), ' ' order by id) from notes) as notes,
+      (select count(*) from children) as children, (select count(*) from other.notes) as other,
+      (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds`;
+    const expected = {
+      rows: [{ notes: "1 2sad 3do 4it's;", children: 2, other: 0, times: 1, folds: 'true' }],
+    };
+    expect(await json('sql', state, '--read', 'n2')).toMatchObject(expected);
+    await ok(
+      'sql',
+      'drop table notes, parents, children; drop type mood; drop schema other cascade; drop role reader',
+    );
+    for (const name of Object.keys(transactionFiles)) await ok('sql', '--file', join(folder, name));
+    expect(await json('sql', state)).toMatchObject(expected);
+    expect(await ok('sql', '--file', save("create database app template template0 locale 'C'"))).toContain(
+      'does not get the options of CREATE DATABASE',
+    );
+  },
+);
+
+test.skipIf(!(await isEngineInstalled('mariadb')))(
+  'MariaDB takes bodies without DELIMITER, the options of its database, and names its limit',
+  slow,
+  async () => {
+    const create = save('CREATE DATABASE /*!32312 IF NOT EXISTS*/ `app` /*!40100 COLLATE utf8mb4_bin */;');
+    const migrations = saveFolder({
+      '1_a.sql': `-- migrate:up
+        create table codes (code varchar(9) primary key, n int);
+        create definer = gone@localhost trigger t before insert on codes for each row
+          begin if new.n is null then set new.n = 7; end if; end;
+        insert ignore into codes (code) values ('ab'), ('AB');
+        \n-- migrate:down\ndrop table codes;`,
+    });
+    const flags = [
+      '--nodes',
+      '1',
+      '--config',
+      'max_allowed_packet=1M',
+      '--init',
+      create,
+      '--init',
+      migrations,
+    ];
+    const { json, ok, say } = await cluster('--engine', 'mariadb', ...flags);
+    await ok(
+      'sql',
+      '--file',
+      save("update codes set n = n + 1; insert into codes values ('c', row_count())"),
+    );
+    expect(await json('sql', 'select group_concat(n order by code) from codes')).toMatchObject({
+      value: '8,8,2',
+    });
+    const rows =
+      "lock tables codes write;\ninsert into codes values ('d', 1);\ninsert into codes values ('d', 2);";
+    expect((await say(['sql', '--file', save(rows)])).stderr).toContain('line 3: Duplicate entry');
+    expect(await say(['sql', '--file', save(`delimiter $\nselect '${'x'.repeat(2 ** 20)}'`)])).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('at most 1 MiB (--config max_allowed_packet)'),
+    });
+  },
+);

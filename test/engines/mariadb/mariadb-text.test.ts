@@ -17,7 +17,7 @@ test('strings, names and comments of MariaDB hide semicolons and parameters', ()
 });
 
 test('a backslash follows the sql_mode, also after the request has changed that', () => {
-  expect(splitMariaStatements("select '\\', ?", ["\\'"], 'plain')).toMatchObject([
+  expect(splitMariaStatements("select '\\', ?", ["\\'"], 'NO_BACKSLASH_ESCAPES')).toMatchObject([
     { text: "select '\\', '\\'''" },
   ]);
   expect(split('set sql_mode = @other; select ?', '\\')[1]).toBe("select _utf8mb4 x'5c'");

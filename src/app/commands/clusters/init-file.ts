@@ -1,51 +1,32 @@
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
+import type { Migration } from '../../../cluster/client/dumps/migrations/folder.ts';
+import { keepUpPart } from '../../../cluster/client/dumps/migrations/up-part.ts';
+import type { Spool } from '../../../cluster/client/dumps/spool.ts';
+import { unpackDump } from '../../../cluster/client/dumps/unpack.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
 import type { Context } from '../command.ts';
 import {
+  checkDump,
   checkDumpOfLab,
-  loadDumpFile,
+  loadDumpFiles,
   locateDumpError,
-  unpackDump,
+  spoolInput,
   type DumpFile,
+  type DumpPlace,
 } from '../shared/dump-file.ts';
-import { nameInput, readInput } from '../shared/input.ts';
-
-/** A folder stands for its SQL files in the order of their names, as docker-entrypoint-initdb.d does. */
-export async function listInitFiles(context: Context, path: string): Promise<readonly string[]> {
-  // If the path cannot be read at all, `readInitFile` says why.
-  const names = path === '-' ? null : await readdir(path).catch(() => null);
-  if (names === null) return [path];
-  const paths = names
-    .filter((name) => !name.startsWith('.'))
-    .toSorted()
-    .map((name) => join(path, name));
-  const { sql = [], other = [] } = Object.groupBy(paths, (one) =>
-    /\.sql(?:\.gz)?$/.test(one) ? 'sql' : 'other',
-  );
-  if (sql.length === 0)
-    throw usageError(
-      'up',
-      escapeControls(
-        `The folder ${path} has no .sql or .sql.gz file. Name other files with one --init each, or run your migrations with --setup.`,
-      ),
-    );
-  for (const one of other) {
-    const advice = one.endsWith('.sh') ? ' Run a script with --setup.' : '';
-    context.announce(
-      escapeControls(`warning: --init skips ${one}, which is not a .sql or .sql.gz file.${advice}`),
-    );
-  }
-  return sql;
-}
+import { nameInput } from '../shared/input.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
-export async function readInitFile(context: Context, path: string, kind: ClusterKind): Promise<DumpFile> {
+export async function readInitFile(
+  context: Context,
+  spool: Spool,
+  { name: path, asTransaction = false, ...rules }: Migration,
+  { kind, config }: { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>,
+): Promise<DumpFile> {
   const { dumps, title, modes } = findEngine(kind.engine.name)!;
   const hasSql = ({ face }: EngineMode): boolean => face.accepted.operations.includes('sql');
   if (dumps === undefined || (!hasSql(kind) && Object.values(modes).some(hasSql))) {
@@ -58,48 +39,44 @@ export async function readInitFile(context: Context, path: string, kind: Cluster
   }
   const reader = await dumps.loadReader();
   context.progress(`reading ${nameInput(path)}`);
-  const file = await unpackDump(
-    context,
-    reader,
-    nameInput(path),
-    await readInput(context, path, inputLimits.dump),
-  );
+  let named = await unpackDump(spool, reader, await spoolInput(context, spool, path), context.signal);
   try {
-    const dump = reader.read(file.text);
-    checkDumpOfLab(context, dump);
-    if (dump.statements.length === 0)
+    const { text, optsOut } = await keepUpPart(spool, named, rules);
+    named = { ...named, text };
+    const file = await checkDump(context, reader, named, {
+      config,
+      asTransaction: asTransaction && !optsOut,
+    });
+    checkDumpOfLab(context, file);
+    if (file.statementCount === 0)
       context.announce(escapeControls(`warning: ${file.source} contains no statement.`));
-    return { ...file, dump };
+    return file;
   } catch (error) {
-    throw refuseInitFile(kind, file, error);
+    throw refuseInitFile(kind, locateDumpError(named, error));
   }
 }
 
 /** On the built-in nodes, the user may have forgotten `--engine`. */
-function refuseInitFile({ engine }: ClusterKind, file: Omit<DumpFile, 'dump'>, error: unknown): ReplabError {
-  return new ReplabError('init-failed', {
-    ...locateDumpError(file, error),
-    isBuiltIn: engine.database === null,
-  });
+function refuseInitFile({ engine }: ClusterKind, place: DumpPlace): ReplabError {
+  return new ReplabError('init-failed', { ...place, isBuiltIn: engine.database === null });
 }
 
 /** It does not wait for the followers. */
-export async function loadInitFile(
+export async function loadInitFiles(
   context: Context,
   cluster: ClusterConnection,
-  file: DumpFile,
+  files: readonly DumpFile[],
 ): Promise<void> {
   const { nodes, health } = await cluster.freshSnapshot();
   const [node] = health.shards[0]!.writers;
   if (node === undefined)
     throw new ReplabError('unavailable', { cluster: cluster.name, detail: 'no node takes writes' });
-  const { warnings } = await loadDumpFile(context, cluster, file, {
+  const { warnings } = await loadDumpFiles(context, cluster, files, {
     node,
     others: nodes.map(({ id }) => id).filter((id) => id !== node),
     region: null,
     findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
-  }).catch((error: unknown) => {
-    throw refuseInitFile(cluster.kind, file, error);
+    refuse: (place) => refuseInitFile(cluster.kind, place),
   });
   for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
 }

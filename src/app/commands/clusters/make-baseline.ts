@@ -8,7 +8,10 @@ import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import type { DumpFile } from '../shared/dump-file.ts';
-import { listInitFiles, loadInitFile, readInitFile } from './init-file.ts';
+import { Spool } from '../../../cluster/client/dumps/spool.ts';
+import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
+import { loadInitFiles, readInitFile } from './init-file.ts';
+import { listInitFiles } from './init-folder.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
@@ -17,37 +20,55 @@ const spreadMs = 600_000;
 /** A subscriber that has halted tries again within this time. */
 const haltedMs = 3000;
 
-/** Checks `--init` and `--setup` before the cluster starts. Call the result when it runs. */
+export interface BaselinePlan {
+  /** Call it when the cluster runs. */
+  make(name: string): Promise<Snapshot | null>;
+  /** Frees the copies of the files. */
+  close(): void;
+}
+
+/** Checks `--init` and `--setup` before the cluster starts. */
 export async function planBaseline(
   context: Context,
   { init, setup, env, prepare, isNeverReset }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
-): Promise<(name: string) => Promise<Snapshot | null>> {
+  config: DumpSetting['config'],
+): Promise<BaselinePlan> {
   if (setup !== null) refuseProgramInLab(context, 'up', '--setup');
   if (kept !== null) {
     const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])].join(
       ' and ',
     );
     const saved = kept.baseline === undefined ? 'They have no baseline' : '`reset` returns to their baseline';
-    return async (name) => {
+    const make: BaselinePlan['make'] = async (name) => {
       context.announce(
         `replab skips ${skipped}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
       );
       return null;
     };
+    return { make, close() {} };
   }
-  const files: DumpFile[] = [];
-  for (const given of init)
-    for (const path of await listInitFiles(context, given))
-      files.push(await readInitFile(context, path, kind));
-  return async (name) => {
+  const spool = new Spool();
+  const sessions: DumpFile[][] = [];
+  try {
+    for (const listed of init.flatMap((given) => listInitFiles(context, given))) {
+      const files: DumpFile[] = [];
+      for (const file of listed) files.push(await readInitFile(context, spool, file, { kind, config }));
+      sessions.push(files);
+    }
+  } catch (error) {
+    spool.close();
+    throw error;
+  }
+  const make: BaselinePlan['make'] = async (name) => {
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
-      for (const file of files) await loadInitFile(own, cluster, file);
+      for (const files of sessions) await loadInitFiles(own, cluster, files);
+      spool.close();
       // The command may read from a follower.
-      if (files.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
+      if (sessions.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
       if (setup !== null) await runSetupCommand(own, cluster, setup, env);
       await awaitAllNodes(own, cluster);
       if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
@@ -58,6 +79,7 @@ export async function planBaseline(
       cluster.close();
     }
   };
+  return { make, close: () => spool.close() };
 }
 
 async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {

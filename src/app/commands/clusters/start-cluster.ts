@@ -64,9 +64,11 @@ export async function startCluster(
   const spec =
     (await configs?.addServerConfig(context, kind.engine, plain ?? kept!.spec, kept, options.config)) ??
     plain;
-  const makeBaseline =
+  const baseline =
     asksForBaseline(options) || options.isResetOften === true
-      ? await (await import('./make-baseline.ts')).planBaseline(context, options, kind, kept)
+      ? await (
+          await import('./make-baseline.ts')
+        ).planBaseline(context, options, kind, kept, spec?.config ?? {})
       : null;
   const launched = await launchCluster({
     root: context.root,
@@ -84,15 +86,17 @@ export async function startCluster(
     signal: context.signal,
     onProgress: context.progress,
   }).catch((error: unknown) => {
+    baseline?.close();
     throw configs?.blameServerConfig(error) ?? error;
   });
   try {
     const set = await withSettings(context, launched, given);
-    const snapshot = (await makeBaseline?.(name)) ?? set;
+    const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);
     return { ...launched, snapshot: lagged ?? snapshot, kind, verified };
   } catch (error) {
+    baseline?.close();
     await endStarted(context, launched);
     throw error;
   }

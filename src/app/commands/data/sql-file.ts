@@ -1,89 +1,161 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { isDown, placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
-import { DumpError, type Dump } from '../../../cluster/client/dumps/contract.ts';
+import { DumpError, type DumpText } from '../../../cluster/client/dumps/contract.ts';
+import { keepUpPart } from '../../../cluster/client/dumps/migrations/up-part.ts';
+import { Spool } from '../../../cluster/client/dumps/spool.ts';
+import { unpackDump, type NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { summarizeSql } from '../../../cluster/client/sql.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { guardAttached } from '../../../cluster/servers/attached/guard.ts';
 import { findEngine } from '../../../engines/engines.ts';
-import { count } from '../../../lib/text.ts';
+import { decodeFile } from '../../../lib/decode-file.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { count, exceedsJsonBytes } from '../../../lib/text.ts';
+import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import {
+  checkDump,
   checkDumpOfLab,
-  loadDumpFile,
+  loadDumpFiles,
   locateDumpError,
-  unpackDump,
+  spoolInput,
   type DumpFile,
 } from '../shared/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
+import { describeSecondAttempt } from '../../../cluster/client/dumps/scan.ts';
 
+/** The parts of the command `sql` that a file needs too. */
 export interface SqlFileInput {
-  readonly source: string;
-  readonly bytes: Buffer;
-  /** Sends the file as one request; null if it is no text of that size. */
-  readonly request: (() => Promise<DocumentResult>) | null;
+  /** Throws `usage`. */
+  parse(sql: string): SqlText;
+  asUser(use: (user: User) => Promise<DocumentResult>): Promise<DocumentResult>;
+  /** Sends one request. */
+  send(user: User, asked: SqlText): Promise<DocumentResult>;
   /** An option that the user has given, and that only a request has. */
   readonly requestOption: string | undefined;
   readonly at: string | null;
   readonly region: string | null;
 }
 
-/** A file is one transaction if it can be. Otherwise it runs as the engine's own client would run it. */
-export async function runSqlFile(context: Context, user: User, input: SqlFileInput): Promise<DocumentResult> {
+/** A refusal of a file's request ends with the number of its statement, and with the SQLSTATE if that is known. */
+const numberedRefusal = /^(.*?)(?: \(statement (\d+)(?:, state (\w+))?\))?$/s;
+
+/** A file is one transaction if it can be. Otherwise it runs as `--init` runs it. */
+export async function runSqlFile(
+  context: Context,
+  path: string,
+  input: SqlFileInput,
+): Promise<DocumentResult> {
+  const spool = new Spool();
+  try {
+    const given = await spoolInput(context, spool, path);
+    const sql = decodeRequest(given.text);
+    const asked = sql === null ? null : input.parse(sql);
+    return await input.asUser((user) => runStored(context, user, { spool, given, asked }, input));
+  } finally {
+    spool.close();
+  }
+}
+
+/** Null for a file that is too large for a request, or is no text. */
+function decodeRequest(text: DumpText): string | null {
+  if (text.length > inputLimits.sql.bytes) return null;
+  const decoded = decodeFile(Buffer.from(text.read(0, text.length), 'latin1'), { keepLineEnds: true });
+  if ('wrong' in decoded || exceedsJsonBytes(decoded.text, inputLimits.sql.bytes)) return null;
+  const sql = decoded.text;
+  // A comment ends only at LF, so it would swallow the rest of a file whose lines end with CR alone.
+  return sql.includes('\n') || !/(?:^|[\r;]) *--/.test(sql) ? sql : sql.replaceAll('\r', '\n');
+}
+
+async function runStored(
+  context: Context,
+  user: User,
+  stored: { readonly spool: Spool; readonly given: NamedText; readonly asked: SqlText | null },
+  input: SqlFileInput,
+): Promise<DocumentResult> {
   const { cluster } = user;
-  const { request, requestOption } = input;
+  const { spool, given } = stored;
+  let { asked } = stored;
   if (cluster.attached !== undefined)
     guardAttached(cluster.attached, cluster.name, cluster.kind.face, { kind: 'sql', sql: '' });
   const { dumps, title } = findEngine(cluster.kind.engine.name)!;
   if (dumps === undefined) {
-    if (request !== null) return await request();
-    throw usageError('sql', `${input.source} is no text that fits one request, and ${title} loads no dumps.`);
+    if (asked !== null) return await input.send(user, asked);
+    throw usageError('sql', `${given.source} is no text that fits one request, and ${title} loads no dumps.`);
   }
   const reader = await dumps.loadReader();
-  const unpacked = await unpackDump(context, reader, input.source, input.bytes);
-  let dump: Dump | undefined;
-  try {
-    dump = reader.read(unpacked.text);
-    checkDumpOfLab(context, dump);
-  } catch (error) {
-    const refusal = new ReplabError('sql-error', locateDumpError(unpacked, error));
-    if (dump !== undefined || request === null) throw refusal;
-    // A server accepts some texts that its client would not send.
-    return await request().catch((other: unknown) =>
-      Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
-    );
+  let named = await unpackDump(spool, reader, given, context.signal);
+  const refuse = (error: unknown): ReplabError =>
+    new ReplabError('sql-error', { ...locateDumpError(named, error) });
+  const { text } = await keepUpPart(spool, named, {}).catch((error: unknown) =>
+    Promise.reject(refuse(error)),
+  );
+  if (text !== named.text && asked !== null) {
+    const upPart = decodeRequest(text);
+    asked = upPart === null ? null : input.parse(upPart);
   }
-  const file = { ...unpacked, dump };
-  if (request !== null && dump.fitsRequest !== 'never') {
-    try {
-      return await request();
-    } catch (error) {
-      const mayLoad = dump.fitsRequest === 'perhaps' && requestOption === undefined;
-      if (!mayLoad || !hasErrorCode(error, 'sql-error', 'sql-not-allowed')) throw addLine(file, error);
-    }
+  named = { ...named, text };
+  let file: DumpFile | undefined;
+  try {
+    file = await checkDump(context, reader, named, {
+      config: cluster.spec.config ?? {},
+      asTransaction: false,
+    });
+    checkDumpOfLab(context, file);
+  } catch (error) {
+    const refusal = refuse(error);
+    if (file !== undefined || asked === null) throw refusal;
+    // A server accepts some texts that its client would not send.
+    return await input
+      .send(user, asked)
+      .catch((other: unknown) =>
+        Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
+      );
+  }
+  return await runChecked(context, user, file, file.dump.fitsRequest ? asked : null, input);
+}
+
+async function runChecked(
+  context: Context,
+  user: User,
+  file: DumpFile,
+  asked: SqlText | null,
+  input: SqlFileInput,
+): Promise<DocumentResult> {
+  const { requestOption } = input;
+  const warnings: string[] = [];
+  try {
+    if (asked !== null) return await input.send(user, asked);
+  } catch (error) {
+    if (!hasErrorCode(error, 'sql-error', 'sql-not-allowed')) throw addLine(file, error);
+    const [, detail, , state = ''] = numberedRefusal.exec(String(error.given.detail))!;
+    if (requestOption !== undefined || !file.dump.mayLoadAfter(state, detail!)) throw addLine(file, error);
+    if (file.dump.drawsValues === true) warnings.push(describeSecondAttempt(detail!));
   }
   if (requestOption !== undefined)
     throw usageError(
       'sql',
       `--${requestOption} needs one request, but ${file.source} is a dump or has several transactions.`,
     );
-  if (dump.statements.length === 0) throw usageError('sql', 'The text contains no statement.');
-  return await loadFile(context, cluster, file, input);
+  if (file.statementCount === 0) throw usageError('sql', 'The text contains no statement.');
+  return await loadFile(context, user.cluster, file, input, warnings);
 }
 
-/** A refusal ends with the number of its statement. */
 function addLine(file: DumpFile, error: unknown): unknown {
   if (!hasErrorCode(error, 'sql-error', 'partly-done')) return error;
-  const { source, dump } = file;
+  const { source, dump, statementCount } = file;
   if (typeof error.given.line === 'number') return new ReplabError(error.code, { ...error.given, source });
-  const [, words, number] = /^(.*?)(?: \(statement (\d+)\))?$/s.exec(String(error.given.detail))!;
-  const { inner } = dump;
-  const statement = inner[inner.length === 1 ? 0 : Number(number) - 1];
-  if (statement === undefined) return error;
-  return new ReplabError(error.code, {
-    ...error.given,
-    ...locateDumpError(file, new DumpError(statement.at, words!)),
-  });
+  const [, words, given] = numberedRefusal.exec(String(error.given.detail))!;
+  const innerCount = statementCount - (dump.isWrapped ? 2 : 0);
+  let left = (innerCount === 1 ? 1 : Number(given)) + (dump.isWrapped ? 1 : 0);
+  for (const { at } of dump.listStatements())
+    if ((left -= 1) === 0)
+      return new ReplabError(error.code, {
+        ...error.given,
+        ...locateDumpError(file, new DumpError(at, words!)),
+      });
+  return error;
 }
 
 async function loadFile(
@@ -91,6 +163,7 @@ async function loadFile(
   cluster: ClusterConnection,
   file: DumpFile,
   { at, region }: SqlFileInput,
+  earlier: readonly string[],
 ): Promise<DocumentResult> {
   const snapshot = await cluster.freshSnapshot();
   const node = at === null ? snapshot.health.shards[0]!.writers[0] : await nodeNamed(at, cluster, 0, context);
@@ -102,15 +175,15 @@ async function loadFile(
     );
   const { state } = snapshot.nodes.find(({ id }) => id === node)!;
   if (isDown({ state })) throw new ReplabError('node-down', { ...facts, node, state });
-  const loaded = await loadDumpFile(context, cluster, file, {
+  const { changed, warnings } = await loadDumpFiles(context, cluster, [file], {
     node,
     others: at === null ? snapshot.nodes.map(({ id }) => id).filter((id) => id !== node) : [],
     region,
     findAddress: (wanted) => targetIn(snapshot, wanted, placeIn(cluster, region))?.address,
-  }).catch((error: unknown) => {
-    throw new ReplabError('partly-done', { ...facts, ...locateDumpError(file, error) });
+    refuse: (place) => new ReplabError('partly-done', { ...facts, ...place }),
   });
-  const statementCount = file.dump.statements.length;
+  const { statementCount } = file;
+  const loaded = { changed, warnings: [...new Set([...earlier, ...warnings])] };
   const noRows = summarizeSql({ kind: 'sql', statements: [], warnings: [] });
   const json = { schema: 'replab.sql/1', ...facts, kind: 'load', ...noRows, ...loaded, statementCount, node };
   const receipt = `loaded ${count(statementCount, 'statement')} at ${node}; ${count(loaded.changed, 'row')} changed`;

@@ -7,8 +7,7 @@ import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '..
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { count, exceedsJsonBytes } from '../../../lib/text.ts';
+import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
 import {
   changesSchema,
@@ -20,7 +19,6 @@ import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { asAppOption, writeAmongTraps } from '../shared/as-app.ts';
 import { completesRead, files } from '../shared/completes.ts';
-import { readInput, nameInput } from '../shared/input.ts';
 import {
   lostNote,
   nameWrite,
@@ -36,7 +34,6 @@ import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
 import { formatResults, formatSqlWarnings } from '../shared/sql-text.ts';
 import { checkWord } from './values.ts';
-import { decodeFile } from '../../../lib/decode-file.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
@@ -96,21 +93,31 @@ export const sqlCommand = defineCommand({
     { run: 'replab sql "CREATE TABLE notes (line)" --hold 200ms', does: 'commit after 200 ms' },
   ],
   async run(context, { args: { statements }, options: given }) {
-    const { sql, file } = await readStatements(context, statements, given.file);
-    const asked = sql === null ? null : parseSqlText(sql, parseParams(given.params));
-    // A mistake that does not depend on the engine is found without a cluster.
-    if (sql !== null && onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(given, onlyReads(sql));
-    return withUser(context, given, async (user) => {
-      requireTables(user.cluster);
-      if (file === undefined) return await sendRequest(context, user, asked!, given);
-      const { runSqlFile } = await import('./sql-file.ts');
-      return await runSqlFile(context, user, {
-        ...file,
-        request: asked && (() => sendRequest(context, user, { ...asked, isNumbered: true }, given)),
-        requestOption: requestOptions.find((name) => given[name] !== null && given[name] !== false),
-        at: given.at,
-        region: given.region,
+    const { sql, path } = chooseStatements(statements, given.file);
+    const params = parseParams(given.params);
+    const parse = (request: string): SqlText => {
+      const asked = parseSqlText(request, params);
+      // A mistake that does not depend on the engine is found without a cluster.
+      if (onlyReads(request) === onlyReadsAtServer(request)) checkOptions(given, onlyReads(request));
+      return asked;
+    };
+    const asUser = (use: (user: User) => Promise<DocumentResult>): Promise<DocumentResult> =>
+      withUser(context, given, (user) => {
+        requireTables(user.cluster);
+        return use(user);
       });
+    if (sql !== undefined) {
+      const asked = parse(sql);
+      return await asUser((user) => sendRequest(context, user, asked, given));
+    }
+    const { runSqlFile } = await import('./sql-file.ts');
+    return await runSqlFile(context, path, {
+      parse,
+      asUser,
+      send: (user, asked) => sendRequest(context, user, { ...asked, isNumbered: true }, given),
+      requestOption: requestOptions.find((name) => given[name] !== null && given[name] !== false),
+      at: given.at,
+      region: given.region,
     });
   },
 });
@@ -132,7 +139,7 @@ async function sendRequest(
       '--background',
       'Leave out `--background`, and run the command in another terminal.',
     );
-  const reads = (dialect.queriesMayWrite ? onlyReadsAtServer : onlyReads)(sql);
+  const reads = dialect.queriesMayWrite ? onlyReadsAtServer(sql, dialect.grammar) : onlyReads(sql);
   checkOptions(given, reads);
   const own = sql === listTables && dialect.listTables ? { sql: dialect.listTables } : asked;
   return await (reads ? query : write)(context, user, own, given);
@@ -146,13 +153,11 @@ function allowTimeFor(file: string | null): number {
 const listTables = `select name, sql from sqlite_schema
   where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
 
-interface GivenSql {
-  /** Null for a file that is too large for a request, or is no text. */
-  readonly sql: string | null;
-  readonly file?: { readonly source: string; readonly bytes: Buffer };
-}
+type GivenSql =
+  | { readonly sql: string; readonly path?: never }
+  | { readonly sql?: never; readonly path: string };
 
-async function readStatements(context: Context, word: string | null, file: string | null): Promise<GivenSql> {
+function chooseStatements(word: string | null, file: string | null): GivenSql {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
   if (word !== null && /^[\w./-]+\.(?:sql|sql\.gz|dump)$/i.test(word))
     throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
@@ -164,17 +169,7 @@ async function readStatements(context: Context, word: string | null, file: strin
       'sql',
       'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
     );
-  const [source, bytes] = [nameInput(path), await readInput(context, path, inputLimits.dump)];
-  return { sql: decodeRequest(bytes), file: { source, bytes } };
-}
-
-function decodeRequest(bytes: Buffer): string | null {
-  if (bytes.length > inputLimits.sql.bytes) return null;
-  const decoded = decodeFile(bytes, { keepLineEnds: true });
-  if ('wrong' in decoded || exceedsJsonBytes(decoded.text, inputLimits.sql.bytes)) return null;
-  const sql = decoded.text;
-  // A comment ends only at LF, so it would swallow the rest of a file whose lines end with CR alone.
-  return sql.includes('\n') || !/(?:^|[\r;]) *--/.test(sql) ? sql : sql.replaceAll('\r', '\n');
+  return { path };
 }
 
 function parseParams(json: string | null): unknown {

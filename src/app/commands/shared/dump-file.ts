@@ -1,30 +1,35 @@
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
+import { setImmediate } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { DumpError, type Dump, type DumpReader } from '../../../cluster/client/dumps/contract.ts';
+import {
+  DumpError,
+  DumpLimitError,
+  type Dump,
+  type DumpReader,
+  type DumpSetting,
+} from '../../../cluster/client/dumps/contract.ts';
+import { findDumpLine } from '../../../cluster/client/dumps/cursor.ts';
+import { findDownMark } from '../../../cluster/client/dumps/migrations/up-part.ts';
+import type { Spool } from '../../../cluster/client/dumps/spool.ts';
+import type { NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { KeyValueClient } from '../../../cluster/client/key-value.ts';
 import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { describeInvisible } from '../../../cluster/client/sql-script.ts';
 import { ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
-import { decodeUserText, tooLarge } from '../../../cluster/control/user-files.ts';
 import { findEngine } from '../../../engines/engines.ts';
-import { lineAt } from '../../../lib/decode-file.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
+import { nameInput, readInput } from './input.ts';
 
-export interface DumpText {
-  /** The name for messages. */
-  readonly source: string;
-  /** One character for each byte. */
-  readonly text: string;
-}
-
-export interface DumpFile extends DumpText {
+export interface DumpFile extends NamedText {
   readonly dump: Dump;
+  readonly statementCount: number;
+  /** The index of the first statement that tells the server to start a program. */
+  readonly programAt: number | undefined;
 }
 
 export interface DumpRoute {
@@ -32,6 +37,14 @@ export interface DumpRoute {
   readonly others: readonly NodeId[];
   readonly region: string | null;
   findAddress(node: NodeId): string | null | undefined;
+  /** Makes the error for a line, once a part of its file may have been sent. */
+  refuse(place: DumpPlace): Error;
+}
+
+export interface DumpPlace {
+  readonly source: string;
+  readonly line: number;
+  readonly detail: string;
 }
 
 export interface LoadedDump {
@@ -41,72 +54,93 @@ export interface LoadedDump {
 
 const progressMs = 200;
 const mostWarnings = 20;
+const bytesBetweenPauses = 2 ** 20;
 
-/** Takes off gzip and the engine's own archive, and converts UTF-16. */
-export async function unpackDump(
-  { signal }: Pick<Context, 'signal'>,
+/** Reads a file, a pipe, or standard input for `-`. */
+export async function spoolInput(
+  context: Pick<Context, 'signal' | 'stdin'>,
+  spool: Spool,
+  path: string,
+): Promise<NamedText> {
+  const source = nameInput(path);
+  const text = await spool.store(source, async (write) =>
+    write(await readInput(context, path, inputLimits.dump, write)),
+  );
+  return { source, text };
+}
+
+/** Passes over the whole file, so that a refusal comes before anything is sent. Throws DumpError. */
+export async function checkDump(
+  context: Pick<Context, 'signal' | 'announce'>,
   reader: DumpReader,
-  source: string,
-  given: Buffer,
-): Promise<DumpText> {
-  const refuse = (error: NodeJS.ErrnoException): never => {
-    signal.throwIfAborted();
-    if (error.code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(source, inputLimits.dump);
-    throw new ReplabError('usage', { message: `${source} cannot be unpacked: ${error.message}.` });
-  };
-  const isGzip = given[0] === 0x1f && given[1] === 0x8b;
-  const bytes = isGzip
-    ? await promisify(gunzip)(given, { maxOutputLength: inputLimits.dump.bytes, chunkSize: 2 ** 20 }).catch(
-        refuse,
-      )
-    : given;
-  const script = await reader.unpack?.(bytes, signal).catch(refuse);
-  if (script)
-    return { source: `${source} (as ${script.program} prints it)`, text: script.bytes.toString('latin1') };
-  const isBinary = reader.binaryStart?.test(bytes.toString('latin1', 0, 8192)) === true;
-  const text = (
-    isBinary ? bytes : Buffer.from(decodeUserText(bytes, source, { keepLineEnds: true }))
-  ).toString('latin1');
-  return { source, text: text.includes('\n') ? text : text.replaceAll('\r', '\n') };
+  file: NamedText,
+  setting: DumpSetting,
+): Promise<DumpFile> {
+  const checking = reader.check(file.text, setting);
+  let [statementCount, firstAt, lastAt, pausedAt] = [0, Infinity, 0, 0];
+  let programAt: number | undefined;
+  let step = checking.next();
+  for (; step.done !== true; step = checking.next()) {
+    lastAt = step.value.at;
+    firstAt = Math.min(firstAt, lastAt);
+    statementCount += 1;
+    if (step.value.startsProgram === true) programAt ??= lastAt;
+    if (lastAt - pausedAt < bytesBetweenPauses) continue;
+    pausedAt = lastAt;
+    await setImmediate(undefined, { signal: context.signal });
+  }
+  const mark = findDownMark(file.text);
+  if (mark !== null && firstAt < mark.at && mark.at < lastAt)
+    context.announce(
+      escapeControls(
+        `warning: ${file.source}, line ${findDumpLine(file.text, mark.at)}: \`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
+      ),
+    );
+  return { ...file, dump: step.value, statementCount, programAt };
 }
 
 /** Throws DumpError. */
 export function checkDumpOfLab(
   { startsPrograms }: Pick<Context, 'startsPrograms'>,
-  { startsProgram }: Dump,
+  { programAt }: DumpFile,
 ): void {
-  if (!startsPrograms && startsProgram !== undefined)
-    throw new DumpError(startsProgram.at, 'a lab cannot use this statement, because it starts a program');
+  if (!startsPrograms && programAt !== undefined)
+    throw new DumpError(programAt, 'a lab cannot use this statement, because it starts a program');
 }
 
-/** The facts for an error about a line. Any other error is thrown again. */
-export function locateDumpError(
-  { source, text }: DumpText,
-  error: unknown,
-): { source: string; line: number; detail: string } {
+/** The facts for an error about a line. It throws any other error again, and `over-limit` for a statement that is too large. */
+export function locateDumpError({ source, text }: NamedText, error: unknown): DumpPlace {
   if (!(error instanceof DumpError)) throw error;
+  const line = findDumpLine(text, error.at) + error.linesLater;
+  if (error instanceof DumpLimitError)
+    throw new ReplabError('over-limit', {
+      source: `The statement in ${source}, line ${line},`,
+      detail: error.message,
+    });
   const words = error.message.replaceAll(/\s*\n\s*/g, ' ').slice(0, 1000);
   const invisible = /syntax/.test(words) ? describeInvisible(words) : null;
-  return {
-    source,
-    line: lineAt(text, error.at) + error.linesLater,
-    detail: invisible === null ? words : `${words}; ${invisible}`,
-  };
+  return { source, line, detail: invisible === null ? words : `${words}; ${invisible}` };
 }
 
-/** Throws DumpError as soon as a part of the file may have been sent. */
-export async function loadDumpFile(
+/** Loads the files on one connection. */
+export async function loadDumpFiles(
   context: Context,
   cluster: ClusterConnection,
-  { source, text, dump }: DumpFile,
+  files: readonly DumpFile[],
   route: DumpRoute,
 ): Promise<LoadedDump> {
+  const { database, dumps } = findEngine(cluster.kind.engine.name)!;
   const client = new KeyValueClient(cluster, route.region);
   const warnings = new Set<string>();
-  let [reached, changed, shownMs] = [-1, 0, -Infinity];
+  let [file, reached, changed, shownMs] = [files[0]!, -1, 0, -Infinity];
+  const listDumps = function* (): Generator<Dump> {
+    for (file of files) yield file.dump;
+  };
   endClientFact(cluster.dir, 'writes-are-recorded');
   try {
-    await dump.load({
+    await (
+      await dumps!.loadReader()
+    ).load(listDumps(), {
       ...route,
       client,
       withinMs: context.timeoutMs,
@@ -114,17 +148,15 @@ export async function loadDumpFile(
       findEndpoint(node) {
         const address = route.findAddress(node);
         if (typeof address !== 'string') throw new ReplabError('node-down', { cluster: cluster.name, node });
-        return findClientEndpoint(findEngine(cluster.kind.engine.name)!.database!, cluster, {
-          node,
-          address,
-        });
+        return findClientEndpoint(database!, cluster, { node, address });
       },
       advance(at) {
         reached = at;
         if (performance.now() - shownMs < progressMs) return;
         shownMs = performance.now();
+        const { length } = file.text;
         context.progress(
-          `loading ${source}: ${5 * Math.floor((20 * at) / text.length)}% of ${describeBytes(text.length)}`,
+          `loading ${file.source}: ${5 * Math.floor((20 * at) / length)}% of ${describeBytes(length)}`,
         );
       },
       countRows: (rows) => void (changed += rows),
@@ -132,10 +164,12 @@ export async function loadDumpFile(
     });
   } catch (error) {
     context.signal.throwIfAborted();
-    if (error instanceof DumpError || (error instanceof ReplabError && reached === -1)) throw error;
+    if (error instanceof ReplabError && reached === -1) throw error;
     const detail =
       error instanceof ReplabError ? summarizeError(error) : `the connection failed: ${messageOf(error)}`;
-    throw new DumpError(Math.max(0, reached), detail);
+    throw route.refuse(
+      locateDumpError(file, error instanceof DumpError ? error : new DumpError(Math.max(0, reached), detail)),
+    );
   } finally {
     client.close();
   }

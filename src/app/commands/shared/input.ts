@@ -7,9 +7,11 @@ import { decodeUserText, tooLarge } from '../../../cluster/control/user-files.ts
 import type { DecodeOptions } from '../../../lib/decode-file.ts';
 import type { InputLimit } from '../../../lib/input-limits.ts';
 import { describeRepeatedField, hasRepeatedField } from '../../../lib/repeated-fields.ts';
-import type { Context } from '../command.ts';
+import type { Context, TakeBytes } from '../command.ts';
 
 type Reader = Pick<Context, 'signal' | 'stdin'>;
+
+const pieceBytes = 2 ** 16;
 
 /** Reads the text of a file, or of standard input for `-`. */
 export async function readText(
@@ -34,16 +36,21 @@ export function nameInput(path: string): string {
   return path === '-' ? 'Standard input' : path;
 }
 
-export async function readStandardInput(limit: InputLimit): Promise<Buffer> {
+export async function readStandardInput(limit: InputLimit, take?: TakeBytes): Promise<Buffer> {
   checkKnownSize(0, '-', limit);
-  return await readWhole(process.stdin, '-', limit);
+  return await readWhole(process.stdin, '-', limit, take);
 }
 
 /** Reads the bytes of a whole file, or all of standard input for `-`. */
-export async function readInput(context: Reader, path: string, limit: InputLimit): Promise<Buffer> {
-  if (path === '-') return await context.stdin(limit);
+export async function readInput(
+  context: Reader,
+  path: string,
+  limit: InputLimit,
+  take?: TakeBytes,
+): Promise<Buffer> {
+  if (path === '-') return await context.stdin(limit, take);
   try {
-    return await readInputFile(context, path, limit);
+    return await readInputFile(context, path, limit, take);
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     const code = (error as NodeJS.ErrnoException).code ?? 'unknown error';
@@ -57,13 +64,14 @@ async function readInputFile(
   { signal }: Pick<Context, 'signal'>,
   path: string,
   limit: InputLimit,
+  take?: TakeBytes,
 ): Promise<Buffer> {
-  const stream = openInput(path, limit);
+  const stream = openInput(path, limit, take === undefined);
   const end = (): void => void stream.destroy(signal.reason as Error);
   signal.addEventListener('abort', end, { once: true });
   try {
     signal.throwIfAborted();
-    return await readWhole(stream, path, limit);
+    return await readWhole(stream, path, limit, take);
   } finally {
     signal.removeEventListener('abort', end);
     stream.destroy();
@@ -75,22 +83,28 @@ function checkKnownSize(fd: number, path: string, limit: InputLimit): void {
   if (file.isFile() && file.size > limit.bytes) throw tooLarge(nameInput(path), limit);
 }
 
-async function readWhole(stream: Readable, path: string, limit: InputLimit): Promise<Buffer> {
+async function readWhole(
+  stream: Readable,
+  path: string,
+  limit: InputLimit,
+  take?: TakeBytes,
+): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     length += chunk.length;
     if (length > limit.bytes) throw tooLarge(nameInput(path), limit);
     chunks.push(chunk);
+    if (take !== undefined && length >= pieceBytes) take(Buffer.concat(chunks.splice(0)));
   }
-  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, length);
+  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
 }
 
 /**
  * A pipe or a terminal may stay silent for ever. Node.js reads files in threads, and the process cannot end while one
  * of them waits. So pipes and terminals are read like sockets, which can be closed at any time.
  */
-function openInput(path: string, limit: InputLimit): Readable {
+function openInput(path: string, limit: InputLimit, isKeptWhole: boolean): Readable {
   const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     checkKnownSize(fd, path, limit);
@@ -98,7 +112,7 @@ function openInput(path: string, limit: InputLimit): Readable {
     const file = fstatSync(fd);
     if (file.isFIFO()) return new Socket({ fd, readable: true, writable: false });
     // A file in one chunk needs no second copy.
-    return createReadStream(path, { fd, highWaterMark: Math.max(file.size, 2 ** 16) });
+    return createReadStream(path, { fd, highWaterMark: Math.max(isKeptWhole ? file.size : 0, pieceBytes) });
   } catch (error) {
     closeSync(fd);
     throw error;

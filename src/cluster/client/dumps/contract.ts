@@ -4,39 +4,53 @@ import type { KeyValueClient } from '../key-value.ts';
 
 /**
  * Reads the files of an engine's own tools: dumps, schemas and scripts. replab does not hand such a file to the engine's
- * client program, because that would run the shell commands in it.
+ * client program, because that would run the shell commands in it. It passes over a file twice, to check it and to
+ * load it, and keeps only a few statements in memory.
  */
-export interface DumpReader {
+export interface DumpReader<D extends Dump = Dump> {
   /** Matches the start of a file whose bytes need not be UTF-8, because it names its encoding or has binary values. */
   readonly binaryStart?: RegExp;
-  /** Turns an archive into its script; null if the bytes are no archive. */
-  unpack?(bytes: Buffer, signal: AbortSignal): Promise<DumpScript | null>;
-  /** `text` has one character for each byte. Throws DumpError. */
-  read(text: string): Dump;
+  /** Gives the script of an archive to `write`, and returns the program that has printed it. Null if the file is no archive. */
+  unpack?(file: DumpText, write: (bytes: Buffer) => void, signal: AbortSignal): Promise<string | null>;
+  /** Yields each statement that it has checked. Throws DumpError. */
+  check(text: DumpText, setting: DumpSetting): Generator<DumpStatement, D>;
+  /** Loads the files on one connection. It stops at the first error, and throws DumpError if the server has refused a statement. */
+  load(dumps: Iterable<D>, target: DumpTarget): Promise<void>;
 }
 
-export interface DumpScript {
-  readonly bytes: Buffer;
-  /** The program that has printed it, with which a user finds the line of an error. */
-  readonly program: string;
+/** A file, with one character for each byte. */
+export interface DumpText {
+  readonly length: number;
+  /** `to` may lie past the end. */
+  read(from: number, to: number): string;
+}
+
+export interface DumpSetting {
+  /** The settings of `--config`, of which some change how a server reads a string. */
+  readonly config: Readonly<Record<string, string>>;
+  /** The file is a migration that its tool runs as one transaction. */
+  readonly asTransaction: boolean;
 }
 
 export interface Dump {
-  readonly statements: readonly DumpStatement[];
-  /** The statements that a request runs and numbers: all but a BEGIN and a COMMIT around the file. */
-  readonly inner: readonly DumpStatement[];
-  /** `never`: it needs a session of its own. `perhaps`: a tool has written it, and `load` may mend what a request refuses. */
-  readonly fitsRequest: 'yes' | 'perhaps' | 'never';
-  /** The first statement that tells the server to start a program. */
-  readonly startsProgram?: DumpStatement | undefined;
-  /** Stops at the first error, and throws DumpError if the server has refused a statement. */
-  load(target: DumpTarget): Promise<void>;
+  /** Reads the file again. */
+  listStatements(): Iterable<DumpStatement>;
+  /** The file begins with a BEGIN, which a request does not count among its statements. */
+  readonly isWrapped: boolean;
+  /** False if the file needs a session of its own. */
+  readonly fitsRequest: boolean;
+  /** A refused request may have used up values of sequences. */
+  readonly drawsValues?: boolean;
+  /** Whether `load` may succeed although a request was refused. `state` is the SQLSTATE, or empty. */
+  mayLoadAfter(state: string, detail: string): boolean;
 }
 
 export interface DumpStatement {
   /** Its index in the text of the file. */
   readonly at: number;
   readonly text: string;
+  /** It tells the server to start a program. */
+  readonly startsProgram?: boolean;
 }
 
 export interface DumpTarget {
@@ -68,3 +82,6 @@ export class DumpError extends Error {
     this.linesLater = linesLater;
   }
 }
+
+/** A statement is too large. The message names the limit. */
+export class DumpLimitError extends DumpError {}

@@ -1,5 +1,7 @@
 /** The ways in which a dump of another server has to change to fit a cluster of replab. */
 import { mariaLogins } from '../accounts.ts';
+import { mariaGrammar } from '../../../lib/sql/mariadb.ts';
+import { replaceTokens } from '../../../lib/sql/split.ts';
 
 export interface MariaAdaptation {
   /** The statement that runs in place of the original; empty for none. */
@@ -19,16 +21,30 @@ const definer = new RegExp(String.raw`definer\s*=\s*${namePart}(?:\s*@\s*${nameP
 const setsGlobal = /^set (?:global |@@global\.)/;
 const grantsAll = /^grant\s+all(?:\s+privileges)?(?=\s+on\s+\*\.\*)/i;
 
-/** The start of a statement in one spelling, without quotes and without the marks of comments that have a version. */
-export function outlineMariaStatement(text: string): string {
-  if (/^insert\b/i.test(text)) return 'insert';
-  return text
-    .slice(0, 1000)
-    .replaceAll(/\/\*M?!\d*|\*\//g, ' ')
-    .replaceAll(/['"`]/g, '')
-    .replaceAll(/\s+/g, ' ')
-    .trim()
-    .toLowerCase();
+export const namesDatabase = /^(create|drop) (?:database|schema) (?:if (?:not )?exists )?(\S+)/;
+const setsOtherEncoding =
+  /^set (?:names|character set|charset|.*\bcharacter_set_client ?=) ?(?! |utf8|default|@)/;
+
+/** `outline` is that of a `CREATE DATABASE`. */
+export function setsDatabaseOptions(outline: string): boolean {
+  return /\b(?:char|character|charset|collate|comment)\b/.test(outline.replace(namesDatabase, ''));
+}
+
+export function alterInsteadOfCreate(text: string): string {
+  let count = 0;
+  return replaceTokens(text, mariaGrammar, (token) => {
+    count += 1;
+    return count === 1 ? 'ALTER' : count <= 5 && /^(?:if|not|exists)$/i.test(token) ? '' : undefined;
+  });
+}
+
+/** A request would give this statement another meaning, or fail after it has committed earlier ones. */
+export function needsMariaSession({ text, outline }: Readonly<Record<'text' | 'outline', string>>): boolean {
+  return (
+    setsOtherEncoding.test(outline) ||
+    (/^create (?:database|schema) if not exists /.test(outline) && setsDatabaseOptions(outline)) ||
+    (/^(?:create|alter) /.test(outline) && text.includes('utf8mb4_0900_'))
+  );
 }
 
 export function needsMariaAdaptation(outline: string): boolean {

@@ -1,24 +1,48 @@
-import { DumpError, type DumpStatement, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
 import {
+  DumpError,
+  DumpLimitError,
+  type Dump,
+  type DumpStatement,
+  type DumpTarget,
+} from '../../../cluster/client/dumps/contract.ts';
+import {
+  batchStatements,
   decodeDumpText,
   describeOtherDatabase,
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/scan.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
+import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
 import { MariaConnection, MariaError } from '../connection.ts';
+import { quoteMariaText } from '../sql-text.ts';
 import { createMariaKeyTable } from '../tables.ts';
 import {
   adaptMariaStatement,
-  outlineMariaStatement,
+  alterInsteadOfCreate,
+  namesDatabase,
   replaceMysqlCollations,
+  setsDatabaseOptions,
   type MariaAdaptation,
 } from './adapt.ts';
 
-const errors = { databaseExists: 1007, syntax: 1064, unknownCollation: 1273 };
-const changesTables = /^(?:insert|replace|truncate|lock|(?:create|alter|drop) (?!user|role|database|schema))/;
+export interface MariaDumpStatement extends DumpStatement {
+  readonly outline: string;
+}
 
-export function loadMariaDump(statements: readonly DumpStatement[], target: DumpTarget): Promise<void> {
+export interface MariaDump extends Dump {
+  listStatements(): Iterable<MariaDumpStatement>;
+  readonly longest: { readonly at: number; readonly bytes: number };
+  /** A warning that the file may be cut off. */
+  readonly doubt: string | null;
+}
+
+const errors = { syntax: 1064, unknownCollation: 1273 };
+const changesTables = /^(?:insert|replace|truncate|lock|(?:create|alter|drop) (?!user|role|database|schema))/;
+/** Longer inserts gain nothing from a shared request. */
+const shortBytes = 4096;
+
+export function loadMariaDumps(dumps: Iterable<MariaDump>, target: DumpTarget): Promise<void> {
   const endpoint = target.findEndpoint(target.node);
   return useAndClose(
     new MariaConnection(endpoint, { sendsBytes: true }),
@@ -26,58 +50,123 @@ export function loadMariaDump(statements: readonly DumpStatement[], target: Dump
     async (connection) => {
       const grants = await connection.readRows('SET NAMES utf8mb4, autocommit = 1; SHOW GRANTS');
       const rights = /^GRANT (.*) ON \*\.\*/m.exec(grants.join('\n'))![1]!;
-      let [isInSystem, hasDroppedKeys] = [false, false];
-      for (const { at, text } of statements) {
-        target.advance(at);
-        const outline = outlineMariaStatement(text);
-        const [, verb, named = ''] =
-          /^(create|drop) (?:database|schema) (?:if (?:not )?exists )?(\S+)/.exec(outline) ?? [];
-        if (systemDatabases.includes(named) || (isInSystem && changesTables.test(outline))) {
-          target.warn('The databases of the server itself, such as mysql with its users, are left out.');
-          continue;
-        }
-        hasDroppedKeys ||= verb === 'drop' && named === 'replab';
-        const changed = await runStatement(
-          connection,
-          adaptMariaStatement(text, outline, rights),
-          target,
-        ).catch((error: unknown) => {
-          if (!(error instanceof MariaError)) throw error;
-          if (error.errno === errors.databaseExists && named === endpoint.database?.toLowerCase()) return 0;
-          // The server counts lines from the start of the statement.
-          const [place = '', line = 1] =
-            (error.errno === errors.syntax && / at line (\d+)$/.exec(error.message)) || [];
-          const words = decodeDumpText(error.message.slice(0, error.message.length - place.length));
-          throw new DumpError(at, `${words} (error ${error.errno})`, Number(line) - 1);
-        });
-        if (/^(?:insert|replace|update|delete)\b/.test(outline)) target.countRows(changed);
-        if (!/^use\b/i.test(text)) continue;
-        const database = String(await connection.readRows('SELECT DATABASE()'));
-        isInSystem = systemDatabases.includes(database);
-        if (!isInSystem && database !== endpoint.database && database !== 'replab')
-          target.warn(describeOtherDatabase(database, endpoint.database));
-      }
-      if (String(await connection.readRows('SELECT @@in_transaction')) === '1')
-        throw refuseOpenTransaction(statements.at(-1)!.at);
-      if (hasDroppedKeys)
-        await connection.ask(`UNLOCK TABLES; CREATE DATABASE IF NOT EXISTS replab; ${createMariaKeyTable}`);
+      const packetBytes = Number(String(await connection.readRows('SELECT @@max_allowed_packet LIMIT 1')));
+      const load = new MariaDumpLoad(connection, target, {
+        home: endpoint.database ?? '',
+        rights,
+        packetBytes,
+      });
+      for (const dump of dumps) await load.run(dump);
     },
   );
 }
 
-async function runStatement(
-  connection: MariaConnection,
-  { text, warning }: MariaAdaptation,
-  target: DumpTarget,
-): Promise<number> {
-  if (warning !== undefined) target.warn(warning);
-  if (text === '') return 0;
-  try {
-    return (await connection.ask(text))[0]!.changed;
-  } catch (error) {
-    if (!(error instanceof MariaError) || error.errno !== errors.unknownCollation) throw error;
-    const replaced = replaceMysqlCollations(text);
-    if (replaced.text === text) throw error;
-    return await runStatement(connection, replaced, target);
+interface ServerFacts {
+  /** The database of the cluster. */
+  readonly home: string;
+  /** The global rights of the user who loads. */
+  readonly rights: string;
+  readonly packetBytes: number;
+}
+
+class MariaDumpLoad {
+  readonly #connection: MariaConnection;
+  readonly #target: DumpTarget;
+  readonly #facts: ServerFacts;
+  #isInSystem = false;
+  #hasDroppedKeys = false;
+
+  constructor(connection: MariaConnection, target: DumpTarget, facts: ServerFacts) {
+    this.#connection = connection;
+    this.#target = target;
+    this.#facts = facts;
   }
+
+  async run(dump: MariaDump): Promise<void> {
+    const { packetBytes } = this.#facts;
+    if (dump.longest.bytes + 1 >= packetBytes)
+      throw new DumpLimitError(
+        dump.longest.at,
+        `A statement for MariaDB has at most ${formatLimit(packetBytes)} (--config max_allowed_packet)`,
+      );
+    if (dump.doubt !== null) this.#target.warn(dump.doubt);
+    // The server commits each statement of a request by itself, and stops at the first error.
+    const mayShare = ({ text, outline }: MariaDumpStatement): boolean =>
+      outline === 'insert' && text.length < shortBytes && !/returning/i.test(text);
+    let at = 0;
+    for (const batch of batchStatements(
+      dump.listStatements(),
+      mayShare,
+      Math.min(2 ** 16, packetBytes / 2),
+    )) {
+      ({ at } = batch[0]!);
+      this.#target.advance(at);
+      await this.#runBatch(batch).catch((error: unknown) => Promise.reject(locateError(batch, error)));
+    }
+    if (String(await this.#connection.readRows('SELECT @@in_transaction')) === '1')
+      throw refuseOpenTransaction(at);
+    if (this.#hasDroppedKeys)
+      await this.#connection.ask(
+        `UNLOCK TABLES; CREATE DATABASE IF NOT EXISTS replab; ${createMariaKeyTable}`,
+      );
+  }
+
+  async #runBatch(batch: readonly MariaDumpStatement[]): Promise<void> {
+    const { home, rights } = this.#facts;
+    const { outline } = batch[0]!;
+    const text = batch.map((one) => one.text).join('\n;');
+    const [, verb, named = ''] = namesDatabase.exec(outline) ?? [];
+    if (systemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
+      return this.#target.warn(
+        'The databases of the server itself, such as mysql with its users, are left out.',
+      );
+    this.#hasDroppedKeys ||= verb === 'drop' && named === 'replab';
+    const namesHome = verb === 'create' && named === home.toLowerCase() && text.includes(home);
+    if (namesHome && (await this.#keepsHome(batch[0]!))) return;
+    const changed = await this.#send(adaptMariaStatement(text, outline, rights));
+    if (/^(?:insert|replace|update|delete)\b/.test(outline)) this.#target.countRows(changed);
+    if (!/^use\b/.test(outline)) return;
+    const database = String(await this.#connection.readRows('SELECT DATABASE()'));
+    this.#isInSystem = systemDatabases.includes(database);
+    if (!this.#isInSystem && database !== home && database !== 'replab')
+      this.#target.warn(describeOtherDatabase(database, home));
+  }
+
+  /** The database of the cluster stands in for a new one, and takes its options as long as it has no tables. */
+  async #keepsHome({ text, outline }: MariaDumpStatement): Promise<boolean> {
+    const { home } = this.#facts;
+    const name = quoteMariaText(home);
+    const [[databases, tables] = []] = await this.#connection.readRows(`SELECT
+      (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ${name}),
+      (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ${name} AND table_name <> 'replab_kv') LIMIT 1`);
+    if (String(databases) === '0') return false;
+    if (!setsDatabaseOptions(outline)) return true;
+    if (String(tables) === '0') await this.#send({ text: alterInsteadOfCreate(text) });
+    else if (!outline.includes(' if not exists '))
+      this.#target.warn(`The database ${home} has tables, so it keeps its character set and its collation.`);
+    return true;
+  }
+
+  /** Returns the number of changed rows. It keeps no row of a query. */
+  async #send({ text, warning }: MariaAdaptation): Promise<number> {
+    if (warning !== undefined) this.#target.warn(warning);
+    try {
+      return text === '' ? 0 : await this.#connection.execute(text);
+    } catch (error) {
+      const isCollation = error instanceof MariaError && error.errno === errors.unknownCollation;
+      const replaced = replaceMysqlCollations(text);
+      if (!isCollation || error.answered > 0 || replaced.text === text) throw error;
+      return await this.#send(replaced);
+    }
+  }
+}
+
+function locateError(batch: readonly DumpStatement[], error: unknown): unknown {
+  if (!(error instanceof MariaError)) return error;
+  // The server counts lines from the start of the statement.
+  const [place = '', line = 1] =
+    (error.errno === errors.syntax && / at line (\d+)$/.exec(error.message)) || [];
+  const words = decodeDumpText(error.message.slice(0, error.message.length - place.length));
+  const { at } = batch[error.answered] ?? batch.at(-1)!;
+  return new DumpError(at, `${words} (error ${error.errno})`, Number(line) - 1);
 }

@@ -1,100 +1,81 @@
-import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/client/dumps/contract.ts';
 import {
-  describeMissingEnd,
-  findLineEnd,
-  listCodeMarks,
-  matchFrom,
-  refuseClientCommand,
-  skipComments,
-  unwrapTransaction,
-} from '../../../cluster/client/dumps/scan.ts';
-import type { SqlDialect } from '../../../cluster/servers/kind.ts';
-import { controlsMariaTransaction, mariaBegin, mariaCompound } from '../sql-text.ts';
-import { needsMariaAdaptation, outlineMariaStatement } from './adapt.ts';
-import { loadMariaDump } from './load.ts';
+  DumpError,
+  type DumpReader,
+  type DumpStatement,
+  type DumpText,
+} from '../../../cluster/client/dumps/contract.ts';
+import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
+import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/scan.ts';
+import { findMariaGrammar, followSqlMode } from '../../../lib/sql/mariadb.ts';
+import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
+import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';
+import { loadMariaDumps, type MariaDump, type MariaDumpStatement } from './load.ts';
 
 const dumpHeader = /^-- (?:MariaDB|MySQL) dump/m;
-/** A comment with a version is code. That with 999999 only tells the client to refuse its own commands. */
-const comment = /--|#|\/\*(?!M?!(?!999999))/y;
+const commandStart = /^(?:delimiter|use|source|system|tee|pager|connect|edit)[ \t]/i;
 const lineCommand =
-  /(?:delimiter[ \t]+(\S+)|use[ \t]+(?:`[^`\n]+`|[^\s;`]+)(?=[ \t\r]*\n)|(source|system|tee|pager|connect|edit)[ \t]+[^\s:])/iy;
+  /^(?:delimiter[ \t]+(\S+)|use[ \t]+(?:`[^`]+`|[^\s;`]+)(?=[ \t\r]*$)|(source|system|tee|pager|connect|edit)[ \t]+[^\s:])/i;
 const client = 'the mariadb client';
 
-export const mariaDumpReader: DumpReader = {
+export const mariaDumpReader: DumpReader<MariaDump> = {
   binaryStart: /^(?:-- (?:MariaDB|MySQL) dump|\/\*M?!\d|SET NAMES)/im,
-  read(text) {
-    const { statements, hasDelimiter } = splitMariaDump(text);
-    const outlines = statements.map((one) => outlineMariaStatement(one.text));
-    // Without DELIMITER, a request leaves it to the server to find the end of a body.
-    const body = statements.findIndex(
-      (one, i) =>
-        !hasDelimiter && /^(?:create|begin)/.test(outlines[i]!) && mariaCompound.test(one.text.toLowerCase()),
-    );
-    const sent =
-      body === -1
-        ? statements
-        : [
-            ...statements.slice(0, body),
-            { at: statements[body]!.at, text: text.slice(statements[body]!.at) },
-          ];
-    // A body takes the COMMIT with it, so a request would see only the BEGIN.
-    const inner = unwrapTransaction(sent, () => body === -1 && mariaBegin.test(outlines[0] ?? ''));
-    const needsSession = inner.some((one) => {
-      const outline = outlineMariaStatement(one.text);
-      return controlsMariaTransaction({ outline }) || needsMariaAdaptation(outline);
-    });
+  load: loadMariaDumps,
+  *check(text, { config }) {
+    const sqlMode = config['sql_mode'] ?? '';
+    let [count, controls, first, last, needsSession, isAdapted] = [0, 0, '', '', false, false];
+    let longest = { at: 0, bytes: 0 };
+    for (const statement of splitMariaDump(text, sqlMode, () => (needsSession = true))) {
+      [count, last] = [count + 1, statement.outline];
+      if (count === 1) first = last;
+      if (controlsMariaTransaction(statement)) controls += 1;
+      isAdapted ||= needsMariaAdaptation(last);
+      needsSession ||= needsMariaSession(statement);
+      if (statement.text.length > longest.bytes) longest = { at: statement.at, bytes: statement.text.length };
+      yield statement;
+    }
+    const isWrapped = mariaBegin.test(first) && last === 'commit';
     return {
-      statements: sent,
-      inner,
-      fitsRequest:
-        hasDelimiter ||
-        (statements.length > 1 && needsSession) ||
-        (dumpHeader.test(text.slice(0, 300)) && text.includes('COLLATE=utf8mb4_0900_'))
-          ? 'never'
-          : 'yes',
-      load(target) {
-        const doubt = describeMissingEnd(text, dumpHeader, '-- Dump completed');
-        if (doubt !== null) target.warn(doubt);
-        return loadMariaDump(sent, target);
-      },
+      listStatements: () => splitMariaDump(text, sqlMode),
+      isWrapped,
+      longest,
+      doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
+      fitsRequest: !needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
+      mayLoadAfter: () => isAdapted,
     };
   },
 };
 
-function buildMarks(delimiter: string): RegExp {
-  return new RegExp(
-    String.raw`${delimiter.replaceAll(/\W/g, '\\$&')}|(--(?=[ \t-\r])|#|/\*(?!M?!)|['"\x60])|\\[^N]`,
-    'g',
-  );
-}
-
-/** Splits a script as the mariadb client does. */
-function splitMariaDump(text: string): {
-  readonly statements: readonly DumpStatement[];
-  readonly hasDelimiter: boolean;
-} {
-  const statements: DumpStatement[] = [];
-  let [delimiter, marks, hasDelimiter] = [';', buildMarks(';'), false];
-  let dialect: SqlDialect = { escaping: ["'", '"'] };
-  for (let at = 0; (at = skipComments(text, at, comment, dialect)) < text.length;) {
-    const [line, newDelimiter, refused] = matchFrom(lineCommand, text, at) ?? [];
+/** Splits a script as the mariadb client does, but also knows the end of a body without `DELIMITER`. */
+function* splitMariaDump(
+  file: DumpText,
+  sqlMode: string,
+  onCommand?: () => void,
+): Generator<MariaDumpStatement> {
+  const first = findMariaGrammar(sqlMode);
+  let [delimiter, grammar] = [';', first];
+  const describe = ({ at, text }: DumpStatement): MariaDumpStatement => ({
+    at,
+    text,
+    outline: outlineMariaStatement(text, grammar),
+  });
+  for (const cursor = new DumpCursor(file); cursor.skipComments(grammar);) {
+    const { at } = cursor;
+    const [line, newDelimiter, refused] =
+      (commandStart.test(cursor.peek()) && lineCommand.exec(file.read(at, at + 1000).split('\n', 1)[0]!)) ||
+      [];
     if (refused !== undefined) throw refuseClientCommand(at, refused, client);
     if (line !== undefined && (newDelimiter !== undefined || !line.endsWith(delimiter))) {
-      if (newDelimiter === undefined) statements.push({ at, text: line });
+      if (newDelimiter === undefined) yield describe({ at, text: line });
       else if (newDelimiter.includes('\\')) throw new DumpError(at, 'a delimiter cannot contain a backslash');
-      else [delimiter, hasDelimiter] = [newDelimiter.replace(/^(['"`])(.+)\1$/, '$2'), true];
-      [marks, at] = [buildMarks(delimiter), findLineEnd(text, at)];
+      else delimiter = newDelimiter.replace(/^(['"`])(.+)\1$/, '$2');
+      onCommand?.();
+      cursor.takeLine();
       continue;
     }
-    const [mark] = listCodeMarks(text, at, marks, dialect);
-    if (mark?.[0].startsWith('\\')) throw refuseClientCommand(mark.index, mark[0], client);
-    const statement = text.slice(at, mark?.index);
-    if (statement !== '') statements.push({ at, text: statement });
-    at += statement.length + delimiter.length;
-    if (/^(?:\/\*!\d+ )?set\b[^]*\bsql_mode\s*=/i.test(statement))
-      dialect = {
-        escaping: /NO_BACKSLASH_ESCAPES/i.test(statement) ? [] : /ANSI/i.test(statement) ? ["'"] : ["'", '"'],
-      };
+    const { text, backslash } = cursor.takeStatement(grammar, delimiter);
+    if (backslash !== -1)
+      throw refuseClientCommand(at + backslash, text.slice(backslash, backslash + 2), client);
+    if (text !== '') yield describe({ at, text });
+    grammar = followSqlMode(text, grammar, first);
   }
-  return { statements, hasDelimiter };
 }

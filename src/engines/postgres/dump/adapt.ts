@@ -1,6 +1,8 @@
 /** The ways in which a dump of another server has to change to fit a cluster of replab. */
 import type pg from 'pg';
 import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
+import { pgGrammar } from '../../../lib/sql/postgres.ts';
+import { outlineSql, type SqlGrammar } from '../../../lib/sql/split.ts';
 
 export interface PgAdaptation {
   /** The statement that runs in place of the original; empty for none. */
@@ -18,19 +20,16 @@ const ownRole = new RegExp(
   `^(?:create|alter|drop) (?:role|user) (postgres|${pgNodeRole})(?:$| (?!set |reset |in database ))`,
 );
 
-/** The start of a statement in one spelling. */
-export function outlinePgStatement(text: string): string {
-  return text
-    .slice(0, 300)
-    .toLowerCase()
-    .replaceAll('"', '')
-    .replaceAll(/\s+/g, ' ')
-    .replaceAll(/ if (?:not )?exists/g, '');
+/** The start of a statement in one spelling. A dump has many inserts, of which only the table matters. */
+export function outlinePgStatement(text: string, grammar: SqlGrammar = pgGrammar): string {
+  return outlineSql(text, grammar, /^insert\b/i.test(text) ? 32 : 300).replaceAll(/ if (?:not )?exists/g, '');
 }
 
 /** `keys`: the table of keys in this database, which may be in another schema than that of the dump. Null: no change. */
-export function adaptPgStatement(text: string, keys: string): PgAdaptation | null {
-  const outline = outlinePgStatement(text);
+export function adaptPgStatement(
+  { text, outline }: Readonly<Record<'text' | 'outline', string>>,
+  keys: string,
+): PgAdaptation | null {
   if (ownObject.test(outline)) return leftOut;
   const role = ownRole.exec(outline)?.[1];
   if (role !== undefined)

@@ -1,31 +1,48 @@
 import pg from 'pg';
-import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
+import { DumpError, type Dump, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
 import {
   batchStatements,
   describeOtherDatabase,
+  describeSecondAttempt,
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/scan.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { outlinePgStatement } from './adapt.ts';
-import { PgDumpSession } from './session.ts';
+import { quotePgText } from '../connection.ts';
+import { PgDumpError, PgDumpSession } from './session.ts';
 import type { PgDumpStatement } from './split.ts';
+import { needsEarlierCommit, writesPgRows } from './transactions.ts';
 
 /** The server counts the rows of COPY TO as it does those of COPY FROM. */
 const copiesOut = /^copy\s*(?:\(|(?:"[^"]*"|(?!\bfrom\b)[^"])*?\bto\b)/i;
 
-export function loadPgDump(
-  statements: readonly PgDumpStatement[],
-  isDump: boolean,
-  target: DumpTarget,
-): Promise<void> {
-  return useAndClose(new PgDumpLoad(target), target.signal, (load) => load.run(statements, isDump));
+export interface PgDump extends Dump {
+  listStatements(): Iterable<PgDumpStatement>;
+  /** pg_dump has written it. */
+  readonly isDump: boolean;
+  /** Whether replab puts BEGIN and COMMIT around the file. With `allowed`, it does so only for a deferred constraint. */
+  readonly transaction: 'needed' | 'wanted' | 'allowed' | 'never';
+  /** A warning that the file may be cut off. */
+  readonly doubt: string | null;
+}
+
+export function loadPgDumps(dumps: Iterable<PgDump>, target: DumpTarget): Promise<void> {
+  return useAndClose(new PgDumpLoad(target), target.signal, (load) => load.run(dumps));
 }
 
 const cleans = /^(?:drop |alter .* drop |select pg_catalog\.lo_unlink|create or replace view )/;
-const writesRows =
-  /^(?:insert|update|delete|merge|copy|truncate|with|call|select(?! (?:pg_catalog\.)?(?:set_config|setval|lo_\w+|lowrite) ?\())\b/;
+
+/** The statements from the index `from` on, as one transaction. */
+function* wrapStatements(dump: PgDump, from: number): Generator<PgDumpStatement> {
+  let last = from;
+  yield { at: from, text: 'begin', outline: 'begin' };
+  for (const statement of dump.listStatements()) {
+    last = statement.at;
+    if (last >= from) yield statement;
+  }
+  yield { at: from === 0 ? last : from, text: 'commit', outline: 'commit' };
+}
 
 /** Logical replication copies only rows. There, the subscribers get all other statements from here, before the publisher. */
 class PgDumpLoad {
@@ -34,40 +51,79 @@ class PgDumpLoad {
   #subscribers: readonly PgDumpSession[] = [];
   #isPublished = false;
   #hasRowsUnderWay = false;
+  /** The rows that the current file has changed. */
+  #changed = 0;
 
   constructor(target: DumpTarget) {
     this.#target = target;
     this.#leader = new PgDumpSession(target, target.node);
   }
 
-  async run(statements: readonly PgDumpStatement[], isDump: boolean): Promise<void> {
-    const [target, leader] = [this.#target, this.#leader];
+  async run(dumps: Iterable<PgDump>): Promise<void> {
+    const leader = this.#leader;
     await this.#connect(leader.home);
-    let hasCreated = false;
+    for (const dump of dumps) await this.#runFile(dump);
+    if (leader.createdRoles.size > 0)
+      this.#target.warn(
+        `replab has created the roles that the file names, without a login: ${joinWithAnd([...leader.createdRoles])}.`,
+      );
+  }
+
+  /** If the first way to run the file fails for its transactions, this takes the other one. */
+  async #runFile(dump: PgDump): Promise<void> {
+    const { transaction, isDump, doubt } = dump;
+    if (doubt !== null) this.#target.warn(doubt);
+    // Inside a transaction, rows cannot reach the subscribers before the next change of the schema.
+    const isWrapped =
+      transaction === 'needed' || (transaction === 'wanted' && this.#subscribers.length === 0);
+    this.#changed = 0;
+    try {
+      await this.#runStatements(isWrapped ? wrapStatements(dump, 0) : dump.listStatements(), isDump);
+    } catch (error) {
+      if (!(error instanceof PgDumpError) || transaction === 'never') throw error;
+      const { code = '', message } = error.cause;
+      if (isWrapped ? !needsEarlierCommit.includes(code) : !(await this.#isDeferred(error.cause)))
+        throw error;
+      if (dump.drawsValues === true) this.#target.warn(describeSecondAttempt(message));
+      if (isWrapped) this.#changed = 0;
+      if (isWrapped) await this.#runStatements([{ at: 0, text: 'rollback', outline: 'rollback' }], isDump);
+      await this.#runStatements(isWrapped ? dump.listStatements() : wrapStatements(dump, error.at), isDump);
+    }
+    this.#target.countRows(this.#changed);
+  }
+
+  /** Whether the error comes from a constraint that later statements of the same transaction could satisfy. */
+  async #isDeferred({ constraint }: pg.DatabaseError): Promise<boolean> {
+    if (constraint === undefined) return false;
+    const found = await this.#leader.connection!.query(
+      `select from pg_catalog.pg_constraint where condeferred and conname = ${quotePgText(constraint)}`,
+    );
+    return found.length > 0;
+  }
+
+  async #runStatements(statements: Iterable<PgDumpStatement>, isDump: boolean): Promise<void> {
+    const [target, leader] = [this.#target, this.#leader];
+    let [hasCreated, lastAt] = [false, 0];
     // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
     for (const batch of batchStatements(
       statements,
-      ({ text }) => isDump && /^insert\b(?! into \S*replab_kv)/i.test(text),
+      ({ outline }) => isDump && /^insert\b(?! into \S*replab_kv)/.test(outline),
     )) {
-      const { at, text, database } = batch[0]!;
+      const { at, text, outline, database } = batch[0]!;
+      lastAt = batch.at(-1)!.at;
       target.advance(at);
       if (database !== undefined) {
         await this.#switchTo(database, at);
         hasCreated = false;
         continue;
       }
-      const outline = outlinePgStatement(text);
       const isCleaning: boolean = isDump && !hasCreated && cleans.test(outline);
       hasCreated ||= !isCleaning && outline.startsWith('create ');
       if (this.#subscribers.length > 0) await this.#runAtSubscribers(batch, outline, isCleaning);
       const rows = await leader.run(batch, isCleaning);
-      if (!copiesOut.test(text)) target.countRows(rows);
+      if (!copiesOut.test(text)) this.#changed += rows;
     }
-    if (leader.isInTransaction) throw refuseOpenTransaction(statements.at(-1)!.at);
-    if (leader.createdRoles.size > 0)
-      target.warn(
-        `replab has created the roles that the file names, without a login: ${joinWithAnd([...leader.createdRoles])}.`,
-      );
+    if (leader.isInTransaction) throw refuseOpenTransaction(lastAt);
   }
 
   close(): void {
@@ -113,14 +169,14 @@ class PgDumpLoad {
       if (
         /^do\b/.test(outline)
           ? !/\b(?:create|alter|drop|grant|revoke)\s/i.test(text)
-          : writesRows.test(outline)
+          : writesPgRows.test(outline)
       ) {
         this.#hasRowsUnderWay = true;
         return;
       }
       if (/^(?:alter|drop|refresh|create (?:unique|materialized))\b/.test(outline)) await this.#awaitRows();
       if (/^create table \S+ (?:\([^()]*\) )?as\b/.test(outline)) {
-        own = [{ at, text: `${text.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data` }];
+        own = [{ at, outline, text: `${text.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data` }];
         this.#hasRowsUnderWay = true;
       }
     }

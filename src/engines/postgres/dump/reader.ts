@@ -1,66 +1,56 @@
-import { dirname, join } from 'node:path';
-import type { DumpReader, DumpScript } from '../../../cluster/client/dumps/contract.ts';
-import { describeMissingEnd, unwrapTransaction } from '../../../cluster/client/dumps/scan.ts';
-import { isProgram } from '../../../cluster/control/is-program.ts';
-import { loadExeca } from '../../../cluster/control/load-execa.ts';
-import { findProgram } from '../../../cluster/servers/find-program.ts';
-import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
-import { findPostgres } from '../find-postgres.ts';
-import { loadPgDump } from './load.ts';
-import { splitPgDump } from './split.ts';
+import type { DumpReader } from '../../../cluster/client/dumps/contract.ts';
+import { describeMissingEnd } from '../../../cluster/client/dumps/scan.ts';
+import { adaptPgStatement } from './adapt.ts';
+import { unpackPgArchive } from './archive.ts';
+import { loadPgDumps, type PgDump } from './load.ts';
+import { pgOffValue, setsPgStrings, splitPgDump } from './split.ts';
+import { needsEarlierCommit, PgTransactionSurvey } from './transactions.ts';
 
 /** Rails removes the comments of pg_dump, but keeps its settings. */
 const dumpMark = /^(?:-- PostgreSQL database (?:cluster )?dump|SET check_function_bodies = false;)/m;
-const outsideTransaction =
-  /^(?:begin|start\s+transaction|commit|end|vacuum|(?:create|drop)\s+database|(?:create|drop)\s+(?:unique\s+)?index\s+concurrently)\b/i;
+const title = /^-- PostgreSQL database (?:cluster )?dump/m;
+const setsOtherEncoding =
+  /^set (?:session |local )?(?:client_encoding ?(?:=|to)|names) ?'?(?!utf|unicode|default)\w/;
+/** A request that looks like a query may not write. */
+const readOnlyState = '25006';
 
-export const pgDumpReader: DumpReader = {
+export const pgDumpReader: DumpReader<PgDump> = {
   binaryStart: /^(?:SET client_encoding\s*(?:=|to)|\\encoding)\s*'?(?!UTF|UNICODE)\w/im,
-  unpack: unpackArchive,
-  read(text) {
-    const { statements, hasCommands } = splitPgDump(text);
-    const isDump = dumpMark.test(text.slice(0, 8192));
-    const inner = unwrapTransaction(statements, (first) => /^(?:begin|start)\b/i.test(first));
-    const hasSeveralTransactions =
-      statements.length > 1 && inner.some((one) => outsideTransaction.test(one.text));
+  unpack: unpackPgArchive,
+  load: loadPgDumps,
+  *check(text, { config, asTransaction }) {
+    const isDump = dumpMark.test(text.read(0, 8192));
+    const hasEscapes = pgOffValue.test(config['standard_conforming_strings'] ?? '');
+    const survey = new PgTransactionSurvey();
+    let [needsSession, connects] = [false, false];
+    for (const statement of splitPgDump(text, hasEscapes, () => (needsSession = true))) {
+      const { outline, rows, database } = statement;
+      survey.add(statement);
+      connects ||= database !== undefined;
+      // The server reads all strings of a request before it runs a SET.
+      needsSession ||=
+        rows !== undefined ||
+        setsOtherEncoding.test(outline) ||
+        (setsPgStrings.test(outline) && pgOffValue.test(outline.replace(setsPgStrings, '')) !== hasEscapes) ||
+        adaptPgStatement(statement, '')?.warning !== undefined;
+      yield statement;
+    }
+    const mayWrap = survey.allowsOne && !isDump && !connects;
+    const wish = survey.needsOne ? 'needed' : asTransaction ? 'wanted' : 'allowed';
     return {
-      statements,
-      inner,
-      fitsRequest: hasCommands || hasSeveralTransactions ? 'never' : isDump ? 'perhaps' : 'yes',
-      startsProgram: statements.find((one) => one.startsProgram),
-      load(target) {
-        const title = /^-- PostgreSQL database (?:cluster )?dump/m;
-        const doubt = describeMissingEnd(text, title, `${title.exec(text.slice(0, 300))?.[0]} complete`);
-        if (doubt !== null) target.warn(doubt);
-        return loadPgDump(statements, isDump, target);
-      },
+      listStatements: () => splitPgDump(text, hasEscapes),
+      isDump,
+      isWrapped: survey.isWrapped,
+      transaction: mayWrap ? wish : 'never',
+      drawsValues: survey.drawsValues && !isDump,
+      doubt: describeMissingEnd(text, title, `${title.exec(text.read(0, 300))?.[0]} complete`),
+      fitsRequest: survey.fitsRequest && !needsSession,
+      mayLoadAfter: (state, detail) =>
+        isDump ||
+        state === readOnlyState ||
+        (survey.allowsOne && needsEarlierCommit.includes(state)) ||
+        (state === '42704' && detail.startsWith('role ')) ||
+        (survey.count === 1 && state === '42P04'),
     };
   },
 };
-
-/** Without a database, pg_restore only prints the script of an archive. */
-async function unpackArchive(bytes: Buffer, signal: AbortSignal): Promise<DumpScript | null> {
-  const head = bytes.toString('latin1', 0, 8);
-  if (!head.startsWith('PGDMP') && head !== 'toc.dat\0') return null;
-  const installation = await findPostgres(process.env);
-  const beside = installation && join(dirname(installation.server), 'pg_restore');
-  const program = beside !== null && isProgram(beside) ? beside : findProgram(['pg_restore'], process.env);
-  if (program === null) throw new Error('an archive of pg_dump needs pg_restore, which is not installed');
-  const execa = await loadExeca();
-  const { stdout, stderr, exitCode, isMaxBuffer } = await execa(program, ['--file=-'], {
-    input: bytes,
-    encoding: 'buffer',
-    maxBuffer: inputLimits.dump.bytes,
-    cancelSignal: signal,
-    reject: false,
-  });
-  if (isMaxBuffer) throw new Error(describeSize(inputLimits.dump));
-  if (exitCode === 0)
-    return { program: 'pg_restore', bytes: Buffer.from(stdout.buffer, stdout.byteOffset, stdout.length) };
-  const said = Buffer.from(stderr).toString().trim() || 'pg_restore has failed';
-  throw new Error(
-    said.includes('unsupported version')
-      ? `${said}. A newer pg_dump has written it; its plain format works here`
-      : said,
-  );
-}

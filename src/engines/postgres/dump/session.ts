@@ -3,14 +3,28 @@ import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contra
 import { decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
-import { listPgTables, pgKeyTableName } from '../catalog.ts';
+import { pgKeyTableName } from '../catalog.ts';
 import { PgConnection, type PgAnswer } from '../connection.ts';
-import { adaptPgStatement, mendPgStatement, outlinePgStatement } from './adapt.ts';
+import { listPieces } from '../../../cluster/client/dumps/cursor.ts';
+import { adaptPgStatement, mendPgStatement } from './adapt.ts';
+import {
+  adoptTrialDatabase,
+  differsFromTrial,
+  emptyHomeDatabase,
+  findNamedDatabase,
+  isBlankDatabase,
+  planTrialDatabase,
+  trialDatabase,
+} from './home-database.ts';
 import type { PgDumpStatement } from './split.ts';
 
-const chunkBytes = 1024 * 1024;
 /** The line break ends a comment at the end of a statement. */
 const separator = '\n;';
+
+/** The server has refused a statement. */
+export class PgDumpError extends DumpError {
+  declare cause: pg.DatabaseError;
+}
 
 /** The connection on which one node loads a dump. */
 export class PgDumpSession {
@@ -20,6 +34,7 @@ export class PgDumpSession {
   readonly createdRoles = new Set<string>();
   connection: PgConnection | null = null;
   isInTransaction = false;
+  #database = '';
   #keyTable = '';
 
   constructor(target: DumpTarget, node: NodeId) {
@@ -30,6 +45,7 @@ export class PgDumpSession {
 
   async connect(database = this.home): Promise<void> {
     this.connection?.quit();
+    this.#database = database;
     this.connection = await PgConnection.open(
       { ...this.#target.findEndpoint(this.#node), database },
       this.#target.signal,
@@ -43,12 +59,21 @@ export class PgDumpSession {
   /** Runs one statement, or several that insert rows. Returns the number of changed rows. */
   async run(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
     const first = batch[0]!;
-    const outline = outlinePgStatement(first.text);
-    if (await this.#keepsDatabase(first, outline)) return 0;
+    const name = findNamedDatabase(first);
+    // The databases that replab and its clients are connected to stand in for new ones.
+    if (name !== this.home && name !== 'postgres') return await this.#send(batch, isCleaning);
+    if (first.outline.startsWith('create')) await this.#applyOptions(first, name);
+    else await this.connection!.visit(name, (database) => emptyHomeDatabase(database, name, first.at));
+    return 0;
+  }
+
+  async #send(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
+    const first = batch[0]!;
+    const { outline } = first;
     // An error that can be mended must not end the transaction of the file.
     const isGuarded =
       this.isInTransaction && /^(?:create|alter|drop|grant|revoke|set \w+ =|set session auth)/.test(outline);
-    let next = adaptPgStatement(first.text, this.#keyTable) ?? {
+    let next = adaptPgStatement(first, this.#keyTable) ?? {
       text: batch.map(({ text }) => text).join(separator),
     };
     for (;;) {
@@ -68,9 +93,10 @@ export class PgDumpSession {
   }
 
   *#listChunks({ rows }: PgDumpStatement): Generator<string> {
-    for (let at = 0; at < (rows?.text.length ?? 0); at += chunkBytes) {
-      this.#target.advance(rows!.at + at);
-      yield rows!.text.slice(at, at + chunkBytes);
+    if (rows === undefined) return;
+    for (const { at, text } of listPieces(rows.file, rows.at, rows.end)) {
+      this.#target.advance(at);
+      yield text;
     }
   }
 
@@ -89,24 +115,35 @@ export class PgDumpSession {
     );
   }
 
-  /** The databases that replab and its clients are connected to stand in for new ones, as long as they have no tables. */
-  async #keepsDatabase({ at, text }: PgDumpStatement, outline: string): Promise<boolean> {
-    if (!/^(?:create|drop) database /.test(outline)) return false;
-    const [, quoted, plain] =
-      /database\s+(?:if\s+exists\s+)?(?:"((?:[^"]|"")+)"|(\S+))/i.exec(decodeDumpText(text)) ?? [];
-    const name = quoted?.replaceAll('""', '"') ?? plain?.toLowerCase();
-    if (name !== this.home && name !== 'postgres') return false;
-    if (outline.startsWith('create')) return true;
-    await this.connection!.visit(name, async (database) => {
-      const tables = await listPgTables(database);
-      if (tables.some((table) => table.name !== pgKeyTableName))
-        throw new DumpError(
-          at,
-          `the database ${name} has tables, and cannot be dropped because the cluster uses it`,
-        );
-      for (const { path } of tables) await database.query(`delete from ${path}`);
-    });
-    return true;
+  async #applyOptions(create: PgDumpStatement, name: string): Promise<void> {
+    const trial = planTrialDatabase(create);
+    if (trial === null) return;
+    const dropTrial = (): Promise<unknown> =>
+      this.connection!.visit(name, (other) =>
+        other.query(`drop database if exists ${trialDatabase} with (force)`),
+      );
+    await dropTrial();
+    await this.#send([trial], false);
+    if (await differsFromTrial(this.connection!, name, create)) {
+      if (name !== 'postgres' && (await this.connection!.visit(name, isBlankDatabase)))
+        return await this.#adoptTrial();
+      this.#target.warn(
+        `The database ${name} is in use, so it keeps its own encoding, locale, owner and contents, and does not get the options of CREATE DATABASE.`,
+      );
+    }
+    await dropTrial();
+  }
+
+  /** The session must leave its database for that, and gets its settings back afterwards. */
+  async #adoptTrial(): Promise<void> {
+    const database = this.#database;
+    const [saved] = await this.connection!.query(`select pg_catalog.string_agg(
+        pg_catalog.format('select pg_catalog.set_config(%L, %L, false)', name, setting), ';') as sql
+      from pg_catalog.pg_settings where source = 'session'`);
+    await this.connect('postgres');
+    await adoptTrialDatabase(this.connection!, this.home);
+    await this.connect(database);
+    await this.connection!.query(saved!['sql'] ?? '');
   }
 
   /** pg_dump names owners and grantees, but does not create them. Policies and views need them to behave as at home. */
@@ -134,9 +171,11 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
     .join(' ')
     .replace(/\.$/, '');
   const words = more === '' ? message : `${message} (${more})`;
+  const refuse = (at: number, linesLater = 0): DumpError =>
+    Object.assign(new PgDumpError(at, words, linesLater), { cause: error! });
   const { rows } = batch[0]!;
   const row = /^COPY .*?, line (\d+)/m.exec(where ?? '')?.[1];
-  if (rows !== undefined && row !== undefined) return new DumpError(rows.at, words, Number(row) - 1);
+  if (rows !== undefined && row !== undefined) return refuse(rows.at, Number(row) - 1);
   // The server counts characters from the start of the request.
   let left = Number(position ?? 0);
   for (const { at, text } of position === undefined ? [] : batch) {
@@ -146,7 +185,7 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
       if (character === '\n') lines += 1;
     }
     left -= separator.length;
-    if (left <= 0) return new DumpError(at, words, lines);
+    if (left <= 0) return refuse(at, lines);
   }
-  return new DumpError((batch[results.length] ?? batch.at(-1)!).at, words);
+  return refuse((batch[results.length] ?? batch.at(-1)!).at);
 }

@@ -1,102 +1,91 @@
-import { DumpError, type DumpStatement } from '../../../cluster/client/dumps/contract.ts';
-import {
-  decodeDumpText,
-  findLineEnd,
-  listCodeMarks,
-  matchFrom,
-  refuseClientCommand,
-  skipComments,
-} from '../../../cluster/client/dumps/scan.ts';
-import type { SqlDialect } from '../../../cluster/servers/kind.ts';
+import { DumpError, type DumpStatement, type DumpText } from '../../../cluster/client/dumps/contract.ts';
+import { DumpCursor, findInDump } from '../../../cluster/client/dumps/cursor.ts';
+import { decodeDumpText, refuseClientCommand } from '../../../cluster/client/dumps/scan.ts';
+import { findPgGrammar } from '../../../lib/sql/postgres.ts';
+import { listWords, type SqlGrammar } from '../../../lib/sql/split.ts';
+import { outlinePgStatement } from './adapt.ts';
 
 export interface PgDumpStatement extends DumpStatement {
-  /** The lines after `COPY … FROM stdin`. */
-  readonly rows?: DumpStatement;
+  readonly outline: string;
+  /** The place of the lines after `COPY … FROM stdin`. */
+  readonly rows?: { readonly file: DumpText; readonly at: number; readonly end: number };
   /** The database of `\connect`. */
   readonly database?: string;
-  readonly startsProgram?: true;
 }
 
-const standard: SqlDialect = { escaping: ["e'", "E'"], nestsComments: true };
-const withBackslashes: SqlDialect = { ...standard, escaping: ["e'", "E'", "'"] };
-const comment = /--|\/\*/y;
-const marks =
-  /(--|\/\*|['"]|(?<![\w$\x80-\xFF])(?:e'|\$(?!\d)[\w\x80-\xFF]*\$))|[;()\\]|(?<![\w$.\x80-\xFF])(?:begin|atomic|case|end|from|to|stdin|program)(?![\w$\x80-\xFF])/gi;
-const commandName = /\\(?:[a-z]+\+?|[^])?/iy;
+const commandName = /^\\(?:[a-z]+\+?|[^])?/i;
 /** These change only what psql prints or allows. */
 const withoutEffect =
   /^\\(?:(?:un)?restrict|q?echo|timing|pset|x|encoding SQL_ASCII|set\s+(?:ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))(?:\s[^`\\]*)?$/;
+export const pgOffValue = /^'?(?:off|false|no|0)\b/i;
+export const setsPgStrings = /^set (?:session |local )?standard_conforming_strings ?(?:=|to) ?/;
 
-/** Splits a script as psql does. */
-export function splitPgDump(text: string): {
-  readonly statements: readonly PgDumpStatement[];
-  readonly hasCommands: boolean;
-} {
-  const statements: PgDumpStatement[] = [];
-  let [dialect, hasCommands] = [standard, false];
-  for (let at = 0; (at = skipComments(text, at, comment, dialect)) < text.length;) {
-    if (text[at] === '\\') {
-      const end = findLineEnd(text, at);
-      const line = decodeDumpText(text.slice(at, end)).trim();
-      if (!withoutEffect.test(line)) statements.push(readCommand(line, at));
-      [at, hasCommands] = [end, true];
+/** Splits a script as psql does. `onCommand` learns of each command of psql, also of one that has no effect. */
+export function* splitPgDump(
+  file: DumpText,
+  hasEscapes: boolean,
+  onCommand?: () => void,
+): Generator<PgDumpStatement> {
+  let grammar = findPgGrammar(hasEscapes);
+  for (const cursor = new DumpCursor(file); cursor.skipComments(grammar);) {
+    if (cursor.peek().startsWith('\\')) {
+      const { at, text } = cursor.takeLine();
+      const line = decodeDumpText(text).trim();
+      onCommand?.();
+      if (!withoutEffect.test(line)) yield readCommand(line, at);
       continue;
     }
-    const { end, words } = scanStatement(text, at, dialect);
-    const statement = { at, text: text.slice(at, end) };
-    const source = /^copy\b/i.test(statement.text)
-      ? / (from stdin|(?:from|to) program)/.exec(words)?.[1]
-      : undefined;
-    at = end + 1;
-    if (source === 'from stdin') {
-      const lineEnd = findLineEnd(text, end);
-      if (!/^\s*(?:--|$)/.test(text.slice(at, lineEnd)))
-        throw new DumpError(at, 'COPY FROM stdin must end its line');
-      const last = matchFrom(/\n\\\.[ \t\r]*(?:\n|$)/g, text, lineEnd);
-      if (last === null)
-        throw new DumpError(
-          statement.at,
-          'the rows of COPY lack their last line, `\\.`, so the file may be cut off',
-        );
-      statements.push({
-        ...statement,
-        rows: { at: lineEnd + 1, text: text.slice(lineEnd + 1, last.index + 1) },
-      });
-      [at, hasCommands] = [last.index + last[0].length, true];
-    } else if (statement.text !== '')
-      statements.push(source === undefined ? statement : { ...statement, startsProgram: true });
-    const strings = /^set\s+standard_conforming_strings\s*(?:=|to)\s*'?(\w+)/i.exec(statement.text)?.[1];
-    if (strings !== undefined) dialect = /^(?:off|false)$/i.test(strings) ? withBackslashes : standard;
+    const { at, text, backslash } = cursor.takeStatement(grammar);
+    if (backslash !== -1)
+      throw refuseClientCommand(at + backslash, commandName.exec(text.slice(backslash))![0], 'psql');
+    if (text === '') continue;
+    const outline = outlinePgStatement(text, grammar);
+    const source = /^copy\b/.test(outline) ? findCopySource(text, grammar) : '';
+    if (source === 'from stdin') yield { at, text, outline, rows: takeRows(cursor, file, at) };
+    else yield { at, text, outline, startsProgram: source.endsWith(' program') };
+    if (setsPgStrings.test(outline))
+      grammar = findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
+    else if (/^reset (?:all|standard_conforming_strings)$/.test(outline)) grammar = findPgGrammar(hasEscapes);
   }
-  return { statements, hasCommands };
 }
 
-/** `words`: the keywords of `marks` outside parentheses. The body of a function and the actions of a rule have semicolons. */
-function scanStatement(
-  text: string,
-  at: number,
-  dialect: SqlDialect,
-): { readonly end: number; readonly words: string } {
-  let [parentheses, blocks, words] = [0, 0, ''];
-  for (const { 0: mark, index } of listCodeMarks(text, at, marks, dialect)) {
-    if (mark === '\\') throw refuseClientCommand(index, matchFrom(commandName, text, index)![0], 'psql');
-    if (mark === '(' || mark === ')') parentheses += mark === '(' ? 1 : -1;
-    else if (parentheses > 0) continue;
-    else if (mark === ';' && blocks === 0) return { end: index, words };
-    else {
-      const word = mark.toLowerCase();
-      if (blocks > 0 ? word === 'case' : word === 'atomic' && words.endsWith(' begin')) blocks += 1;
-      if (blocks > 0 && word === 'end') blocks -= 1;
-      words += ` ${word}`;
-    }
+/** The first FROM or TO outside parentheses, with the word after it. */
+function findCopySource(text: string, grammar: SqlGrammar): string {
+  const words = listWords(text, grammar);
+  let parentheses = 0;
+  for (const [i, word] of words.entries()) {
+    if (word === '(' || word === ')') parentheses += word === '(' ? 1 : -1;
+    else if (parentheses <= 0 && words[i - 1] !== '.' && (word === 'from' || word === 'to'))
+      return `${word} ${words[i + 1]}`;
   }
-  return { end: text.length, words };
+  return '';
+}
+
+function takeRows(
+  cursor: DumpCursor,
+  file: DumpText,
+  statementAt: number,
+): NonNullable<PgDumpStatement['rows']> {
+  const rest = cursor.takeLine();
+  if (!/^\s*(?:--|$)/.test(rest.text)) throw new DumpError(rest.at, 'COPY FROM stdin must end its line');
+  const at = cursor.at + 1;
+  for (let end = findInDump(file, '\n\\.', cursor.at); end !== -1; end = findInDump(file, '\n\\.', end + 1)) {
+    cursor.at = end + 1;
+    if (/^\\\.[ \t\r]*$/.test(cursor.takeLine().text)) return { file, at, end: end + 1 };
+  }
+  throw new DumpError(
+    statementAt,
+    'the rows of COPY lack their last line, `\\.`, so the file may be cut off',
+  );
 }
 
 function readCommand(line: string, at: number): PgDumpStatement {
   const encoding = /^\\encoding\s+'?([\w-]+)'?;?$/.exec(line)?.[1];
-  if (encoding !== undefined) return { at, text: `set client_encoding = '${encoding}'` };
-  const [name] = matchFrom(commandName, line, 0)!;
+  if (encoding !== undefined) {
+    const text = `set client_encoding = '${encoding}'`;
+    return { at, text, outline: text.toLowerCase() };
+  }
+  const [name] = commandName.exec(line)!;
   if (name !== '\\c' && name !== '\\connect') throw refuseClientCommand(at, name, 'psql');
   const [, quoted, plain] =
     /^\S+\s+(?:-reuse-previous=on\s+)?(?:"((?:[^"]|"")+)"|'?([^\s;'"`:\\]+)'?)\s*;?$/.exec(line) ?? [];
@@ -107,5 +96,5 @@ function readCommand(line: string, at: number): PgDumpStatement {
     : word;
   if (database === undefined)
     throw new DumpError(at, `${name} can name only a database here, and no user, host or variable`);
-  return { at, text: '', database };
+  return { at, text: '', outline: '', database };
 }

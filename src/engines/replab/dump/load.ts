@@ -1,27 +1,52 @@
-import { DumpError, type DumpStatement, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
+import {
+  DumpError,
+  DumpLimitError,
+  type Dump,
+  type DumpStatement,
+  type DumpTarget,
+} from '../../../cluster/client/dumps/contract.ts';
 import { batchStatements, decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { summarizeSql, type SqlAnswer } from '../../../cluster/client/sql.ts';
 import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
+import { carryWriteCounters, type WriteCounters } from './write-counters.ts';
 
 export interface SqliteDumpStatement extends DumpStatement {
+  readonly outline: string;
   /** `counter` is a row of `sqlite_sequence`, and `key` one of the table `kv` of a node. SQL can write neither. */
   readonly kind: 'sql' | 'counter' | 'key' | 'left-out';
+}
+
+export interface SqliteDump extends Dump {
+  listStatements(): Iterable<SqliteDumpStatement>;
+  /** It names `last_insert_rowid` or `changes`. */
+  readonly readsCounters: boolean;
+  /** It deletes rows of `sqlite_sequence`, and inserts none afterwards. */
+  readonly clearsCounters: boolean;
+  readonly warnings: readonly string[];
 }
 
 /** A node does nothing else during a request, so a larger one could look like its failure. */
 const requestBytes = 64 * 1024;
 
-export async function loadSqliteDump(
-  statements: readonly SqliteDumpStatement[],
-  target: DumpTarget,
-): Promise<void> {
-  for (const batch of batchStatements(statements, ({ kind }) => kind === 'sql', requestBytes)) {
+export async function loadSqliteDumps(dumps: Iterable<SqliteDump>, target: DumpTarget): Promise<void> {
+  for (const dump of dumps) {
+    for (const warning of dump.warnings) target.warn(warning);
+    const requests = await loadStatements(dump, target);
+    await warnOfCounters(dump, requests, target);
+  }
+}
+
+/** Returns the number of batches. */
+async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<number> {
+  let counters: WriteCounters | null = dump.readsCounters ? ['0', '0'] : null;
+  let requests = 0;
+  for (const batch of batchStatements(dump.listStatements(), ({ kind }) => kind === 'sql', requestBytes)) {
     const { at, kind, text } = batch[0]!;
     target.signal.throwIfAborted();
     target.advance(at);
-    if (kind === 'sql') await writeBatch(batch, target);
+    if (kind === 'sql') [counters, requests] = [await writeBatch(batch, counters, target), requests + 1];
     if (kind === 'sql' || kind === 'left-out') continue;
     const values = decodeDumpText(text).replace(/^.*?(?=\bvalues\b)/is, '');
     for (const [key, value] of await readTexts(
@@ -36,22 +61,57 @@ export async function loadSqliteDump(
         );
     }
   }
+  return requests;
 }
 
-/** A refused request changes nothing. Its halves then find the statement, or fit the limits of a request. */
-async function writeBatch(batch: readonly DumpStatement[], target: DumpTarget): Promise<void> {
+/** Names the uses of counters that `carryWriteCounters` cannot reach. */
+async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTarget): Promise<void> {
+  if (requests < 2 && !dump.clearsCounters) return;
+  for (const [name, sql] of await readTexts(
+    target,
+    "select name, sql from sqlite_schema where sql not null and name not glob 'replab_*'",
+  )) {
+    if (name === 'sqlite_sequence' && dump.clearsCounters)
+      target.warn(
+        'DELETE FROM sqlite_sequence is left out, so AUTOINCREMENT goes on after the ids that it has given.',
+      );
+    if (requests > 1 && /\b(?:last_insert_rowid|changes)\s*\(\s*\)/i.test(sql!))
+      target.warn(
+        `${name} calls last_insert_rowid() or changes(), which give it 0 at the start of each request of a file.`,
+      );
+  }
+}
+
+/**
+ * Returns the counters after the batch, if it gets those before it. A refused request changes nothing. Its halves then
+ * find the statement, or fit the limits of a request.
+ */
+async function writeBatch(
+  batch: readonly DumpStatement[],
+  counters: WriteCounters | null,
+  target: DumpTarget,
+): Promise<WriteCounters | null> {
+  const texts = batch.map(({ text }) => decodeDumpText(text));
   try {
-    const { changed, warnings } = await write(
+    const answer = await write(
       target,
-      decodeDumpText(batch.map(({ text }) => text).join('\n;')),
+      (counters === null ? texts : carryWriteCounters(texts, counters)).join('\n;'),
     );
-    target.countRows(changed);
-    for (const warning of warnings) target.warn(warning);
+    target.countRows(answer.changed);
+    for (const warning of answer.warnings) target.warn(warning);
+    if (counters !== null && answer.more)
+      throw new DumpError(
+        batch[0]!.at,
+        'the queries from here on return so many rows that replab cannot keep last_insert_rowid()',
+      );
+    return counters && (answer.statements.at(-1)!.rows[0] as WriteCounters);
   } catch (error) {
     if (!hasErrorCode(error, 'sql-error', 'sql-not-allowed', 'sql-time-limit', 'too-large')) throw error;
-    if (batch.length === 1) throw new DumpError(batch[0]!.at, String(error.given.detail ?? error.message));
-    await writeBatch(batch.slice(0, batch.length >> 1), target);
-    await writeBatch(batch.slice(batch.length >> 1), target);
+    const detail = String(error.given.detail ?? error.message).replace(/ \(statement 1\)$/, '');
+    if (batch.length === 1)
+      throw new (error.code === 'too-large' ? DumpLimitError : DumpError)(batch[0]!.at, detail);
+    const middle = await writeBatch(batch.slice(0, batch.length >> 1), counters, target);
+    return await writeBatch(batch.slice(batch.length >> 1), middle, target);
   }
 }
 

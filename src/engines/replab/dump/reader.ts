@@ -1,73 +1,85 @@
-import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/client/dumps/contract.ts';
 import {
-  listCodeMarks,
-  matchFrom,
-  refuseClientCommand,
-  refuseOpenTransaction,
-  skipComments,
-  unwrapTransaction,
-} from '../../../cluster/client/dumps/scan.ts';
-import { loadSqliteDump, type SqliteDumpStatement } from './load.ts';
+  DumpError,
+  type DumpReader,
+  type DumpStatement,
+  type DumpText,
+} from '../../../cluster/client/dumps/contract.ts';
+import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
+import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/scan.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { outlineSql } from '../../../lib/sql/split.ts';
+import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';
+import { loadSqliteDumps, type SqliteDump, type SqliteDumpStatement } from './load.ts';
 
-const comment = /--|\/\*/y;
-const marks = /(--|\/\*|['"`[])|;/g;
-const trigger = /create\s+(?:temp\w*\s+)?trigger\b/iy;
-const beginning = /^begin\b/i;
-const ending = /^(?:commit|end)\b/i;
+const beginning = /^begin\b/;
+const ending = /^(?:commit|end)\b/;
 /** A node has its own settings, statistics and tables. */
 const concernsNode =
-  /^(?:pragma\b(?![^]*\b(?:table_|index_|quick_check))|analyze\b|vacuum\s*$|(?:insert\s+into|delete\s+from|create\s+table(?:\s+if\s+not\s+exists)?)\s+["']?sqlite_(?:stat\d|sequence)\b)/i;
+  /^(?:pragma\b(?!.*\b(?:table_|index_|quick_check))|analyze\b|vacuum$|(?:insert into|delete from|create table(?: if not exists)?) '?(?:main\.)?sqlite_(?:stat\d|sequence)\b)/;
+/** These change what later statements do, or what a program finds. */
+const changesMeaning =
+  /^pragma (?:\w+\.)?(foreign_keys|recursive_triggers|case_sensitive_like|legacy_alter_table|ignore_check_constraints|reverse_unordered_selects|query_only|user_version|application_id) ?[=(] ?'?(?! |(?:off|false|no|0)\b)/;
 /** A dump of the file of a node has these. */
 const ownTable = /^CREATE TABLE kv \(key text primary key not null, value text not null\)/;
-const ownObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) "?replab_/i;
+const ownObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) replab_/;
 
-export const sqliteDumpReader: DumpReader = {
-  read(text) {
-    const all = splitSqliteDump(text);
-    const isOfNode = all.some((one) => ownTable.test(one.text));
-    const bounds = all.filter((one) => beginning.test(one.text) || ending.test(one.text));
-    const statements = all.map((one) => ({ ...one, kind: classify(one, isOfNode) }));
-    if (beginning.test(bounds.at(-1)?.text ?? '')) throw refuseOpenTransaction(all.at(-1)!.at);
-    const inner = unwrapTransaction(statements, (first) => beginning.test(first));
+export const sqliteDumpReader: DumpReader<SqliteDump> = {
+  load: loadSqliteDumps,
+  *check(text) {
+    const warnings = new Set<string>();
+    let [count, others, first, last, lastAt] = [0, 0, '', '', 0];
+    let [isOfNode, isOpen, readsCounters, clearsCounters] = [false, false, false, false];
+    for (const statement of splitSqliteDump(text)) {
+      const { kind, outline } = statement;
+      [count, last, lastAt] = [count + 1, outline, statement.at];
+      if (count === 1) first = outline;
+      isOfNode ||= ownTable.test(statement.text);
+      if (kind !== 'sql' || ownTable.test(statement.text)) others += 1;
+      isOpen = beginning.test(outline) || (isOpen && !ending.test(outline));
+      readsCounters ||= /\b(?:last_insert_rowid|changes)\b/i.test(statement.text);
+      clearsCounters =
+        kind !== 'counter' && (clearsCounters || /^delete from \S*sqlite_sequence\b/.test(outline));
+      const pragma = changesMeaning.exec(outline)?.[1];
+      if (pragma !== undefined)
+        warnings.add(`PRAGMA ${pragma} is left out, because it concerns the whole node.`);
+      yield statement;
+    }
+    if (isOpen) throw refuseOpenTransaction(lastAt);
+    const isWrapped = beginning.test(first) && ending.test(last);
     return {
-      statements,
-      inner,
-      fitsRequest: all.length === 1 || inner.every(({ kind }) => kind === 'sql') ? 'yes' : 'never',
-      load: (target) => loadSqliteDump(statements, target),
+      listStatements: () => splitSqliteDump(text, isOfNode),
+      isWrapped,
+      readsCounters,
+      clearsCounters,
+      warnings: [...warnings],
+      fitsRequest: count === 1 || others === (isWrapped ? 2 : 0),
+      mayLoadAfter: () => count === 1 && concernsNode.test(first),
     };
   },
 };
 
-function classify({ at, text }: DumpStatement, isOfNode: boolean): SqliteDumpStatement['kind'] {
-  if (/^insert\s+into\s+"?sqlite_(?:schema|master)\b/i.test(text))
+function* splitSqliteDump(file: DumpText, isOfNode = false): Generator<SqliteDumpStatement> {
+  for (const cursor = new DumpCursor(file, inputLimits.sql); cursor.skipComments(sqliteGrammar);) {
+    const command = /^[.\\][a-z!]+/i.exec(cursor.peek())?.[0];
+    if (command !== undefined)
+      throw refuseClientCommand(cursor.at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
+    const { at, text } = cursor.takeStatement(sqliteGrammar);
+    const outline = outlineSql(text, sqliteGrammar, 80);
+    if (text !== '') yield { at, text, outline, kind: classify({ at, text }, outline, isOfNode) };
+  }
+}
+
+function classify(
+  { at, text }: DumpStatement,
+  outline: string,
+  isOfNode: boolean,
+): SqliteDumpStatement['kind'] {
+  if (/^insert into sqlite_(?:schema|master)\b/.test(outline))
     throw new DumpError(at, 'this creates a virtual table, and the built-in nodes cannot replicate those');
-  if (/^insert\s+into\s+"?sqlite_sequence\b/i.test(text)) return 'counter';
-  if (/^rollback\b/i.test(text))
+  if (/^insert into '?(?:main\.)?sqlite_sequence\b/.test(outline)) return 'counter';
+  if (/^rollback\b/.test(outline))
     throw new DumpError(at, 'the built-in nodes cannot roll a part of a file back');
   if (isOfNode && text.startsWith('INSERT INTO kv VALUES')) return 'key';
-  if (isOfNode && (ownTable.test(text) || ownObject.test(text))) return 'left-out';
-  return beginning.test(text) || ending.test(text) || concernsNode.test(text) ? 'left-out' : 'sql';
-}
-
-function splitSqliteDump(text: string): readonly DumpStatement[] {
-  const statements: DumpStatement[] = [];
-  for (let at = 0; (at = skipComments(text, at, comment, {})) < text.length;) {
-    const command = matchFrom(/[.\\][a-z!]+/iy, text, at)?.[0];
-    if (command !== undefined)
-      throw refuseClientCommand(at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
-    const end = findStatementEnd(text, at);
-    if (end > at) statements.push({ at, text: text.slice(at, end) });
-    at = end + 1;
-  }
-  return statements;
-}
-
-/** The body of a trigger has semicolons of its own, and ends with `; END`. */
-function findStatementEnd(text: string, at: number): number {
-  let isInBody = matchFrom(trigger, text, at) !== null;
-  for (const { index } of listCodeMarks(text, at, marks, {})) {
-    if (!isInBody) return index;
-    isInBody = matchFrom(/end\b/iy, text, skipComments(text, index + 1, comment, {})) === null;
-  }
-  return text.length;
+  if (isOfNode && (ownTable.test(text) || ownObject.test(outline))) return 'left-out';
+  return beginning.test(outline) || ending.test(outline) || concernsNode.test(outline) ? 'left-out' : 'sql';
 }

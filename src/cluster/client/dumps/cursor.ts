@@ -1,0 +1,127 @@
+/**
+ * Moves through a file, and keeps only a window of it in memory. A scan needs to know nothing of that: if it reaches the
+ * end of the window, the cursor repeats it on a larger one. The text has one character for each byte, so `\s` would
+ * match parts of letters.
+ */
+import { lineAt } from '../../../lib/decode-file.ts';
+import { describeSize, type InputLimit } from '../../../lib/input-limits.ts';
+import { SqlLexer } from '../../../lib/sql/lexer.ts';
+import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
+import { DumpError, DumpLimitError, type DumpStatement, type DumpText } from './contract.ts';
+
+/** Must not throw, because it may see only a part of what it looks for. */
+type Scan<T> = (window: string, from: number) => T;
+
+/** Files that were joined have a byte order mark in the middle. */
+const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
+/** No opener of a comment, and no name of a client's command, is longer. */
+const lookahead = 32;
+const windowBytes = 128 * 1024;
+
+export class DumpCursor {
+  at = 0;
+  readonly #text: DumpText;
+  readonly #limit: InputLimit | undefined;
+  #window = '';
+  #offset = 0;
+
+  /** `limit` is that of one statement. */
+  constructor(text: DumpText, limit?: InputLimit) {
+    this.#text = text;
+    this.#limit = limit;
+  }
+
+  /** Returns the text up to the `end` that the scan finds, and moves there. */
+  take<T extends { readonly end: number }>(scan: Scan<T>): DumpStatement & { readonly found: T } {
+    const { at } = this;
+    for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
+      const [window, from] = [this.#window, at - this.#offset];
+      const found = scan(window, from);
+      if (this.#limit !== undefined && found.end - from > this.#limit.bytes)
+        throw new DumpLimitError(at, describeSize(this.#limit));
+      if (found.end + lookahead > window.length && this.#offset + window.length < this.#text.length) continue;
+      this.at += found.end - from;
+      return { at, text: window.slice(from, found.end), found };
+    }
+  }
+
+  /** The next characters, enough to tell a command of a client. */
+  peek(): string {
+    this.#fill(lookahead);
+    return this.#window.slice(this.at - this.#offset, this.at - this.#offset + lookahead);
+  }
+
+  /** Without its line break. */
+  takeLine(): DumpStatement {
+    const { at, text } = this.take(findLineEnd);
+    return { at, text };
+  }
+
+  /** False at the end of the file. */
+  skipBlanks(): boolean {
+    this.take(findBlankEnd);
+    return this.at < this.#text.length;
+  }
+
+  /** Moves to the next statement. False at the end of the file. */
+  skipComments({ lexicon }: SqlGrammar): boolean {
+    while (this.skipBlanks()) {
+      const first = new SqlLexer(this.peek(), lexicon);
+      if (!first.next() || first.kind !== 'comment') return true;
+      const { at, found } = this.take((window, from) => {
+        const lexer = new SqlLexer(window, lexicon, from);
+        lexer.next();
+        return lexer;
+      });
+      if (found.isCut) throw new DumpError(at, 'the comment has no end');
+    }
+    return false;
+  }
+
+  /** Moves past the delimiter. `backslash` is an index in the statement, or -1. */
+  takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
+    const { at, text, found } = this.take((window, from) =>
+      scanStatement(window, from, grammar, { delimiter }),
+    );
+    this.at += delimiter.length;
+    return { at, text, backslash: found.backslash === -1 ? -1 : found.backslash - found.start };
+  }
+
+  #fill(bytes: number): void {
+    if (Math.min(this.at + bytes, this.#text.length) <= this.#offset + this.#window.length) return;
+    this.#window = '';
+    this.#offset = this.at;
+    this.#window = this.#text.read(this.at, this.at + Math.max(bytes, windowBytes));
+  }
+}
+
+function findBlankEnd(window: string, from: number): { readonly end: number } {
+  blank.lastIndex = from;
+  return { end: blank.test(window) ? blank.lastIndex : from };
+}
+
+function findLineEnd(window: string, from: number): { readonly end: number } {
+  const end = window.indexOf('\n', from);
+  return { end: end === -1 ? window.length : end };
+}
+
+/** The parts of a text, in their order. */
+export function* listPieces(text: DumpText, from = 0, to = text.length): Generator<DumpStatement> {
+  for (let at = from; at < to; at += windowBytes)
+    yield { at, text: text.read(at, Math.min(to, at + windowBytes)) };
+}
+
+/** The index of the first `wanted` from `from` on, or -1. */
+export function findInDump(text: DumpText, wanted: string, from: number): number {
+  for (let at = from; at < text.length; at += windowBytes) {
+    const found = text.read(at, at + windowBytes + wanted.length).indexOf(wanted);
+    if (found !== -1) return at + found;
+  }
+  return -1;
+}
+
+export function findDumpLine(text: DumpText, at: number): number {
+  let line = 1;
+  for (const piece of listPieces(text, 0, at)) line += lineAt(piece.text, Infinity) - 1;
+  return line;
+}

@@ -1,0 +1,82 @@
+/** What the layouts of all tools for migrations share. */
+import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { escapeControls } from '../../../../lib/controls.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
+import { usageError } from '../../../control/errors/errors.ts';
+import { headBytes, type LineRules } from './up-part.ts';
+
+export interface Migration extends LineRules {
+  /** Its path in the folder. */
+  readonly name: string;
+  readonly asTransaction?: boolean;
+}
+
+export interface MigrationLayout {
+  readonly tool: string;
+  /** The table in which the tool notes the versions that it has applied. */
+  readonly table: string;
+  /** The migrations in their order, with one list for each connection. */
+  readonly sessions: readonly (readonly Migration[])[];
+  /** All paths that the tool looks at. */
+  readonly names: readonly string[];
+  /** Matches the files that belong to the layout although they do not run, such as down parts. */
+  readonly unused?: RegExp;
+  readonly warnings?: readonly string[];
+}
+
+export const sqlName = /\.sql(?:\.gz)?$/;
+
+/** The paths of the files in a folder, with up to `levels` parts, without hidden ones. */
+export function listFiles(folder: string, levels: number): readonly string[] {
+  return tryOr(() => readdirSync(folder), [])
+    .filter((name) => !name.startsWith('.') && name !== 'node_modules')
+    .toSorted()
+    .flatMap((name) => {
+      const path = join(folder, name);
+      const isFolder = levels > 1 && tryOr(() => statSync(path).isDirectory(), false);
+      return isFolder ? listFiles(path, levels - 1).map((inner) => `${name}/${inner}`) : [name];
+    });
+}
+
+/** The ASCII at the start of a file, also of one in UTF-16. It is empty if the file cannot be read. */
+export function readHead(path: string): string {
+  if (!tryOr(() => statSync(path).isFile(), false)) return '';
+  const fd = tryOr(() => openSync(path, 'r'), null);
+  if (fd === null) return '';
+  try {
+    const bytes = Buffer.allocUnsafe(headBytes);
+    return bytes.toString('latin1', 0, readSync(fd, bytes)).replaceAll(/[\0\x80-\xFF]/g, '');
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** `why` continues a sentence that begins with the path. */
+export function refuseMigration(path: string, why: string, tool: string): Error {
+  return usageError('up', escapeControls(`${path} ${why}. Run ${tool} itself with --setup.`));
+}
+
+/** Sorts by the text of `findVersion`. Throws if two migrations have the same version. */
+export function sortByVersion(
+  folder: string,
+  names: readonly string[],
+  findVersion: (name: string) => string,
+): readonly string[] {
+  const byVersion = new Map<string, string>();
+  for (const name of names) {
+    const other = byVersion.get(findVersion(name));
+    if (other !== undefined)
+      throw usageError(
+        'up',
+        escapeControls(`${join(folder, other)} and ${join(folder, name)} have the same version.`),
+      );
+    byVersion.set(findVersion(name), name);
+  }
+  return [...byVersion.keys()].toSorted().map((version) => byVersion.get(version)!);
+}
+
+/** Makes the order of texts that of the numbers. */
+export function padNumber(digits: string): string {
+  return digits.replace(/^0+/, '').padStart(64, '0');
+}

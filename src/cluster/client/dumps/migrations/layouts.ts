@@ -1,0 +1,172 @@
+/** Tells from the files of a folder which tool for migrations has made it, and what that tool would run on an empty database. */
+import { join } from 'node:path';
+import { inputLimits } from '../../../../lib/input-limits.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
+import { checkJsonDepth, readUserFile } from '../../../control/user-files.ts';
+import { findFlywayLayout } from './flyway.ts';
+import {
+  listFiles,
+  padNumber,
+  readHead,
+  refuseMigration,
+  sortByVersion,
+  sqlName,
+  type Migration,
+  type MigrationLayout,
+} from './folder.ts';
+
+/** `top` has the entries of the folder itself. */
+type FindLayout = (folder: string, top: readonly string[]) => MigrationLayout | null;
+
+const numbered = /^(\d+)_/;
+const inCode = 'is a migration in code, which replab cannot run';
+
+const findDrizzleJournal: FindLayout = (folder) => {
+  const [tool, journal, names] = ['Drizzle', 'meta/_journal.json', listFiles(folder, 2)];
+  if (!names.includes(journal)) return null;
+  const path = join(folder, journal);
+  const listTags = (): readonly string[] => {
+    const json = checkJsonDepth(readUserFile(path, inputLimits.document), path);
+    return (JSON.parse(json) as { entries: { tag: string }[] }).entries.map(({ tag }) => `${tag}.sql`);
+  };
+  const listed = tryOr(listTags, null);
+  if (listed === null) throw refuseMigration(path, 'is no JSON with a list of entries', tool);
+  const missing = listed.find((name) => !names.includes(name));
+  if (missing !== undefined) throw refuseMigration(path, `lists ${missing}, which does not exist`, tool);
+  const steps = listed.map((name) => ({ name, asTransaction: true, hasBreakpoints: true }));
+  return { tool, table: '__drizzle_migrations', names, sessions: [steps], unused: /^meta\// };
+};
+
+/** Drizzle has the layout of Prisma from its version 1 on. Both sort by the name of the folder. */
+const findPrisma: FindLayout = (folder, top) => {
+  const names = listFiles(folder, 2);
+  const isDrizzle = names.some((name) => name.endsWith('/snapshot.json'));
+  const tool = isDrizzle ? 'Drizzle' : 'Prisma';
+  const found = listInSubfolders(folder, top, 'migration.sql', tool);
+  if (found.length === 0) return null;
+  const ordered = isDrizzle ? found.toSorted((a, b) => a.localeCompare(b)) : found;
+  return {
+    tool,
+    table: isDrizzle ? '__drizzle_migrations' : '_prisma_migrations',
+    names,
+    sessions: [ordered.map((name) => ({ name, asTransaction: true, hasBreakpoints: true }))],
+    unused: /\/(?:down\.sql|snapshot\.json)$/,
+  };
+};
+
+const findDiesel: FindLayout = (folder, top) => {
+  const found = listInSubfolders(folder, top, 'up.sql', 'Diesel');
+  if (found.length === 0) return null;
+  const steps = sortByVersion(folder, found, (name) => name.split(/[_/]/)[0]!.replaceAll('-', '')).map(
+    (name) => ({
+      name,
+      asTransaction: !/^\s*run_in_transaction\s*=\s*false/m.test(
+        readHead(join(folder, name, '../metadata.toml')),
+      ),
+    }),
+  );
+  const names = listFiles(folder, 2);
+  return {
+    tool: 'Diesel',
+    table: '__diesel_schema_migrations',
+    names,
+    sessions: [steps],
+    unused: /\/down\.sql$/,
+  };
+};
+
+const findGoose: FindLayout = (folder, top) => {
+  const mark = /^--[ \t]*\+goose[ \t]+up\b|"github\.com\/pressly\/goose/im;
+  const versioned = top.filter((name) => /^0*[1-9]\d*_.*(?:\.sql|(?<!_test)\.go)$/.test(name));
+  if (!versioned.some((name) => mark.test(readHead(join(folder, name))))) return null;
+  const code = versioned.find((name) => name.endsWith('.go'));
+  if (code !== undefined) throw refuseMigration(join(folder, code), inCode, 'goose');
+  const sessions = [sortByNumber(folder, versioned, { markedBy: 'goose' })];
+  return { tool: 'goose', table: 'goose_db_version', names: top, sessions };
+};
+
+/** dbmate sorts by name, so `10` comes before `2`. */
+const findDbmate: FindLayout = (folder, top) => {
+  const versioned = top.filter((name) => /^\d.*\.sql$/.test(name));
+  if (!versioned.some((name) => /^--\s*migrate:up\b/m.test(readHead(join(folder, name))))) return null;
+  const steps = versioned.map((name) => ({ name, asTransaction: true, markedBy: 'dbmate' as const }));
+  return { tool: 'dbmate', table: 'schema_migrations', names: top, sessions: [steps] };
+};
+
+/** golang-migrate and sqlx name their pairs of files alike. Only sqlx also has migrations without a down part. */
+const findPairs: FindLayout = (folder, top) => {
+  const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/.test(name));
+  if (paired.length === 0) return null;
+  const code = paired.find((name) => /\.up\.(?!\w*sql|sqlite)\w+$/.test(name));
+  if (code !== undefined)
+    throw refuseMigration(join(folder, code), 'is a migration that is not SQL', 'its tool');
+  const single = top.filter((name) => numbered.test(name) && sqlName.test(name) && !paired.includes(name));
+  const unused = /\.down\.\w+(?:\.gz)?$/;
+  return {
+    tool: single.length > 0 ? 'sqlx' : 'golang-migrate or sqlx',
+    table: single.length > 0 ? '_sqlx_migrations' : 'schema_migrations or _sqlx_migrations',
+    names: top,
+    sessions: [sortByNumber(folder, [...paired.filter((name) => !unused.test(name)), ...single])],
+    unused,
+  };
+};
+
+/** Many folders of scripts look like this too, so each file keeps its own connection, and gets no transaction. */
+const findSqlx: FindLayout = (folder, top) => {
+  const sql = top.filter((name) => /\.(?:sql|sql\.gz|sh)$/.test(name));
+  const versions = new Set(sql.map((name) => /^0*(\d+)_.*\.sql$/.exec(name)?.[1]));
+  if (sql.length === 0 || versions.has(undefined) || versions.size < sql.length) return null;
+  const sessions = sortByNumber(folder, sql).map(({ name }) => [{ name }]);
+  return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions };
+};
+
+/** The layouts with the clearest signs come first. */
+const layouts = [
+  findDrizzleJournal,
+  findPrisma,
+  findDiesel,
+  findGoose,
+  findDbmate,
+  findPairs,
+  findFlywayLayout,
+  findSqlx,
+];
+
+/** Null for any other folder. Throws `usage` for what replab cannot honour. */
+export function findMigrationLayout(folder: string, top: readonly string[]): MigrationLayout | null {
+  for (const find of layouts) {
+    const layout = find(folder, top);
+    if (layout !== null) return layout;
+  }
+  return null;
+}
+
+function sortByNumber(
+  folder: string,
+  names: readonly string[],
+  more: Partial<Migration> = {},
+): readonly Migration[] {
+  const sorted = sortByVersion(folder, names, (name) => padNumber(numbered.exec(name)![1]!));
+  return sorted.map((name) => ({ name, asTransaction: true, ...more }));
+}
+
+/** The migrations of a tool that gives each one a folder. Beside other SQL, only numbered folders tell such a tool. */
+function listInSubfolders(
+  folder: string,
+  top: readonly string[],
+  file: string,
+  tool: string,
+): readonly string[] {
+  const inner = new Map(top.map((name) => [name, listFiles(join(folder, name), 1)]));
+  const found = top.filter((name) => inner.get(name)!.includes(file));
+  const hasOtherSql = top.some((name) => sqlName.test(name));
+  if (!found.some((name) => !hasOtherSql || /^\d/.test(name))) return [];
+  const other = top.find((name) => /^\d/.test(name) && inner.get(name)!.length > 0 && !found.includes(name));
+  if (other !== undefined)
+    throw refuseMigration(
+      join(folder, other),
+      `has no ${file}, but only ${inner.get(other)!.join(', ')}`,
+      tool,
+    );
+  return found.map((name) => `${name}/${file}`);
+}

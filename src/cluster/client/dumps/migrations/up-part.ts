@@ -1,0 +1,89 @@
+/** The rules that tools for migrations apply to the lines of a file, before a database sees it. */
+import { DumpError, type DumpText } from '../contract.ts';
+import { DumpCursor } from '../cursor.ts';
+import { decodeDumpText } from '../scan.ts';
+import type { Spool } from '../spool.ts';
+import type { NamedText } from '../unpack.ts';
+
+export interface LineRules {
+  /** The tool that needs its mark at the start of the file. */
+  readonly markedBy?: 'goose' | 'dbmate';
+  /** Drizzle ends a statement at `--> statement-breakpoint`. */
+  readonly hasBreakpoints?: boolean;
+  /** Flyway replaces `${name}`, also in strings and comments. */
+  readonly hasPlaceholders?: boolean;
+}
+
+export interface UpPart {
+  /** Each line has kept its number. */
+  readonly text: DumpText;
+  /** A mark in the file says that it must not be one transaction. */
+  readonly optsOut: boolean;
+}
+
+const upMarks = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
+
+/** The marks of goose, dbmate and sql-migrate. The second group is the rest of the line. */
+const mark = /^--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)(\w+)(.*)/im;
+/** These also match the marks of node-pg-migrate, MyBatis, Play and tern. */
+const anyDownMark =
+  /^(?:(?:--|# ---)[ \t]*(?:(?:\+goose +|\+migrate +|migrate:)down\b|down migration\b|\/\/ *@undo|!downs)|---- create above).*/im;
+export const headBytes = 64 * 1024;
+
+/** Leaves out the down parts of a file that begins with a mark. Throws DumpError. */
+export async function keepUpPart(
+  spool: Spool,
+  { source, text }: NamedText,
+  rules: LineRules,
+): Promise<UpPart> {
+  const head = text.read(0, headBytes);
+  const first = mark.exec(head);
+  const isMarked = first !== null && /^(?:\s|--.*|\/\*[^]*?\*\/)*/.exec(head)![0].length > first.index;
+  if (!isMarked && rules.markedBy !== undefined)
+    throw new DumpError(
+      0,
+      `${rules.markedBy} needs the line \`${upMarks[rules.markedBy]}\` before the first statement`,
+    );
+  const marks = { isDown: false, fillsVariables: false, optsOut: head.startsWith('-- no-transaction') };
+  if (!isMarked && rules.hasBreakpoints !== true && rules.hasPlaceholders !== true) return { text, ...marks };
+  const edit = (line: string, at: number): string => {
+    const [, word, rest = ''] = (isMarked && mark.exec(line.toLowerCase())) || [];
+    if (word === 'up' || word === 'down') marks.isDown = word === 'down';
+    if (word === 'envsub') marks.fillsVariables = /^\s*on/.test(rest);
+    if (word === 'no' || (word === 'up' && /notransaction|transaction:false/.test(rest)))
+      marks.optsOut = true;
+    // These marks end a statement also without a semicolon.
+    if (word === 'down' || word === 'statementend') return ';';
+    if (marks.isDown) return '';
+    const [variable] =
+      (rules.hasPlaceholders === true && /\$\{[^}]{0,80}\}?/.exec(line)) ||
+      (marks.fillsVariables && !line.startsWith('--') && /\$(?:\{[^}]{0,80}\}?|\w+|\$)/.exec(line)) ||
+      [];
+    if (variable !== undefined)
+      throw new DumpError(at, `${decodeDumpText(variable)} is a placeholder, which only its tool can fill`);
+    return rules.hasBreakpoints === true ? line.replaceAll('--> statement-breakpoint', ';') : line;
+  };
+  const kept = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));
+  return { text: kept, optsOut: marks.optsOut };
+}
+
+function editLines(
+  text: DumpText,
+  edit: (line: string, at: number) => string,
+  write: (bytes: Buffer) => void,
+): void {
+  let edited = '';
+  for (const cursor = new DumpCursor(text); cursor.at < text.length; cursor.at += 1) {
+    const { at, text: line } = cursor.takeLine();
+    edited += `${edit(line, at)}\n`;
+    if (edited.length < headBytes && cursor.at + 1 < text.length) continue;
+    write(Buffer.from(edited, 'latin1'));
+    edited = '';
+  }
+}
+
+/** A mark that `keepUpPart` has not obeyed. It may also be an ordinary comment, or stand in a string. */
+export function findDownMark(text: DumpText): { readonly at: number; readonly line: string } | null {
+  const found = anyDownMark.exec(text.read(0, 16 * headBytes));
+  return found && { at: found.index, line: decodeDumpText(found[0]).slice(0, 80) };
+}

@@ -1,0 +1,73 @@
+/**
+ * The database of the cluster exists before a file creates it. So the statement of the file creates a database with
+ * another name, which then takes the place of the cluster's, if it differs and if that loses nothing.
+ */
+import { DumpError } from '../../../cluster/client/dumps/contract.ts';
+import { decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
+import { pgGrammar } from '../../../lib/sql/postgres.ts';
+import { listWords, replaceTokens } from '../../../lib/sql/split.ts';
+import { quoteName } from '../../../replication/sql/statements.ts';
+import { isOfUsers, listPgTables, pgKeyTableName } from '../catalog.ts';
+import { quotePgText, type PgConnection } from '../connection.ts';
+import { listPgHomeStatements } from '../data-dir.ts';
+import type { PgDumpStatement } from './split.ts';
+
+export const trialDatabase = 'replab_trial';
+
+/** The name in `CREATE DATABASE` or `DROP DATABASE`; null for other statements. */
+export function findNamedDatabase({ text, outline }: PgDumpStatement): string | null {
+  if (!/^(?:create|drop) database /.test(outline)) return null;
+  const words = listWords(decodeDumpText(text), pgGrammar, 5);
+  const name = words[words[2] === 'if' && words[3] === 'exists' ? 4 : 2] ?? '';
+  return name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name;
+}
+
+/** The same `CREATE DATABASE` for the other name. Null if it has no options. */
+export function planTrialDatabase(statement: PgDumpStatement): PgDumpStatement | null {
+  let count = 0;
+  const text = replaceTokens(statement.text, pgGrammar, () =>
+    (count += 1) === 3 ? trialDatabase : undefined,
+  );
+  return count > 3 ? { ...statement, text } : null;
+}
+
+/** Whether the trial has other properties than the database `name`, or is a copy of a user's database. */
+export async function differsFromTrial(
+  connection: PgConnection,
+  name: string,
+  { outline }: PgDumpStatement,
+): Promise<boolean> {
+  const rows = await connection.query(`select distinct pg_catalog.to_jsonb(d)
+      - '{oid,datname,datacl,datfrozenxid,datminmxid,datlastsysoid,dathasloginevt}'::pg_catalog.text[]
+    from pg_catalog.pg_database d where datname in (${quotePgText(name)}, '${trialDatabase}')`);
+  return rows.length > 1 || / template(?: ?= ?| )(?![ =]|'?template[01]\b|default\b)/.test(outline);
+}
+
+/** Whether the database has only the empty objects of replab. Under logical replication it also has a publication. */
+export async function isBlankDatabase(connection: PgConnection): Promise<boolean> {
+  const found = await connection.query(`select from pg_namespace n where ${isOfUsers} and nspname <> 'replab'
+      and (nspname <> 'public' or exists (select from pg_depend where refclassid = n.tableoid and refobjid = n.oid))
+    union select from pg_publication union select from pg_largeobject_metadata`);
+  const tables = await listPgTables(connection);
+  for (const { path } of tables)
+    if ((await connection.query(`select from ${path} limit 1`)).length > 0) return false;
+  return found.length === 0;
+}
+
+/** `admin` is connected to another database. */
+export async function adoptTrialDatabase(admin: PgConnection, name: string): Promise<void> {
+  await admin.visit(trialDatabase, (trial) => trial.query(listPgHomeStatements(name).join(';')));
+  await admin.query(`drop database ${quoteName(name)} with (force)`);
+  await admin.query(`alter database ${trialDatabase} rename to ${quoteName(name)}`);
+}
+
+/** Stands in for `DROP DATABASE`, as long as the database has no tables. */
+export async function emptyHomeDatabase(connection: PgConnection, name: string, at: number): Promise<void> {
+  const tables = await listPgTables(connection);
+  if (tables.some((table) => table.name !== pgKeyTableName))
+    throw new DumpError(
+      at,
+      `the database ${name} has tables, and cannot be dropped because the cluster uses it`,
+    );
+  for (const { path } of tables) await connection.query(`delete from ${path}`);
+}

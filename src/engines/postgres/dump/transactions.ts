@@ -1,0 +1,76 @@
+/**
+ * Decides whether a file runs as one transaction. psql commits each statement, while `sql --file` and most tools for
+ * migrations commit once. Some files work in only one of these ways, and then every command takes that way.
+ */
+import { pgGrammar } from '../../../lib/sql/postgres.ts';
+import { listWords } from '../../../lib/sql/split.ts';
+import type { PgDumpStatement } from './split.ts';
+
+const begins = /^(?:begin|start transaction)\b/;
+const controls =
+  /^(?:begin|start transaction|commit|end|abort|prepare transaction|rollback(?!(?: work| transaction)? to\b))\b/;
+const runsAlone =
+  /^(?:vacuum|alter system|discard all|(?:create|drop) database|(?:(?:create|drop)(?: unique)? index|reindex\b.*|alter table .* detach partition .*) concurrently|reindex (?:\(.*\) )?(?:schema|database|system))\b/;
+const commitsInside = /(?:;|\b(?:begin|loop|then|else))\s*(?:commit|rollback)\s*(?:and [\w ]+)?;/i;
+/** The effect of these ends with their transaction. */
+const lastsUntilCommit =
+  /^(?:set (?:local|constraints|transaction)|lock|savepoint|declare(?!.* with hold))\b|^select (?:pg_catalog\.)?set_config ?\(.*, ?true ?\)/;
+const temporary = /^create (?:\w+ )?temp/;
+
+export const writesPgRows =
+  /^(?:insert|update|delete|merge|copy|truncate|with|call|select(?! (?:pg_catalog\.)?(?:set_config|setval|lo_\w+|lowrite) ?\())\b/;
+
+/**
+ * The SQLSTATEs of a statement that cannot share its transaction: it must run alone, it commits, it uses a new value of an
+ * enum, or it alters a table whose deferred checks still wait.
+ */
+export const needsEarlierCommit: readonly string[] = ['25001', '2D000', '55P04', '55006'];
+
+/** Takes the statements of a file in their order. */
+export class PgTransactionSurvey {
+  count = 0;
+  /** A statement has no effect, or fails, outside a transaction. */
+  needsOne = false;
+  /** A statement may take a value of a sequence. */
+  drawsValues = false;
+  #controls = 0;
+  #isFirstBegin = false;
+  #isLastCommit = false;
+  #runsAlone = false;
+  #needsCommit = false;
+  readonly #newLabels: string[] = [];
+
+  add({ text, outline }: PgDumpStatement): void {
+    this.count += 1;
+    if (this.count === 1) this.#isFirstBegin = begins.test(outline);
+    this.#isLastCommit = /^(?:commit|end)(?: work| transaction)?$/.test(outline);
+    if (controls.test(outline)) this.#controls += 1;
+    this.#runsAlone ||= runsAlone.test(outline);
+    this.drawsValues ||= writesPgRows.test(outline) || outline.startsWith('do ');
+    this.needsOne ||=
+      lastsUntilCommit.test(outline) || (temporary.test(outline) && /\bon\s+commit\s+d/i.test(text));
+    // The server would refuse these too, but only after the statements before them have used up values of sequences.
+    this.#needsCommit ||=
+      (outline.startsWith('do ') && commitsInside.test(text)) ||
+      (this.#newLabels.length > 0 &&
+        !/^(?:alter type|comment) /.test(outline) &&
+        listWords(text, pgGrammar).some((word) => this.#newLabels.includes(word)));
+    const label = /^alter type \S+ add value ('[^']*')/.exec(outline)?.[1];
+    if (label !== undefined) this.#newLabels.push(label);
+  }
+
+  /** BEGIN and COMMIT stand around all other statements. */
+  get isWrapped(): boolean {
+    return this.#isFirstBegin && this.#isLastCommit && this.#controls === 2;
+  }
+
+  /** replab can put BEGIN and COMMIT around the file. */
+  get allowsOne(): boolean {
+    return this.#controls === 0 && !this.#runsAlone && !this.#needsCommit;
+  }
+
+  /** A request knows how to run a single statement outside a transaction. */
+  get fitsRequest(): boolean {
+    return this.allowsOne || this.isWrapped || (this.count === 1 && !this.#needsCommit);
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * `last_insert_rowid()` and `changes()` belong to a connection, but a node starts each request with 0 for both. So each
+ * request of a file ends by reading them, and the next one has the values in its text.
+ */
+import { SqlLexer } from '../../../lib/sql/lexer.ts';
+import { listWords } from '../../../lib/sql/split.ts';
+import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';
+import { changesSchema, splitStatements, writesRows } from '../../../replication/sql/statements.ts';
+
+/** The digits of the two values. */
+export type WriteCounters = readonly [rowid: string, changes: string];
+
+/** The last statement of the result gives the counters for the next request. */
+export function carryWriteCounters(
+  statements: readonly string[],
+  [rowid, changes]: WriteCounters,
+): readonly string[] {
+  const calls = new Map([
+    ['last_insert_rowid', `coalesce(nullif(last_insert_rowid(), 0), ${rowid})`],
+    ['changes', `(0 + ${changes})`],
+  ]);
+  return [...statements, "select last_insert_rowid() || '', changes() || ''"].map((text) => {
+    const [statement] = splitStatements(text);
+    if (statement === undefined) return text;
+    // The text of a trigger, a view or a default runs later. That of `CREATE TABLE … AS SELECT` runs now.
+    const runsNow =
+      !changesSchema(statement) ||
+      /^create table [^(]* as /.test(listWords(text, sqliteGrammar, 9).join(' '));
+    const replaced = runsNow ? replaceCalls(text, calls) : text;
+    if (writesRows(statement)) calls.delete('changes');
+    return replaced;
+  });
+}
+
+/** Only a call without arguments counts, because a table or a column may have the same name. */
+function replaceCalls(text: string, calls: ReadonlyMap<string, string>): string {
+  let [result, copied] = ['', 0];
+  let [before, last] = [
+    { word: '', at: 0 },
+    { word: '', at: 0 },
+  ];
+  for (const lexer = new SqlLexer(text, sqliteGrammar.lexicon); lexer.next();) {
+    if (!lexer.isCode) continue;
+    const word = lexer.token.toLowerCase();
+    const value = word === ')' && last.word === '(' ? calls.get(before.word) : undefined;
+    if (value !== undefined) [result, copied] = [result + text.slice(copied, before.at) + value, lexer.end];
+    [before, last] = [last, { word, at: lexer.start }];
+  }
+  return result + text.slice(copied);
+}

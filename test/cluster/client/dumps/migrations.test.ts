@@ -1,0 +1,167 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { listInitFiles } from '../../../../src/app/commands/clusters/init-folder.ts';
+import { readDump } from '../../../engines/read-dump.ts';
+import { tempDir } from '../../../support/until.ts';
+
+type Files = readonly (string | readonly [string, string])[];
+
+/** `order` has a space between the files of one connection, and a bar between connections. */
+function list(files: Files, inner = '') {
+  const root = tempDir();
+  for (const [name, text] of files.map((file) => (typeof file === 'string' ? [file, ''] : file))) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  const said: string[] = [];
+  const sessions = listInitFiles({ announce: (sentence) => void said.push(sentence) }, join(root, inner));
+  const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
+  return { order: order.replaceAll(`${root}/`, ''), said: said.join('\n'), files: sessions.flat() };
+}
+
+const goose = '-- +goose Up\n';
+const dbmate = '-- migrate:up\n';
+const journal = (...tags: string[]) =>
+  ['meta/_journal.json', JSON.stringify({ entries: tags.map((tag) => ({ tag })) })] as const;
+
+test.for<readonly [string, Files, string]>([
+  [
+    'Prisma',
+    ['2_b/migration.sql', '2_b/down.sql', '10_a/migration.sql', 'migration_lock.toml', 'seed.sql'],
+    '10_a/migration.sql 2_b/migration.sql',
+  ],
+  [
+    'Drizzle',
+    [journal('0001_b', '0000_a'), '0000_a.sql', '0001_b.sql', '0002_c.sql'],
+    '0001_b.sql 0000_a.sql',
+  ],
+  ['Drizzle', ['1_a/migration.sql', '1_a/snapshot.json'], '1_a/migration.sql'],
+  [
+    'Flyway',
+    [
+      'R__b_a.sql',
+      'R__bA.sql',
+      'U2__b.sql',
+      'V10__c.sql',
+      'V2__b.sql',
+      'old/V1.10__a.sql',
+      'V1_9__a.sql',
+      'v3__x.sql',
+    ],
+    'V1_9__a.sql|old/V1.10__a.sql|V2__b.sql|V10__c.sql|R__b_a.sql|R__bA.sql',
+  ],
+  [
+    'Flyway',
+    [
+      'B2__a.sql',
+      'B3__b.sql',
+      'V3.0__c.sql',
+      'V3.1__d.sql',
+      'afterMigrate.sql',
+      'beforeEachMigrate.sql',
+      'afterClean.sql',
+    ],
+    'beforeEachMigrate.sql B3__b.sql|beforeEachMigrate.sql V3.1__d.sql|afterMigrate.sql',
+  ],
+  [
+    'golang-migrate or sqlx',
+    ['10_b.up.sql', '10_b.down.sql', '2_a.up.sql', 'seed.sql'],
+    '2_a.up.sql 10_b.up.sql',
+  ],
+  ['sqlx', ['2_b.up.sql', '2_b.down.sql', '1_a.sql'], '1_a.sql 2_b.up.sql'],
+  ['sqlx', ['10_b.sql', '2_a.sql', 'README.md'], '2_a.sql|10_b.sql'],
+  [
+    'goose',
+    [['10_b.sql', goose], ['2_a.sql', goose], 'embed.go', '2_a_test.go', 'seed.sql'],
+    '2_a.sql 10_b.sql',
+  ],
+  ['dbmate', [['10_b.sql', dbmate], ['2_a.sql', dbmate], 'schema.sql'], '10_b.sql 2_a.sql'],
+  [
+    'Diesel',
+    ['2024-02-01-1_b/up.sql', '2024-02-01-1_b/down.sql', '202401011_a/up.sql'],
+    '202401011_a/up.sql 2024-02-01-1_b/up.sql',
+  ],
+])('a folder of %s loads in its order, and each other file is named', ([tool, files, order]) => {
+  const listed = list(files);
+  expect(listed.order).toBe(order);
+  expect(listed.said).toMatch(new RegExp(`has the layout of ${tool},.* does not fill the table .*--setup`));
+  const names = files.map((file) => (typeof file === 'string' ? file : file[0]));
+  for (const name of names) expect(listed.said.includes(name)).toBe(!order.split(/[ |]/).includes(name));
+});
+
+test.for<readonly [Files, string]>([
+  [['2_b.sql', '10_a.sql', 'seed.sql'], '10_a.sql|2_b.sql|seed.sql'],
+  [['2_b.sql', '10_a.sql.gz'], '10_a.sql.gz|2_b.sql'],
+  [['schema.sql', 'migration/V1__a.sql', 'extra/up.sql'], 'schema.sql'],
+])('another folder loads in the order of its names: %j', ([files, order]) => {
+  expect(list(files)).toMatchObject({ order, said: expect.not.stringContaining('has the layout') });
+});
+
+test.for<readonly [Files, string]>([
+  [[['1_a.sql', goose], '2_b.go'], '2_b.go is a migration in code'],
+  [['V1__a.sql', 'V2__B.java'], 'V2__B.java is a migration in code'],
+  [['V1__a.sql', 'afterMigrate.sh'], 'afterMigrate.sh is a migration in code'],
+  [['V1__a.sql', 'afterConnect.sql'], 'afterConnect.sql is a callback'],
+  [['V1__a.sql', ['V1__a.sql.conf', 'shouldExecute=${env}==test']], 'V1__a.sql.conf has a condition'],
+  [['mysql/V1__a.sql', 'postgres/V1.0__a.sql'], 'V1.0__a.sql have the same version'],
+  [['1_a.up.sql', '01_b.up.sql'], '1_a.up.sql have the same version'],
+  [['1_a.up.json'], '1_a.up.json is a migration that is not SQL'],
+  [['1_a.down.sql'], 'but no up migration'],
+  [['1_a/migration.sql', '2_b/migration.ts'], '2_b has no migration.sql, but only migration.ts'],
+  [[journal('0000_a')], 'lists 0000_a.sql, which does not exist'],
+  [[['meta/_journal.json', '{']], '_journal.json is no JSON'],
+  [['schema.prisma', 'migrations/1_a/migration.sql'], 'migrations has some'],
+])('what replab cannot honour is refused by name: %j', ([files, refusal]) => {
+  expect(() => list(files)).toThrow(refusal);
+});
+
+test('a folder that may not load as its tool would gets a warning', () => {
+  expect(list(['001.do.sql', '001.undo.sql']).said).toMatch(/^warning: .*001\.undo\.sql.* down migration/);
+  const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
+  expect(list(project, 'src/main/resources/db').said).toMatch(
+    /warning: .*V2__B\.java looks like a migration in code/,
+  );
+});
+
+test('the settings beside a migration count', () => {
+  const settings = 'executeInTransaction=false\r\nplaceholderReplacement = false\r\n';
+  expect(list(['V1__a.sql', 'V2__b.sql', ['V2__b.sql.conf', settings]]).files).toMatchObject([
+    { asTransaction: true, hasPlaceholders: true },
+    { asTransaction: false, hasPlaceholders: false },
+  ]);
+  expect(
+    list(['1_a/up.sql', '2_b/up.sql', ['2_b/metadata.toml', 'run_in_transaction = false']]).files,
+  ).toMatchObject([{ asTransaction: true }, { asTransaction: false }]);
+});
+
+test.for([
+  [
+    "-- note\r\n-- +goose Up\r\n-- +goose StatementBegin\r\na\r\n-- +goose StatementEnd\r\nb;\r\n-- +goose Down\r\nit's",
+    {},
+  ],
+  ['-- migrate:up\na\n-- migrate:down\n\\! x\n-- migrate:up transaction:false\nb\n-- migrate:down\ny', {}],
+  ['-- +migrate Up\na; b;\n-- +migrate Down\nx;', {}],
+  ['a--> statement-breakpoint\nb', { hasBreakpoints: true }],
+] as const)('only the up parts of a file run: %j', async ([text, rules]) => {
+  const texts = ['a', 'b'];
+  for (const engine of ['replab', 'postgres', 'mariadb'])
+    expect(await readDump(engine, text, rules)).toMatchObject({ texts, announced: [] });
+});
+
+test.for([
+  ["a;\nselect '${user}';", { hasPlaceholders: true }, '2: ${user} is a placeholder'],
+  [`${goose}-- +goose ENVSUB ON\nselect '$HOME';`, {}, '3: $HOME is a placeholder'],
+  [`a;\n${goose}`, { markedBy: 'goose' }, '1: goose needs the line `-- +goose Up`'],
+  [`${dbmate}a;\n-- migrate:down\nb;\n${dbmate}\\! id`, {}, '6: \\! is a command'],
+] as const)('a refusal names the line of a migration: %j', async ([text, rules, refusal]) => {
+  expect(await readDump('postgres', text, rules)).toContain(refusal);
+});
+
+test('the down part of another tool runs with a warning, and a mark in the data stays data', async () => {
+  expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
+    announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
+  });
+  const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
+  expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], announced: [] });
+});
