@@ -6,6 +6,7 @@ import { cut } from './cut.ts';
 import { largeData } from './data.ts';
 import { delay } from './delay.ts';
 import { hop } from './hop.ts';
+import { initAt } from './init.ts';
 import { joinAt } from './join.ts';
 import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 import { logKindCost } from './log-kinds.ts';
@@ -38,6 +39,9 @@ export const parts = {
   drill: drillCost,
   serve: keptServerGain,
   data: largeData,
+  'init-10mb': initAt(10),
+  'init-100mb': initAt(100),
+  'init-500mb': initAt(500),
   stores,
   resp,
   writes,

@@ -1,0 +1,140 @@
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findEngine } from '../../src/engines/engines.ts';
+import type { Bench } from './cluster.ts';
+import { gnuTime, measureProcess, type Figure, type ProcessCost } from './measure.ts';
+import { present } from './peers.ts';
+
+const mostMegabytes = 300;
+
+interface FileKind {
+  readonly title: string;
+  readonly engine: string;
+  readonly client: string;
+  /** A line of the shell that loads `$FILE` at `$URL`. */
+  readonly load: string;
+  readonly start: string;
+  readonly format: (rows: readonly (readonly [id: number, item: string])[]) => string;
+  readonly end?: string;
+  /** Each row is a transaction, which takes too long for a large file. */
+  readonly isSmall?: true;
+}
+
+const table = 'create table orders (id integer primary key, item varchar(100));\n';
+const inserts: FileKind['format'] = (rows) =>
+  rows.map(([id, item]) => `INSERT INTO orders VALUES (${id},'${item}');\n`).join('');
+const psql = {
+  engine: 'postgres',
+  client: 'psql',
+  load: 'psql -Xq -v ON_ERROR_STOP=1 -f "$FILE" "${URL:?}"',
+};
+const mariadb = {
+  engine: 'mariadb',
+  client: 'mariadb',
+  load: 'mariadb --no-defaults -h"${HOST:?}" -P"${PORT:?}" -u"$LOGIN" -p"$PASSWORD" "$DATABASE" < "$FILE"',
+};
+
+const kinds: readonly FileKind[] = [
+  {
+    ...psql,
+    title: 'PostgreSQL, COPY',
+    start: `${table}COPY orders FROM stdin;\n`,
+    format: (rows) => rows.map((row) => `${row.join('\t')}\n`).join(''),
+    end: '\\.\n',
+  },
+  { ...psql, title: 'PostgreSQL, an INSERT for each row', start: table, format: inserts, isSmall: true },
+  {
+    ...mariadb,
+    title: 'MariaDB, long INSERTs',
+    start: table,
+    format: (rows) => `INSERT INTO orders VALUES ${rows.map(([id, item]) => `(${id},'${item}')`).join()};\n`,
+  },
+  { ...mariadb, title: 'MariaDB, an INSERT for each row', start: table, format: inserts, isSmall: true },
+  {
+    title: 'Redis',
+    engine: 'redis',
+    client: 'redis-cli',
+    load: 'REDISCLI_AUTH=$PASSWORD redis-cli -h "${HOST:?}" -p "${PORT:?}" --pipe < "$FILE"',
+    start: '',
+    format: (rows) => rows.map(([id, item]) => `set order:${id} "${item}"\n`).join(''),
+  },
+  {
+    title: 'built-in',
+    engine: 'replab',
+    client: 'sqlite3',
+    load: 'sqlite3 "$FILE.db" < "$FILE"',
+    start: `BEGIN;\n${table}`,
+    format: inserts,
+    end: 'COMMIT;\n',
+  },
+];
+
+/** Time and peak memory of `--init` on one node, beside the engine's own client on a node that already runs. */
+export function initAt(megabytes: number): (bench: Bench) => Promise<readonly Figure[]> {
+  return async (bench) => {
+    const figures: Figure[] = [];
+    for (const kind of kinds.filter(({ isSmall }) => megabytes <= 10 || isSmall !== true)) {
+      const isInstalled = (await findEngine(kind.engine)!.database?.find(process.env)) !== null;
+      if (isInstalled && present([gnuTime, kind.client]).size === 2)
+        figures.push(...(await measureKind(bench, kind, megabytes)));
+    }
+    return figures;
+  };
+}
+
+async function measureKind(bench: Bench, kind: FileKind, megabytes: number): Promise<readonly Figure[]> {
+  const file = join(bench.env['XDG_STATE_HOME']!, 'orders');
+  const start = async (): Promise<ProcessCost> => {
+    const args = ['up', '-c', 'init', '--engine', kind.engine, '--nodes', '1', '--init', file];
+    return requireSuccess(await measureProcess(bench.program, args, bench.env));
+  };
+  writeFileSync(file, '');
+  const empty = await start();
+  const url = new URL(
+    (JSON.parse(await bench.replab('url', 'n1', '--direct', '-c', 'init')) as { url: string }).url,
+  );
+  const rows = writeRows(file, kind, megabytes);
+  const env = { ...bench.env, FILE: file, URL: url.href, HOST: url.hostname, PORT: url.port };
+  const login = { LOGIN: url.username, PASSWORD: url.password, DATABASE: url.pathname.slice(1) };
+  let [theirs, ours] = [empty, empty];
+  try {
+    theirs = requireSuccess(await measureProcess('sh', ['-c', kind.load], { ...env, ...login }));
+    await bench.replab('down', '-c', 'init');
+    ours = await start();
+    const ask = kind.engine === 'redis' ? ['get', `order:${rows}`] : ['sql', 'select count(*) from orders'];
+    const answer = await bench.replab(...ask, '-c', 'init', '--timeout', '5m');
+    if (!String((JSON.parse(answer) as { value: unknown }).value).includes(String(rows)))
+      throw new Error(`${kind.title} lacks some of its ${rows} rows: ${answer}`);
+  } finally {
+    rmSync(`${file}.db`, { force: true });
+    // A start that fails has ended its cluster itself.
+    await bench.replab('down', '-c', 'init').catch(() => {});
+  }
+  if (ours.mb > mostMegabytes) throw new Error(`--init took ${ours.mb} MB on ${kind.title}`);
+  const beside = (value: number): Figure['beside'] => [{ name: `\`${kind.client}\``, values: [value] }];
+  const name = `\`--init\` of ${megabytes} MB: ${kind.title}`;
+  return [
+    { name, unit: 'ms', values: [ours.ms - empty.ms], beside: beside(theirs.ms) },
+    { name: `${name}, peak memory`, unit: 'MB', values: [ours.mb], beside: beside(theirs.mb) },
+  ];
+}
+
+/** Returns the number of rows. */
+function writeRows(file: string, { start, format, end = '' }: FileKind, megabytes: number): number {
+  writeFileSync(file, start);
+  let id = 0;
+  for (let bytes = 0; bytes < megabytes * 1e6;) {
+    const text = format(
+      Array.from({ length: 5000 }, () => [(id += 1), `item ${id}; ${'tea and cake '.repeat(5)}`]),
+    );
+    appendFileSync(file, text);
+    bytes += text.length;
+  }
+  appendFileSync(file, end);
+  return id;
+}
+
+function requireSuccess(cost: ProcessCost): ProcessCost {
+  if (cost.exit !== 0) throw new Error(cost.stderr);
+  return cost;
+}
