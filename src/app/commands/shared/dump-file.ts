@@ -6,6 +6,7 @@ import {
   type Dump,
   type DumpReader,
   type DumpSetting,
+  type DumpTarget,
 } from '../../../cluster/client/dumps/contract.ts';
 import { findDumpLine } from '../../../cluster/client/dumps/cursor.ts';
 import { findDownMark } from '../../../cluster/client/dumps/migrations/up-part.ts';
@@ -24,6 +25,7 @@ import { messageOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
 import { nameInput, readInput } from './input.ts';
+import { withSmallHeap } from './small-heap.ts';
 
 export interface DumpFile extends NamedText {
   readonly dump: Dump;
@@ -79,16 +81,19 @@ export async function checkDump(
   const checking = reader.check(file.text, setting);
   let [statementCount, firstAt, lastAt, pausedAt] = [0, Infinity, 0, 0];
   let programAt: number | undefined;
-  let step = checking.next();
-  for (; step.done !== true; step = checking.next()) {
-    lastAt = step.value.at;
-    firstAt = Math.min(firstAt, lastAt);
-    statementCount += 1;
-    if (step.value.startsProgram === true) programAt ??= lastAt;
-    if (lastAt - pausedAt < bytesBetweenPauses) continue;
-    pausedAt = lastAt;
-    await setImmediate(undefined, { signal: context.signal });
-  }
+  const dump = await withSmallHeap(async () => {
+    let step = checking.next();
+    for (; step.done !== true; step = checking.next()) {
+      lastAt = step.value.at;
+      firstAt = Math.min(firstAt, lastAt);
+      statementCount += 1;
+      if (step.value.startsProgram === true) programAt ??= lastAt;
+      if (lastAt - pausedAt < bytesBetweenPauses) continue;
+      pausedAt = lastAt;
+      await setImmediate(undefined, { signal: context.signal });
+    }
+    return step.value;
+  });
   const mark = findDownMark(file.text);
   if (mark !== null && firstAt < mark.at && mark.at < lastAt)
     context.announce(
@@ -96,7 +101,7 @@ export async function checkDump(
         `warning: ${file.source}, line ${findDumpLine(file.text, mark.at)}: \`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
       ),
     );
-  return { ...file, dump: step.value, statementCount, programAt };
+  return { ...file, dump, statementCount, programAt };
 }
 
 /** Throws DumpError. */
@@ -136,32 +141,32 @@ export async function loadDumpFiles(
   const listDumps = function* (): Generator<Dump> {
     for (file of files) yield file.dump;
   };
+  const target: DumpTarget = {
+    ...route,
+    client,
+    withinMs: context.timeoutMs,
+    signal: context.signal,
+    findEndpoint(node) {
+      const address = route.findAddress(node);
+      if (typeof address !== 'string') throw new ReplabError('node-down', { cluster: cluster.name, node });
+      return findClientEndpoint(database!, cluster, { node, address });
+    },
+    advance(at) {
+      reached = at;
+      if (performance.now() - shownMs < progressMs) return;
+      shownMs = performance.now();
+      const { length } = file.text;
+      context.progress(
+        `loading ${file.source}: ${5 * Math.floor((20 * at) / length)}% of ${describeBytes(length)}`,
+      );
+    },
+    countRows: (rows) => void (changed += rows),
+    warn: (sentence) => void warnings.add(sentence),
+  };
   endClientFact(cluster.dir, 'writes-are-recorded');
   try {
-    await (
-      await dumps!.loadReader()
-    ).load(listDumps(), {
-      ...route,
-      client,
-      withinMs: context.timeoutMs,
-      signal: context.signal,
-      findEndpoint(node) {
-        const address = route.findAddress(node);
-        if (typeof address !== 'string') throw new ReplabError('node-down', { cluster: cluster.name, node });
-        return findClientEndpoint(database!, cluster, { node, address });
-      },
-      advance(at) {
-        reached = at;
-        if (performance.now() - shownMs < progressMs) return;
-        shownMs = performance.now();
-        const { length } = file.text;
-        context.progress(
-          `loading ${file.source}: ${5 * Math.floor((20 * at) / length)}% of ${describeBytes(length)}`,
-        );
-      },
-      countRows: (rows) => void (changed += rows),
-      warn: (sentence) => void warnings.add(sentence),
-    });
+    const reader = await dumps!.loadReader();
+    await withSmallHeap(() => reader.load(listDumps(), target));
   } catch (error) {
     context.signal.throwIfAborted();
     if (error instanceof ReplabError && reached === -1) throw error;

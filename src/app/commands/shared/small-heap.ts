@@ -1,0 +1,31 @@
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+
+const mostYoungBytes = 16 * 2 ** 20;
+const lookMs = 10;
+let running = 0;
+let isHeld = false;
+
+/**
+ * A stream of statements makes V8 double its young generation up to 128 MB, although little of it lives. Only a flag at
+ * the start of Node.js sets a lower end, so this stops the doubling while the work runs. That holds for the whole process.
+ */
+export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
+  const timer = setInterval(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
+    if ((young?.space_size ?? 0) >= mostYoungBytes) hold(true);
+  }, lookMs);
+  running += 1;
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+    running -= 1;
+    if (running === 0) hold(false);
+  }
+}
+
+/** V8 refuses cached bytecode while a flag differs, so a small file must change none. */
+function hold(wanted: boolean): void {
+  if (wanted !== isHeld) setFlagsFromString(`--semi-space-growth-factor=${wanted ? 1 : 2}`);
+  isHeld = wanted;
+}
