@@ -5,12 +5,13 @@ import { parsePgTransaction } from '../../src/engines/postgres/sql-text.ts';
 import { mariaGrammar } from '../../src/lib/sql/mariadb.ts';
 import { pgGrammar } from '../../src/lib/sql/postgres.ts';
 import { SqlLexer } from '../../src/lib/sql/lexer.ts';
-import { listWords } from '../../src/lib/sql/split.ts';
+import { listWords, scanStatement } from '../../src/lib/sql/split.ts';
 import { sqliteGrammar } from '../../src/lib/sql/sqlite.ts';
 import { splitStatements } from '../../src/replication/sql/statements.ts';
 import { readLatin1, writeLatin1 } from '../../src/wire/latin1.ts';
 import { PgSql } from '../../src/wire/postgres/statements.ts';
 import { fc } from '../support/property.ts';
+import { scanLongStatement } from '../../src/cluster/client/dumps/long-statement.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 
 /** In a template, any blank or comment stands for a space, any string for `S`, and any quoted name for `N`. */
@@ -155,6 +156,28 @@ test.for(Object.entries(dialects))(
         expect(toWords(((await readDump(engine, padded)) as ReadDump).texts)).toEqual(toWords(statements));
       }),
       { numRuns: 150 },
+    );
+  },
+);
+
+test.for(Object.entries(dialects))(
+  'a long statement of %s has the same end in pieces of any size',
+  ([, dialect]) => {
+    const long = fc.array(nasty, { maxLength: 20 }).map((parts) => parts.join('text'));
+    const token = fc.oneof(
+      fc.tuple(fc.constantFrom(...dialect.strings), long).map(([form, text]) => form(text)),
+      fc.constantFrom(`0x${'ab'.repeat(50)}`, ', ', ' create trigger begin ', '/* ; */', '-- ;\n'),
+    );
+    fc.assert(
+      fc.property(fc.array(token), nasty, fc.integer({ min: 1, max: 200 }), (tokens, more, pieceBytes) => {
+        const text = `insert ${tokens.join(' ')}${more}; select 'a long rest, which must not count as a part of it'`;
+        const file = { length: text.length, read: (from: number, to: number) => text.slice(from, to) };
+        const { end, backslash } = scanStatement(text, 0, dialect.grammar);
+        expect(scanLongStatement(file, 0, dialect.grammar, ';', pieceBytes)).toMatchObject(
+          backslash === -1 ? { end, backslash } : { backslash },
+        );
+      }),
+      { numRuns: 500 },
     );
   },
 );

@@ -29,6 +29,12 @@ type PgNotice = Readonly<Record<'severity' | 'message' | 'routine', string | und
 
 type TakeRow = (row: PgResult['rows'][number], fields: PgResult['fields']) => void;
 
+/** The rest of a statement that is too long for the memory. */
+interface LongText {
+  readonly bytes: number;
+  readonly pieces: Iterable<string>;
+}
+
 export type PgRow = Readonly<Record<string, string | null>>;
 
 export const quotePgText: (text: string) => string = pg.escapeLiteral;
@@ -92,8 +98,12 @@ export class PgConnection {
   }
 
   /** Like `send`, for texts with one character for each byte. `rows` is the input of `COPY … FROM stdin`. */
-  sendBytes(sql: string, rows: Iterable<string>): Promise<PgAnswer> {
-    return this.#submit(new ByteRequest(sql, rows));
+  sendBytes(
+    sql: string,
+    rows: Iterable<string>,
+    rest: LongText = { bytes: 0, pieces: [] },
+  ): Promise<PgAnswer> {
+    return this.#submit(new ByteRequest(sql, rows, rest));
   }
 
   /** Sends messages of the extended protocol and a Sync. The answer is null if it has more than `mostBytes`. */
@@ -312,16 +322,19 @@ class TextRequest implements pg.Submittable {
 class ByteRequest extends TextRequest {
   readonly #sql: string;
   readonly #rows: Iterable<string>;
+  readonly #rest: LongText;
   #hasFailed = false;
 
-  constructor(sql: string, rows: Iterable<string>) {
+  constructor(sql: string, rows: Iterable<string>, rest: LongText) {
     super('', true);
     this.#sql = sql;
     this.#rows = rows;
+    this.#rest = rest;
   }
 
   override submit(connection: pg.Connection): void {
-    void writeMessage(connection, 'Q', `${this.#sql}\0`);
+    if (this.#rest.bytes === 0) void writeMessage(connection, 'Q', `${this.#sql}\0`);
+    else void this.#sendLong(connection);
   }
 
   override handleCopyInResponse(connection: pg.Connection): void {
@@ -333,6 +346,15 @@ class ByteRequest extends TextRequest {
     super.handleError(error);
   }
 
+  async #sendLong(connection: pg.Connection): Promise<void> {
+    await writeMessage(connection, 'Q', this.#sql, this.#rest.bytes + 1);
+    for (const piece of this.#rest.pieces) {
+      await new Promise((resolve) => void connection.stream.write(piece, 'latin1', resolve));
+      if (this.#hasFailed) return;
+    }
+    connection.stream.write('\0');
+  }
+
   async #sendRows(connection: pg.Connection): Promise<void> {
     for (const chunk of this.#rows) {
       await writeMessage(connection, 'd', chunk);
@@ -342,9 +364,9 @@ class ByteRequest extends TextRequest {
   }
 }
 
-/** The error of a write reaches the request through the connection. */
-function writeMessage({ stream }: pg.Connection, type: string, bytes: string): Promise<unknown> {
+/** The error of a write reaches the request through the connection. The caller writes `later` more bytes of the message. */
+function writeMessage({ stream }: pg.Connection, type: string, bytes: string, later = 0): Promise<unknown> {
   const message = Buffer.from(`${type}\0\0\0\0${bytes}`, 'latin1');
-  message.writeInt32BE(message.length - 1, 1);
+  message.writeInt32BE(message.length - 1 + later, 1);
   return new Promise((resolve) => void stream.write(message, resolve));
 }

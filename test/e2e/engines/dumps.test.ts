@@ -79,6 +79,8 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       exit: 9,
       stderr: expect.stringContaining('dump, line 4: invalid input syntax'),
     });
+    const long = `insert into t values (length('${';'.repeat(9e6)}')), (2); delete from t where a = 9e6`;
+    expect(await ok('sql', '--file', save(long))).toContain('; 3 rows changed');
     expect(await ok('sql', '--file', save('copy t from stdin;\n1\n\\.\ncopy t to stdout;'))).toContain(
       '; 1 row changed',
     );
@@ -208,7 +210,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     expect(await json('sql', state, '--read', 'n2')).toMatchObject(expected);
     await ok(
       'sql',
-      'drop table notes, parents, children; drop type mood; drop schema other cascade; drop role reader',
+      'drop table notes, parents, children; drop type mood; drop schema other cascade; alter role reader rename to former',
     );
     for (const name of Object.keys(transactionFiles)) await ok('sql', '--file', join(folder, name));
     expect(await json('sql', state)).toMatchObject(expected);

@@ -25,6 +25,12 @@ export interface DumpText {
   read(from: number, to: number): string;
 }
 
+export interface DumpRange {
+  readonly file: DumpText;
+  readonly at: number;
+  readonly end: number;
+}
+
 export interface DumpSetting {
   /** The settings of `--config`, of which some change how a server reads a string. */
   readonly config: Readonly<Record<string, string>>;
@@ -49,6 +55,8 @@ export interface DumpStatement {
   /** Its index in the text of the file. */
   readonly at: number;
   readonly text: string;
+  /** The place of a statement that is too long for the memory. `text` is then only its start. */
+  readonly whole?: DumpRange | undefined;
   /** It tells the server to start a program. */
   readonly startsProgram?: boolean;
 }

@@ -4,10 +4,11 @@
  * match parts of letters.
  */
 import { lineAt } from '../../../lib/decode-file.ts';
-import { describeSize, type InputLimit } from '../../../lib/input-limits.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
-import { DumpError, DumpLimitError, type DumpStatement, type DumpText } from './contract.ts';
+import { DumpError, type DumpStatement, type DumpText } from './contract.ts';
+import { scanLongStatement } from './long-statement.ts';
 
 /** Must not throw, because it may see only a part of what it looks for. */
 type Scan<T> = (window: string, from: number) => T;
@@ -17,29 +18,31 @@ const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
 /** No opener of a comment, and no name of a client's command, is longer. */
 const lookahead = 32;
 const windowBytes = 128 * 1024;
+/** Only these statements get long in practice, and their start tells a loader all that it needs. */
+const writesRows = /^(?:insert|replace|update)\b/i;
 
 export class DumpCursor {
   at = 0;
   readonly #text: DumpText;
-  readonly #limit: InputLimit | undefined;
   #window = '';
   #offset = 0;
 
-  /** `limit` is that of one statement. */
-  constructor(text: DumpText, limit?: InputLimit) {
+  constructor(text: DumpText) {
     this.#text = text;
-    this.#limit = limit;
   }
 
-  /** Returns the text up to the `end` that the scan finds, and moves there. */
-  take<T extends { readonly end: number }>(scan: Scan<T>): DumpStatement & { readonly found: T } {
+  /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
+  take<T extends { readonly end: number }>(
+    scan: Scan<T>,
+    mostBytes = Infinity,
+  ): DumpStatement & { readonly found: T } {
     const { at } = this;
     for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
       const [window, from] = [this.#window, at - this.#offset];
       const found = scan(window, from);
-      if (this.#limit !== undefined && found.end - from > this.#limit.bytes)
-        throw new DumpLimitError(at, describeSize(this.#limit));
-      if (found.end + lookahead > window.length && this.#offset + window.length < this.#text.length) continue;
+      const isSure =
+        found.end + lookahead <= window.length || this.#offset + window.length >= this.#text.length;
+      if (!isSure && found.end - from <= mostBytes) continue;
       this.at += found.end - from;
       return { at, text: window.slice(from, found.end), found };
     }
@@ -78,13 +81,18 @@ export class DumpCursor {
     return false;
   }
 
-  /** Moves past the delimiter. `backslash` is an index in the statement, or -1. */
+  /** Moves past the delimiter. `backslash` is an index in the file, or -1. */
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
-    const { at, text, found } = this.take((window, from) =>
-      scanStatement(window, from, grammar, { delimiter }),
-    );
+    const mostBytes = writesRows.test(this.peek()) ? inputLimits.sql.bytes : Infinity;
+    const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
+    const { at, text, found } = this.take(scan, mostBytes);
     this.at += delimiter.length;
-    return { at, text, backslash: found.backslash === -1 ? -1 : found.backslash - found.start };
+    if (text.length <= mostBytes)
+      return { at, text, backslash: found.backslash === -1 ? -1 : at + found.backslash - found.start };
+    const file = this.#text;
+    const { end, backslash } = scanLongStatement(file, at, grammar, delimiter);
+    [this.at, this.#window] = [end + delimiter.length, ''];
+    return { at, text: file.read(at, at + windowBytes), whole: { file, at, end }, backslash };
   }
 
   #fill(bytes: number): void {

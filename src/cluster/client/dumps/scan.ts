@@ -18,7 +18,7 @@ export function* batchStatements<S extends DumpStatement>(
 ): Generator<readonly S[]> {
   let batch: S[] = [];
   for (const next of statements) {
-    const shares = mayShare(next);
+    const shares = next.whole === undefined && mayShare(next);
     if (batch.length > 0 && (!shares || next.at + next.text.length - batch[0]!.at >= bytes)) {
       yield batch;
       batch = [];

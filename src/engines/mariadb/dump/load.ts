@@ -113,8 +113,8 @@ class MariaDumpLoad {
 
   async #runBatch(batch: readonly MariaDumpStatement[]): Promise<void> {
     const { home, rights } = this.#facts;
-    const { outline } = batch[0]!;
-    const text = batch.map((one) => one.text).join('\n;');
+    const { outline, whole } = batch[0]!;
+    const text = whole?.file.read(whole.at, whole.end) ?? batch.map((one) => one.text).join('\n;');
     const [, verb, named = ''] = namesDatabase.exec(outline) ?? [];
     if (systemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
       return this.#target.warn(

@@ -30,7 +30,9 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
       if (controlsMariaTransaction(statement)) controls += 1;
       isAdapted ||= needsMariaAdaptation(last);
       needsSession ||= needsMariaSession(statement);
-      if (statement.text.length > longest.bytes) longest = { at: statement.at, bytes: statement.text.length };
+      const { at, whole } = statement;
+      const bytes = whole === undefined ? statement.text.length : whole.end - at;
+      if (bytes > longest.bytes) longest = { at, bytes };
       yield statement;
     }
     const isWrapped = mariaBegin.test(first) && last === 'commit';
@@ -72,10 +74,9 @@ function* splitMariaDump(
       cursor.takeLine();
       continue;
     }
-    const { text, backslash } = cursor.takeStatement(grammar, delimiter);
-    if (backslash !== -1)
-      throw refuseClientCommand(at + backslash, text.slice(backslash, backslash + 2), client);
-    if (text !== '') yield describe({ at, text });
+    const { text, whole, backslash } = cursor.takeStatement(grammar, delimiter);
+    if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
+    if (text !== '') yield { ...describe({ at, text }), whole };
     grammar = followSqlMode(text, grammar, first);
   }
 }

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
+import { DumpError, type DumpTarget, type DumpRange } from '../../../cluster/client/dumps/contract.ts';
 import { decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
@@ -76,11 +76,14 @@ export class PgDumpSession {
     let next = adaptPgStatement(first, this.#keyTable) ?? {
       text: batch.map(({ text }) => text).join(separator),
     };
+    const { whole } = first;
+    const range = whole && { ...whole, at: whole.at + first.text.length };
     for (;;) {
+      const rest = range && { bytes: range.end - range.at, pieces: this.#listChunks(range) };
       if (next.warning !== undefined) this.#target.warn(next.warning);
       if (next.text === '') return 0;
       if (isGuarded) await this.connection!.query('savepoint replab');
-      const answer = await this.connection!.sendBytes(next.text, this.#listChunks(first));
+      const answer = await this.connection!.sendBytes(next.text, this.#listChunks(first.rows), rest);
       if (isGuarded)
         await this.connection!.query(`${answer.error === null ? '' : 'rollback to replab;'} release replab`);
       if (answer.error === null) return this.#record(answer, outline);
@@ -92,9 +95,9 @@ export class PgDumpSession {
     }
   }
 
-  *#listChunks({ rows }: PgDumpStatement): Generator<string> {
-    if (rows === undefined) return;
-    for (const { at, text } of listPieces(rows.file, rows.at, rows.end)) {
+  *#listChunks(range: DumpRange | undefined): Generator<string> {
+    if (range === undefined) return;
+    for (const { at, text } of listPieces(range.file, range.at, range.end)) {
       this.#target.advance(at);
       yield text;
     }

@@ -1,4 +1,9 @@
-import { DumpError, type DumpStatement, type DumpText } from '../../../cluster/client/dumps/contract.ts';
+import {
+  DumpError,
+  type DumpStatement,
+  type DumpText,
+  type DumpRange,
+} from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor, findInDump } from '../../../cluster/client/dumps/cursor.ts';
 import { decodeDumpText, refuseClientCommand } from '../../../cluster/client/dumps/scan.ts';
 import { findPgGrammar } from '../../../lib/sql/postgres.ts';
@@ -8,7 +13,7 @@ import { outlinePgStatement } from './adapt.ts';
 export interface PgDumpStatement extends DumpStatement {
   readonly outline: string;
   /** The place of the lines after `COPY … FROM stdin`. */
-  readonly rows?: { readonly file: DumpText; readonly at: number; readonly end: number };
+  readonly rows?: DumpRange;
   /** The database of `\connect`. */
   readonly database?: string;
 }
@@ -35,14 +40,18 @@ export function* splitPgDump(
       if (!withoutEffect.test(line)) yield readCommand(line, at);
       continue;
     }
-    const { at, text, backslash } = cursor.takeStatement(grammar);
+    const { at, text, whole, backslash } = cursor.takeStatement(grammar);
     if (backslash !== -1)
-      throw refuseClientCommand(at + backslash, commandName.exec(text.slice(backslash))![0], 'psql');
+      throw refuseClientCommand(
+        backslash,
+        commandName.exec(file.read(backslash, backslash + 32))![0],
+        'psql',
+      );
     if (text === '') continue;
     const outline = outlinePgStatement(text, grammar);
     const source = /^copy\b/.test(outline) ? findCopySource(text, grammar) : '';
     if (source === 'from stdin') yield { at, text, outline, rows: takeRows(cursor, file, at) };
-    else yield { at, text, outline, startsProgram: source.endsWith(' program') };
+    else yield { at, text, outline, whole, startsProgram: source.endsWith(' program') };
     if (setsPgStrings.test(outline))
       grammar = findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
     else if (/^reset (?:all|standard_conforming_strings)$/.test(outline)) grammar = findPgGrammar(hasEscapes);
@@ -61,11 +70,7 @@ function findCopySource(text: string, grammar: SqlGrammar): string {
   return '';
 }
 
-function takeRows(
-  cursor: DumpCursor,
-  file: DumpText,
-  statementAt: number,
-): NonNullable<PgDumpStatement['rows']> {
+function takeRows(cursor: DumpCursor, file: DumpText, statementAt: number): DumpRange {
   const rest = cursor.takeLine();
   if (!/^\s*(?:--|$)/.test(rest.text)) throw new DumpError(rest.at, 'COPY FROM stdin must end its line');
   const at = cursor.at + 1;

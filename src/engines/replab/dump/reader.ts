@@ -1,12 +1,13 @@
 import {
   DumpError,
+  DumpLimitError,
   type DumpReader,
   type DumpStatement,
   type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/scan.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
+import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { outlineSql } from '../../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';
 import { loadSqliteDumps, type SqliteDump, type SqliteDumpStatement } from './load.ts';
@@ -59,11 +60,13 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
 };
 
 function* splitSqliteDump(file: DumpText, isOfNode = false): Generator<SqliteDumpStatement> {
-  for (const cursor = new DumpCursor(file, inputLimits.sql); cursor.skipComments(sqliteGrammar);) {
+  for (const cursor = new DumpCursor(file); cursor.skipComments(sqliteGrammar);) {
     const command = /^[.\\][a-z!]+/i.exec(cursor.peek())?.[0];
     if (command !== undefined)
       throw refuseClientCommand(cursor.at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
-    const { at, text } = cursor.takeStatement(sqliteGrammar);
+    const { at, text, whole } = cursor.takeStatement(sqliteGrammar);
+    if (whole !== undefined || text.length > inputLimits.sql.bytes)
+      throw new DumpLimitError(at, describeSize(inputLimits.sql));
     const outline = outlineSql(text, sqliteGrammar, 80);
     if (text !== '') yield { at, text, outline, kind: classify({ at, text }, outline, isOfNode) };
   }
