@@ -40,6 +40,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['drills', 'take your server through the usual failovers'],
     ['running', 'the variables and signals of run, and replab.yaml'],
     ['own-database', 'your schema, data and server settings, and a reset to them', 'server-settings'],
+    ['migrations', 'folders of Prisma, Flyway, goose and other tools for migrations'],
     ['failovers', 'test your application while the leader is replaced'],
     ['traps', 'lose a commit of your application, or the reply to it'],
     ['sweeps', 'break each commit of your program, and compare the data'],

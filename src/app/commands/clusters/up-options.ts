@@ -64,7 +64,7 @@ export const startOptions = {
   init: repeated(
     withCompletion(
       files,
-      text('FILE', 'load a schema, a dump or a folder of them; `reset` returns to these data'),
+      text('FILE', 'load a schema, a dump or a folder of migrations; `reset` returns to these data'),
     ),
   ),
   setup: text(
