@@ -1,8 +1,7 @@
-import { checkDump, checkDumpOfLab, locateDumpError } from '../../src/app/commands/shared/dump-file.ts';
+import { readDump as readFile } from '../../src/app/commands/shared/dump-file.ts';
 import type { DumpStatement } from '../../src/cluster/client/dumps/contract.ts';
-import { keepUpPart, type LineRules } from '../../src/cluster/client/dumps/migrations/up-part.ts';
+import type { LineRules } from '../../src/cluster/client/dumps/migrations/up-part.ts';
 import { Spool } from '../../src/cluster/client/dumps/spool.ts';
-import { unpackDump } from '../../src/cluster/client/dumps/unpack.ts';
 import { findEngine } from '../../src/engines/engines.ts';
 
 export interface ReadDump {
@@ -23,18 +22,22 @@ export async function readDump(
   const spool = new Spool();
   const announced: string[] = [];
   const text = await spool.store('f', (write) => Promise.resolve(write(Buffer.from(bytes))));
-  let named = { source: 'f', text };
+  const context = {
+    signal,
+    announce: (sentence: string) => void announced.push(sentence),
+    startsPrograms: false,
+  };
   try {
-    named = await unpackDump(spool, reader, named, signal);
-    named = { ...named, text: (await keepUpPart(spool, named, rules)).text };
-    const announce = (sentence: string): void => void announced.push(sentence);
-    const file = await checkDump({ signal, announce }, reader, named, { config, asTransaction: false });
-    checkDumpOfLab({ startsPrograms: false }, file);
-    const statements = [...file.dump.listStatements()];
-    return { ...file.dump, statements, texts: statements.map((one) => one.text.trim()), announced };
-  } catch (error) {
-    const { line, detail } = locateDumpError(named, error);
-    return `${line}: ${detail}`;
+    const read = await readFile(
+      context,
+      spool,
+      reader,
+      { source: 'f', text },
+      { config, asTransaction: false, ...rules },
+    );
+    if ('refusal' in read) return `${read.refusal.line}: ${read.refusal.detail}`;
+    const statements = [...read.file.dump.listStatements()];
+    return { ...read.file.dump, statements, texts: statements.map((one) => one.text.trim()), announced };
   } finally {
     spool.close();
   }

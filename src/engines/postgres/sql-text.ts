@@ -10,9 +10,11 @@ export interface PgTransactionText {
   readonly statements: readonly string[];
 }
 
-const beginning = /^(?:begin|start transaction)\b/;
-const plainCommit = /^(?:commit|end)(?: work| transaction)?$/;
-const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| transaction)? to\b))\b/;
+/** These match the first words of a statement. */
+export const pgBegin = /^(?:begin|start transaction)\b/;
+export const pgPlainCommit = /^(?:commit|end)(?: work| transaction)?$/;
+export const pgEnding =
+  /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| transaction)? to\b))\b/;
 
 /** Splits a request and fills in its parameters. Without parameters, `?` stays an operator of PostgreSQL. */
 export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransactionText | Refused {
@@ -29,9 +31,9 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
     const text = `${filled.slice(start, end)}\n`;
     return { text, head: listWords(text, pgGrammar, 5).join(' ') };
   });
-  const isWrapped = beginning.test(statements[0]?.head ?? '') && plainCommit.test(statements.at(-1)!.head);
+  const isWrapped = pgBegin.test(statements[0]?.head ?? '') && pgPlainCommit.test(statements.at(-1)!.head);
   const inner = isWrapped ? statements.slice(1, -1) : statements;
-  if (inner.some(({ head }) => beginning.test(head) || ending.test(head))) {
+  if (inner.some(({ head }) => pgBegin.test(head) || pgEnding.test(head))) {
     const detail = 'a request is one transaction, so BEGIN and COMMIT can only stand around all of it';
     return { ok: false, code: 'sql-not-allowed', detail };
   }

@@ -1,23 +1,13 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
 import type { Migration } from '../../../cluster/client/dumps/migrations/folder.ts';
-import { keepUpPart } from '../../../cluster/client/dumps/migrations/up-part.ts';
 import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { unpackDump } from '../../../cluster/client/dumps/unpack.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Context } from '../command.ts';
-import {
-  checkDump,
-  checkDumpOfLab,
-  loadDumpFiles,
-  locateDumpError,
-  spoolInput,
-  type DumpFile,
-  type DumpPlace,
-} from '../shared/dump-file.ts';
+import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpPlace } from '../shared/dump-file.ts';
 import { nameInput } from '../shared/input.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
@@ -39,21 +29,12 @@ export async function readInitFile(
   }
   const reader = await dumps.loadReader();
   context.progress(`reading ${nameInput(path)}`);
-  let named = await unpackDump(spool, reader, await spoolInput(context, spool, path), context.signal);
-  try {
-    const { text, optsOut } = await keepUpPart(spool, named, rules);
-    named = { ...named, text };
-    const file = await checkDump(context, reader, named, {
-      config,
-      asTransaction: asTransaction && !optsOut,
-    });
-    checkDumpOfLab(context, file);
-    if (file.statementCount === 0)
-      context.announce(escapeControls(`warning: ${file.source} contains no statement.`));
-    return file;
-  } catch (error) {
-    throw refuseInitFile(kind, locateDumpError(named, error));
-  }
+  const given = await spoolInput(context, spool, path);
+  const read = await readDump(context, spool, reader, given, { config, asTransaction, ...rules });
+  if ('refusal' in read) throw refuseInitFile(kind, read.refusal);
+  if (read.file.statementCount === 0)
+    context.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
+  return read.file;
 }
 
 /** On the built-in nodes, the user may have forgotten `--engine`. */

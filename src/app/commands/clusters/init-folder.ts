@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
+  downName,
   listFiles,
   sqlName,
   type Migration,
@@ -12,6 +13,8 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import type { Context } from '../command.ts';
+
+const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 
 /** The files of one `--init`, with their whole paths as names, in one list for each connection. */
 export function listInitFiles(context: Pick<Context, 'announce'>, path: string): MigrationLayout['sessions'] {
@@ -33,7 +36,7 @@ function describeLayout(path: string, layout: MigrationLayout): readonly string[
   const taken = new Set(sessions.flat().map(({ name }) => name));
   const { stray = [], plain = [] } = Object.groupBy(
     names.filter((name) => !taken.has(name)),
-    (name) => (/\.(?:sql|sql\.gz|sh)$/i.test(name) && unused?.test(name) !== true ? 'stray' : 'plain'),
+    (name) => (mayBeMigration.test(name) && unused?.test(name) !== true ? 'stray' : 'plain'),
   );
   return [
     `${path} has the layout of ${tool}, so replab applies ${count(taken.size, 'file')} in that order, and no down part. It does not fill the table ${table}; for that, run the tool with --setup instead.`,
@@ -64,7 +67,7 @@ function listScripts(
     const advice = name.endsWith('.sh') ? ' Run a script with --setup.' : '';
     if (!sqlName.test(name))
       say(`warning: --init skips ${join(path, name)}, which is not a .sql or .sql.gz file.${advice}`);
-    else if (/(?:^|[._-])(?:down|undo|rollback|revert)[.]/i.test(name))
+    else if (downName.test(name))
       say(
         `warning: --init runs ${join(path, name)}, although its name is that of a down migration. replab does not know this layout, so run its tool with --setup.`,
       );

@@ -1,9 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { isDown, placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
 import { DumpError, type DumpText } from '../../../cluster/client/dumps/contract.ts';
-import { keepUpPart } from '../../../cluster/client/dumps/migrations/up-part.ts';
 import { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { unpackDump, type NamedText } from '../../../cluster/client/dumps/unpack.ts';
+import type { NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { summarizeSql } from '../../../cluster/client/sql.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { guardAttached } from '../../../cluster/servers/attached/guard.ts';
@@ -13,14 +12,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Context, DocumentResult } from '../command.ts';
-import {
-  checkDump,
-  checkDumpOfLab,
-  loadDumpFiles,
-  locateDumpError,
-  spoolInput,
-  type DumpFile,
-} from '../shared/dump-file.ts';
+import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } from '../shared/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
 import { describeSecondAttempt } from '../../../cluster/client/dumps/scan.ts';
@@ -84,36 +76,21 @@ async function runStored(
     if (asked !== null) return await input.send(user, asked);
     throw usageError('sql', `${given.source} is no text that fits one request, and ${title} loads no dumps.`);
   }
-  const reader = await dumps.loadReader();
-  let named = await unpackDump(spool, reader, given, context.signal);
-  const refuse = (error: unknown): ReplabError =>
-    new ReplabError('sql-error', { ...locateDumpError(named, error) });
-  const { text } = await keepUpPart(spool, named, {}).catch((error: unknown) =>
-    Promise.reject(refuse(error)),
-  );
-  if (text !== named.text && asked !== null) {
-    const upPart = decodeRequest(text);
+  const setting = { config: cluster.spec.config ?? {}, asTransaction: false };
+  const read = await readDump(context, spool, await dumps.loadReader(), given, setting);
+  if (read.upPart !== undefined && asked !== null) {
+    const upPart = decodeRequest(read.upPart);
     asked = upPart === null ? null : input.parse(upPart);
   }
-  named = { ...named, text };
-  let file: DumpFile | undefined;
-  try {
-    file = await checkDump(context, reader, named, {
-      config: cluster.spec.config ?? {},
-      asTransaction: false,
-    });
-    checkDumpOfLab(context, file);
-  } catch (error) {
-    const refusal = refuse(error);
-    if (file !== undefined || asked === null) throw refusal;
-    // A server accepts some texts that its client would not send.
-    return await input
-      .send(user, asked)
-      .catch((other: unknown) =>
-        Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
-      );
-  }
-  return await runChecked(context, user, file, file.dump.fitsRequest ? asked : null, input);
+  if ('file' in read)
+    return await runChecked(context, user, read.file, read.file.dump.fitsRequest ? asked : null, input);
+  const refusal = new ReplabError('sql-error', { ...read.refusal });
+  if (!read.mayBeRequest || asked === null) throw refusal;
+  return await input
+    .send(user, asked)
+    .catch((other: unknown) =>
+      Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
+    );
 }
 
 async function runChecked(

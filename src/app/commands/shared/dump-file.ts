@@ -7,11 +7,16 @@ import {
   type DumpReader,
   type DumpSetting,
   type DumpTarget,
+  type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
 import { findDumpLine } from '../../../cluster/client/dumps/cursor.ts';
-import { findDownMark } from '../../../cluster/client/dumps/migrations/up-part.ts';
+import {
+  findDownMark,
+  keepUpPart,
+  type LineRules,
+} from '../../../cluster/client/dumps/migrations/up-part.ts';
 import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import type { NamedText } from '../../../cluster/client/dumps/unpack.ts';
+import { unpackDump, type NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { KeyValueClient } from '../../../cluster/client/key-value.ts';
 import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { describeInvisible } from '../../../cluster/client/sql-script.ts';
@@ -71,8 +76,42 @@ export async function spoolInput(
   return { source, text };
 }
 
-/** Passes over the whole file, so that a refusal comes before anything is sent. Throws DumpError. */
-export async function checkDump(
+/** `upPart` is there if the file has down parts. With `mayBeRequest`, the engine's client would refuse the file, but its server may take it. */
+type ReadDump = { readonly upPart?: DumpText } & (
+  | { readonly file: DumpFile }
+  | { readonly refusal: DumpPlace; readonly mayBeRequest: boolean }
+);
+
+/** Unpacks a file and passes over all of it, so that a refusal comes before anything is sent. */
+export async function readDump(
+  context: Pick<Context, 'signal' | 'announce' | 'startsPrograms'>,
+  spool: Spool,
+  reader: DumpReader,
+  given: NamedText,
+  { config, asTransaction, ...rules }: DumpSetting & LineRules,
+): Promise<ReadDump> {
+  const whole = await unpackDump(spool, reader, given, context.signal);
+  let [named, mayBeRequest] = [whole, false];
+  const addUpPart = (read: ReadDump): ReadDump =>
+    named.text === whole.text ? read : { ...read, upPart: named.text };
+  try {
+    const { text, optsOut } = await keepUpPart(spool, whole, rules);
+    [named, mayBeRequest] = [{ ...whole, text }, true];
+    const file = await checkDump(context, reader, named, {
+      config,
+      asTransaction: asTransaction && !optsOut,
+    });
+    mayBeRequest = false;
+    if (!context.startsPrograms && file.programAt !== undefined)
+      throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
+    return addUpPart({ file });
+  } catch (error) {
+    return addUpPart({ refusal: locateDumpError(named, error), mayBeRequest });
+  }
+}
+
+/** Throws DumpError. */
+async function checkDump(
   context: Pick<Context, 'signal' | 'announce'>,
   reader: DumpReader,
   file: NamedText,
@@ -102,15 +141,6 @@ export async function checkDump(
       ),
     );
   return { ...file, dump, statementCount, programAt };
-}
-
-/** Throws DumpError. */
-export function checkDumpOfLab(
-  { startsPrograms }: Pick<Context, 'startsPrograms'>,
-  { programAt }: DumpFile,
-): void {
-  if (!startsPrograms && programAt !== undefined)
-    throw new DumpError(programAt, 'a lab cannot use this statement, because it starts a program');
 }
 
 /** The facts for an error about a line. It throws any other error again, and `over-limit` for a statement that is too large. */

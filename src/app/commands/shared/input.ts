@@ -41,7 +41,7 @@ export async function readStandardInput(limit: InputLimit, take?: TakeBytes): Pr
   return await readWhole(process.stdin, '-', limit, take);
 }
 
-/** Reads the bytes of a whole file, or all of standard input for `-`. */
+/** Reads a file, or standard input for `-`. It returns the bytes that it has not given to `take`. */
 export async function readInput(
   context: Reader,
   path: string,

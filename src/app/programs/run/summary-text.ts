@@ -34,7 +34,10 @@ export function describeRun(summary: ProgramSummary, style: Style, isForPage = f
       ...describeStaleAddress(summary, style),
     ],
     connections: describeConnections(summary, style),
-    dropped: dropped === null || drops.length > 0 ? drops : [style.good('no committed change')],
+    dropped:
+      dropped === null || drops.length > 0
+        ? drops
+        : [style.good("no committed change in the old leader's log")],
     incomplete: gaps.map((gap) => style.caution(gap)),
   };
   return Object.entries(parts)

@@ -53,6 +53,8 @@ class PgDumpLoad {
   #hasRowsUnderWay = false;
   /** The rows that the current file has changed. */
   #changed = 0;
+  /** The index of the statement that was sent last. */
+  #lastAt = 0;
 
   constructor(target: DumpTarget) {
     this.#target = target;
@@ -87,7 +89,10 @@ class PgDumpLoad {
       if (dump.drawsValues === true) this.#target.warn(describeSecondAttempt(message));
       if (isWrapped) this.#changed = 0;
       if (isWrapped) await this.#runStatements([{ at: 0, text: 'rollback', outline: 'rollback' }], isDump);
-      await this.#runStatements(isWrapped ? dump.listStatements() : wrapStatements(dump, error.at), isDump);
+      await this.#runStatements(
+        isWrapped ? dump.listStatements() : wrapStatements(dump, this.#lastAt),
+        isDump,
+      );
     }
     this.#target.countRows(this.#changed);
   }
@@ -103,14 +108,14 @@ class PgDumpLoad {
 
   async #runStatements(statements: Iterable<PgDumpStatement>, isDump: boolean): Promise<void> {
     const [target, leader] = [this.#target, this.#leader];
-    let [hasCreated, lastAt] = [false, 0];
+    let hasCreated = false;
     // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
     for (const batch of batchStatements(
       statements,
       ({ outline }) => isDump && /^insert\b(?! into \S*replab_kv)/.test(outline),
     )) {
       const { at, text, outline, database } = batch[0]!;
-      lastAt = batch.at(-1)!.at;
+      this.#lastAt = batch.at(-1)!.at;
       target.advance(at);
       if (database !== undefined) {
         await this.#switchTo(database, at);
@@ -123,7 +128,7 @@ class PgDumpLoad {
       const rows = await leader.run(batch, isCleaning);
       if (!copiesOut.test(text)) this.#changed += rows;
     }
-    if (leader.isInTransaction) throw refuseOpenTransaction(lastAt);
+    if (leader.isInTransaction) throw refuseOpenTransaction(this.#lastAt);
   }
 
   close(): void {

@@ -6,6 +6,7 @@ import { quoteName } from '../../../replication/sql/statements.ts';
 import { pgKeyTableName } from '../catalog.ts';
 import { PgConnection, type PgAnswer } from '../connection.ts';
 import { listPieces } from '../../../cluster/client/dumps/cursor.ts';
+import { pgBegin, pgEnding } from '../sql-text.ts';
 import { adaptPgStatement, mendPgStatement } from './adapt.ts';
 import {
   adoptTrialDatabase,
@@ -104,9 +105,8 @@ export class PgDumpSession {
   }
 
   #record({ results, notices }: PgAnswer, outline: string): number {
-    if (/^(?:begin|start transaction)\b/.test(outline)) this.isInTransaction = true;
-    if (/^(?:commit|end|abort|rollback|prepare transaction)\b(?!.* (?:to|and chain)\b)/.test(outline))
-      this.isInTransaction = false;
+    if (pgBegin.test(outline)) this.isInTransaction = true;
+    if (pgEnding.test(outline) && !outline.endsWith(' and chain')) this.isInTransaction = false;
     for (const { severity, message = '' } of notices) {
       const isSettled =
         this.#target.others.length > 0 && message.startsWith('logical replication does not copy');

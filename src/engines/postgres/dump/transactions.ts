@@ -4,11 +4,9 @@
  */
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords } from '../../../lib/sql/split.ts';
+import { pgBegin, pgEnding, pgPlainCommit } from '../sql-text.ts';
 import type { PgDumpStatement } from './split.ts';
 
-const begins = /^(?:begin|start transaction)\b/;
-const controls =
-  /^(?:begin|start transaction|commit|end|abort|prepare transaction|rollback(?!(?: work| transaction)? to\b))\b/;
 const runsAlone =
   /^(?:vacuum|alter system|discard all|(?:create|drop) database|(?:(?:create|drop)(?: unique)? index|reindex\b.*|alter table .* detach partition .*) concurrently|reindex (?:\(.*\) )?(?:schema|database|system))\b/;
 const commitsInside = /(?:;|\b(?:begin|loop|then|else))\s*(?:commit|rollback)\s*(?:and [\w ]+)?;/i;
@@ -42,9 +40,9 @@ export class PgTransactionSurvey {
 
   add({ text, outline }: PgDumpStatement): void {
     this.count += 1;
-    if (this.count === 1) this.#isFirstBegin = begins.test(outline);
-    this.#isLastCommit = /^(?:commit|end)(?: work| transaction)?$/.test(outline);
-    if (controls.test(outline)) this.#controls += 1;
+    if (this.count === 1) this.#isFirstBegin = pgBegin.test(outline);
+    this.#isLastCommit = pgPlainCommit.test(outline);
+    if (pgBegin.test(outline) || pgEnding.test(outline)) this.#controls += 1;
     this.#runsAlone ||= runsAlone.test(outline);
     this.drawsValues ||= writesPgRows.test(outline) || outline.startsWith('do ');
     this.needsOne ||=

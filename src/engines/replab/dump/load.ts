@@ -21,9 +21,9 @@ export interface SqliteDumpStatement extends DumpStatement {
 export interface SqliteDump extends Dump {
   listStatements(): Iterable<SqliteDumpStatement>;
   /** It names `last_insert_rowid` or `changes`. */
-  readonly readsCounters: boolean;
+  readonly readsWriteCounters: boolean;
   /** It deletes rows of `sqlite_sequence`, and inserts none afterwards. */
-  readonly clearsCounters: boolean;
+  readonly clearsSequences: boolean;
   readonly warnings: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export async function loadSqliteDumps(dumps: Iterable<SqliteDump>, target: DumpT
 
 /** Returns the number of batches. */
 async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<number> {
-  let counters: WriteCounters | null = dump.readsCounters ? ['0', '0'] : null;
+  let counters: WriteCounters | null = dump.readsWriteCounters ? ['0', '0'] : null;
   let requests = 0;
   for (const batch of batchStatements(dump.listStatements(), ({ kind }) => kind === 'sql', requestBytes)) {
     const { at, kind, text } = batch[0]!;
@@ -66,12 +66,12 @@ async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<num
 
 /** Names the uses of counters that `carryWriteCounters` cannot reach. */
 async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTarget): Promise<void> {
-  if (requests < 2 && !dump.clearsCounters) return;
+  if (requests < 2 && !dump.clearsSequences) return;
   for (const [name, sql] of await readTexts(
     target,
     "select name, sql from sqlite_schema where sql not null and name not glob 'replab_*'",
   )) {
-    if (name === 'sqlite_sequence' && dump.clearsCounters)
+    if (name === 'sqlite_sequence' && dump.clearsSequences)
       target.warn(
         'DELETE FROM sqlite_sequence is left out, so AUTOINCREMENT goes on after the ids that it has given.',
       );

@@ -29,7 +29,7 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
   *check(text) {
     const warnings = new Set<string>();
     let [count, others, first, last, lastAt] = [0, 0, '', '', 0];
-    let [isOfNode, isOpen, readsCounters, clearsCounters] = [false, false, false, false];
+    let [isOfNode, isOpen, readsWriteCounters, clearsSequences] = [false, false, false, false];
     for (const statement of splitSqliteDump(text)) {
       const { kind, outline } = statement;
       [count, last, lastAt] = [count + 1, outline, statement.at];
@@ -37,9 +37,9 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
       isOfNode ||= ownTable.test(statement.text);
       if (kind !== 'sql' || ownTable.test(statement.text)) others += 1;
       isOpen = beginning.test(outline) || (isOpen && !ending.test(outline));
-      readsCounters ||= /\b(?:last_insert_rowid|changes)\b/i.test(statement.text);
-      clearsCounters =
-        kind !== 'counter' && (clearsCounters || /^delete from \S*sqlite_sequence\b/.test(outline));
+      readsWriteCounters ||= /\b(?:last_insert_rowid|changes)\b/i.test(statement.text);
+      clearsSequences =
+        kind !== 'counter' && (clearsSequences || /^delete from \S*sqlite_sequence\b/.test(outline));
       const pragma = changesMeaning.exec(outline)?.[1];
       if (pragma !== undefined)
         warnings.add(`PRAGMA ${pragma} is left out, because it concerns the whole node.`);
@@ -50,8 +50,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
     return {
       listStatements: () => splitSqliteDump(text, isOfNode),
       isWrapped,
-      readsCounters,
-      clearsCounters,
+      readsWriteCounters,
+      clearsSequences,
       warnings: [...warnings],
       fitsRequest: count === 1 || others === (isWrapped ? 2 : 0),
       mayLoadAfter: () => count === 1 && concernsNode.test(first),

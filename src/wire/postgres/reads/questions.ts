@@ -52,10 +52,12 @@ export const pgReadTablesQuestion = askForPgTables(
 /**
  * The relations whose changes are no commits of the program: materialized views (`m`), foreign tables (`f`) and sequences
  * (`S`). Each row has a kind, whether the session has locked it, and its name. Most databases have sequences, so only locked ones count.
+ * A row `d` says that the database has `dblink`, which only the definitions of a read can show.
  */
 export const pgUnfollowedQuestion = `select relkind, relation is not null, ${inHex('relname')} from pg_catalog.pg_class
   left join pg_catalog.pg_lock_status() on relation ${op('=')} oid and pid ${op('=')} pg_catalog.pg_backend_pid()
-  where relkind ${op('=')} any ('{m,f}') or relkind ${op('=')} 'S' and relation is not null`;
+  where relkind ${op('=')} any ('{m,f}') or relkind ${op('=')} 'S' and relation is not null
+  union select 'd', false, '' from pg_catalog.pg_proc where proname ${op('=')} 'dblink'`;
 
 export const readsPgForeignData = 'it reads the data of another server, whose writes replab does not see';
 const unfollowed: Readonly<Record<string, string>> = {

@@ -118,6 +118,8 @@ test.for<readonly [Files, string]>([
 
 test('a folder that may not load as its tool would gets a warning', () => {
   expect(list(['001.do.sql', '001.undo.sql']).said).toMatch(/^warning: .*001\.undo\.sql.* down migration/);
+  expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/);
+  expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
   const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
   expect(list(project, 'src/main/resources/db').said).toMatch(
     /warning: .*V2__B\.java looks like a migration in code/,
@@ -162,6 +164,7 @@ test('the down part of another tool runs with a warning, and a mark in the data 
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
     announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
+  expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });
   const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
   expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], announced: [] });
 });

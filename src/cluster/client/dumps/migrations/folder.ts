@@ -6,8 +6,9 @@ import { tryOr } from '../../../../lib/try-or.ts';
 import { usageError } from '../../../control/errors/errors.ts';
 import { headBytes, type LineRules } from './up-part.ts';
 
+/** A file of `--init`, with the rules of its tool. */
 export interface Migration extends LineRules {
-  /** Its path in the folder. */
+  /** In a layout, its path from the folder. */
   readonly name: string;
   readonly asTransaction?: boolean;
 }
@@ -22,10 +23,13 @@ export interface MigrationLayout {
   readonly names: readonly string[];
   /** Matches the files that belong to the layout although they do not run, such as down parts. */
   readonly unused?: RegExp;
+  /** The folder may also be one of plain scripts. */
+  readonly isGuess?: true;
   readonly warnings?: readonly string[];
 }
 
 export const sqlName = /\.sql(?:\.gz)?$/;
+export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 
 /** The paths of the files in a folder, with up to `levels` parts, without hidden ones. */
 export function listFiles(folder: string, levels: number): readonly string[] {

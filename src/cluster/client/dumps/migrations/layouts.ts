@@ -5,6 +5,7 @@ import { tryOr } from '../../../../lib/try-or.ts';
 import { checkJsonDepth, readUserFile } from '../../../control/user-files.ts';
 import { findFlywayLayout } from './flyway.ts';
 import {
+  downName,
   listFiles,
   padNumber,
   readHead,
@@ -49,7 +50,7 @@ const findPrisma: FindLayout = (folder, top) => {
     tool,
     table: isDrizzle ? '__drizzle_migrations' : '_prisma_migrations',
     names,
-    sessions: [ordered.map((name) => ({ name, asTransaction: true, hasBreakpoints: true }))],
+    sessions: [ordered.map((name) => ({ name, asTransaction: true, hasBreakpoints: isDrizzle }))],
     unused: /\/(?:down\.sql|snapshot\.json)$/,
   };
 };
@@ -116,11 +117,12 @@ const findSqlx: FindLayout = (folder, top) => {
   const sql = top.filter((name) => /\.(?:sql|sql\.gz|sh)$/.test(name));
   const versions = new Set(sql.map((name) => /^0*(\d+)_.*\.sql$/.exec(name)?.[1]));
   if (sql.length === 0 || versions.has(undefined) || versions.size < sql.length) return null;
+  if (sql.some((name) => downName.test(name))) return null;
   const sessions = sortByNumber(folder, sql).map(({ name }) => [{ name }]);
-  return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions };
+  return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true };
 };
 
-/** The layouts with the clearest signs come first. */
+/** The layouts with the clearest signs come first. The last one takes all numbered scripts. */
 const layouts = [
   findDrizzleJournal,
   findPrisma,

@@ -28,6 +28,8 @@ const mark = /^--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)(\w+)(.*)/im;
 /** These also match the marks of node-pg-migrate, MyBatis, Play and tern. */
 const anyDownMark =
   /^(?:(?:--|# ---)[ \t]*(?:(?:\+goose +|\+migrate +|migrate:)down\b|down migration\b|\/\/ *@undo|!downs)|---- create above).*/im;
+/** The tools read lines, and know no dialect. */
+const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
 export const headBytes = 64 * 1024;
 
 /** Leaves out the down parts of a file that begins with a mark. Throws DumpError. */
@@ -38,7 +40,9 @@ export async function keepUpPart(
 ): Promise<UpPart> {
   const head = text.read(0, headBytes);
   const first = mark.exec(head);
-  const isMarked = first !== null && /^(?:\s|--.*|\/\*[^]*?\*\/)*/.exec(head)![0].length > first.index;
+  const before = head.slice(0, first?.index);
+  // A mark further down may stand in a string or a comment.
+  const isMarked = first !== null && leadingComments.exec(before)![0] === before;
   if (!isMarked && rules.markedBy !== undefined)
     throw new DumpError(
       0,
