@@ -23,5 +23,12 @@ test.for(engines)(
     expect([load.exit, manual.exit]).toEqual([1, 1]);
     expect(JSON.parse(load.stdout)).toMatchObject({ claims: [{ figures: { lost: 10 } }] });
     expect(JSON.parse(manual.stdout)).toMatchObject({ claims: [{ lost: [{ key: 'x' }] }] });
+    const { file } = JSON.parse(load.stdout) as { file: string };
+    expect((await check(file)).exit).toBe(1);
+    await ok('down', '--keep');
+    expect([
+      (await check(file)).exit,
+      (await say(['check', 'l1', '--as', 'lost-writes', '-c', 'c1'])).exit,
+    ]).toEqual([2, 2]);
   },
 );

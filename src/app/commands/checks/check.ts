@@ -1,4 +1,5 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { realpathSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
@@ -8,7 +9,7 @@ import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { ReplabError, userFileError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { clusterDir, manualHistory, paths } from '../../../cluster/control/state-dir.ts';
 import { historyFormats, readHeader } from '../../../verify/history/read-history.ts';
 import type { Value } from '../../../verify/history/value.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
@@ -27,6 +28,8 @@ import { findHistoryFates } from '../../../modes/single-leader/lost/history-fate
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 
 export const verdictExits = {
   valid: exitCodes.ok,
@@ -98,13 +101,23 @@ export const checkCommand = defineCommand({
     const initial = options.initial === null ? undefined : (parseJson(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
     const claims = options.as === null ? null : namesIn(options.as);
-    const present = given === args.history ? null : await askCluster(context, given, recorded, claims);
+    const isById = given !== args.history;
+    const owner = findOwner(context, given);
+    const asksForLosses = owner !== null && claims?.includes('lost-writes') === true;
+    const own = { ...context, cluster: owner };
+    const present =
+      isById || asksForLosses ? await askCluster(own, resolve(given), recorded, claims, isById) : null;
+    const fates =
+      present?.fates ??
+      (asksForLosses
+        ? readKeptFates(clusterDir(context.root, owner), basename(given, '.ndjson'))
+        : undefined);
     const { report, exported } = await checkInThread(
       context,
       {
         file,
         bytes: present?.bytes ?? recorded,
-        fates: present?.fates,
+        fates,
         format: options.format === 'guess' ? null : options.format,
         kind: options.model === 'guess' ? null : options.model,
         initial,
@@ -179,10 +192,20 @@ function codeOf(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? 'unknown error';
 }
 
+/** The cluster that keeps this history, also if the user has named it by its path; null for any other file. */
+function findOwner({ root }: Context, file: string): string | null {
+  const findPlace = (path: string): string | null => tryOr(() => realpathSync(path), null);
+  const name = basename(dirname(dirname(resolve(file))));
+  const place = findPlace(file);
+  return place !== null && place === findPlace(paths.history(join(root, name), basename(file, '.ndjson')))
+    ? name
+    : null;
+}
+
 /**
  * Asks the cluster what it knows now about one of its histories; null if it is not up, or has other data since a `reset`.
  * `bytes` adds the current contents of the replication logs to a history that lacks them: that of single commands never has
- * them, and that of a load lacks them if the load was killed. Throws ReplabError `load-running`, because an incomplete
+ * them, and that of a load lacks them if the load was killed. For an id, it throws ReplabError `load-running`, because an incomplete
  * history decides nothing.
  */
 async function askCluster(
@@ -190,6 +213,7 @@ async function askCluster(
   file: string,
   recorded: Buffer<ArrayBuffer>,
   claims: readonly string[] | null,
+  isById: boolean,
 ): Promise<Pick<ToChecker, 'bytes' | 'fates'> | null> {
   const hasLogs = recorded.includes('"process":"log"');
   // The promises to a load end with it, so its logs are enough unless the user asks for losses.
@@ -201,7 +225,6 @@ async function askCluster(
   );
   try {
     return await withCluster(context, async (cluster) => {
-      if (dirname(file) !== paths.histories(cluster.dir)) return null;
       const id = basename(file, '.ndjson');
       const { loads } = await cluster.request('loads', {});
       if (loads.some((load) => load.id === id))
@@ -219,11 +242,22 @@ async function askCluster(
       };
     });
   } catch (error) {
-    if (error instanceof ReplabError && error.code === 'load-running') throw error;
+    if (isById && error instanceof ReplabError && error.code === 'load-running') throw error;
     // The check itself reports mistakes in the file.
     if (error instanceof ReplabError || error instanceof HistoryMistake) return null;
     throw error;
   }
+}
+
+/** A cluster that is down cannot say what a failover after the load has lost. A `reset` ends what the history can claim. */
+function readKeptFates(dir: string, id: string): ToChecker['fates'] {
+  const events = readRecordedEvents(dir, []);
+  const end = events.findLastIndex((event) => event.name === 'load-stopped' && event.fields.id === id);
+  const next = events.slice(end + 1).find(({ name }) => name === 'promoted' || name === 'reset');
+  if (end === -1 || next?.name !== 'promoted') return undefined;
+  const doubt =
+    'the leader changed after the load, and may lack its writes; check the history while its cluster is up';
+  return { lost: [], undecided: [], doubt };
 }
 
 /** The history of single commands records no changes of members, so its header may name nodes that were removed. */
