@@ -28,6 +28,7 @@ const schema = `
     'declare t text; begin select at into t from stamp; perform 1 / 0; exception when others then return t; end';
   create extension file_fdw; create server files foreign data wrapper file_fdw;
   create foreign table far (id int) server files options (filename '/dev/null');
+  create extension dblink; create view linked as select * from dblink('other', 'select 1') as t (id int) limit 0;
   select lo_from_bytea(7, 'a');
   create schema other; create table other.users as table users;
   create role app; create table notes (id int); alter table notes enable row level security;
@@ -62,6 +63,7 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['table over_sums'], 'unjudged', unrefreshed],
   [['select last_value from numbers'], 'unjudged', 'it reads a sequence, and a replica has other values of it'],
   [['set "app.user" = 1', "select 1 from users where id::text = current_setting('app.' || 'user', true) and balance < 100"], 'unjudged', 'it computes the name of a setting, so the leader may lack its value'],
+  [["select pg_sequence_last_value('numbers')"], 'unjudged', 'it uses the function pg_sequence_last_value, which could change the leader'],
   [['table frozen']],
   [['select id, current_timestamp as "a, b", random() r from users where id = 2']],
   [['table hiding'], 'unjudged', 'it uses the function pg_stat_reset, which could change the leader'],
@@ -323,7 +325,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     // A standby delays only commits. Without an earlier one, it would replay the lock of the refresh, and block the read.
     await own.ok('sql', 'insert into feed values (1)');
     await leader.query('refresh materialized view stamp');
-    for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table frozen'])
+    for (const text of ['table stamp', 'select find_stamp()', 'table far', 'table linked', 'table frozen'])
       await replica.query(text);
     const { exit, json } = await end();
     expect([exit, json.staleReads.commits]).toEqual([2, 0]);
@@ -331,6 +333,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       'table stamp',
       'select find_stamp()',
       'table far',
+      'table linked',
     ]);
   });
 

@@ -23,7 +23,11 @@ const byChance = /\b(?:where|order\s+by|offset)\b[^]{0,2000}\brandom\s*\(|\btabl
 
 /** Such as `select pg_sleep(1)`. The locks cannot tell, because a transaction keeps those of its earlier statements. */
 export function readsNoPgTable(statement: PgStatement, { text }: ReadName): boolean {
-  return statement.words[0] === 'select' && !/\b(?:from|table)\b/i.test(text) && !mayPgWrite(statement);
+  return (
+    statement.words[0] === 'select' &&
+    !/\b(?:from|table|pg_sequence_last_value)\b/i.test(text) &&
+    !mayPgWrite(statement)
+  );
 }
 
 export function findPgRepeatObstacle({ words }: PgStatement): string | null {
