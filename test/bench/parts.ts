@@ -39,9 +39,6 @@ export const parts = {
   drill: drillCost,
   serve: keptServerGain,
   data: largeData,
-  'init-10mb': initAt(10),
-  'init-100mb': initAt(100),
-  'init-500mb': initAt(500),
   stores,
   resp,
   writes,
@@ -65,6 +62,9 @@ export const parts = {
   'join-10mb': joinAt(10),
   'join-100mb': joinAt(100),
   'join-1gb': joinAt(1000),
+  'init-10mb': initAt(10),
+  'init-100mb': initAt(100),
+  'init-500mb': initAt(500),
 } as const satisfies Record<string, Part>;
 
 export type PartName = keyof typeof parts;

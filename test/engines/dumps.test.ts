@@ -15,6 +15,7 @@ test.for([
   ['replab', '.shell id', '1: .shell is a command'],
   ['replab', 'BEGIN;\ncreate table t (a);', '2: the file ends inside a transaction'],
   ['redis', 'set a 1\n"module" load x', '2: module writes no data'],
+  ['replab', 'insert into sqlite_sequence (seq, name) values (1, 2)', '1: the built-in nodes take rows'],
   ['redis', 'set a "b', '1: a quote is not closed'],
   ['redis', '*2\r\n$3\r\ndel\r\n$9\r\na\r\n', '1: the command is not valid RESP'],
 ] as const)('%s refuses before it sends anything: %j', async ([engine, text, refusal]) => {
@@ -54,6 +55,7 @@ test.for([
   ['postgres', "set standard_conforming_strings = off; select 'a\\'b'"],
   ['postgres', "select 1; set client_encoding = 'LATIN1'"],
   ['mariadb', 'create database if not exists app collate utf8mb4_bin'],
+  ['mariadb', "set sql_mode = 'NO_BACKSLASH_ESCAPES'; select 'C:\\', 'D:\\new'"],
   ['mariadb', 'set names latin1; select 1'],
   ['replab', 'select 1; /* a */ pragma /* b */ foreign_keys = on'],
 ] as const)(

@@ -32,6 +32,8 @@ export interface ProgramCluster {
   readonly name: string;
   /** Such as `3 PostgreSQL nodes`. */
   readonly title: string;
+  /** What `--json` tells of `--init`; null without it. */
+  readonly init: object | null;
   /** Opens a connection while `work` runs. */
   use<T>(work: (cluster: ClusterConnection) => Promise<T>, signal?: AbortSignal): Promise<T>;
   /** The variables through which the program finds the cluster, and with `--serve` a free `PORT`. */

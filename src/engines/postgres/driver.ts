@@ -185,7 +185,7 @@ class PostgresDriver implements Driver {
         : refuseSql(
             answer.error,
             op.isNumbered &&
-              ` (statement ${findFailed([...opening, ...text.statements], answer) - opening.length + 1}, state ${answer.error.code})`,
+              ` (statement ${isAlone ? 1 : findFailed([...opening, ...text.statements], answer) - opening.length + 1}, state ${answer.error.code})`,
           );
     if (op.kind === 'sql' && op.holdMs !== undefined) await this.#hold(op.holdMs);
     const end = await this.#commit(isAlone ? 'begin' : '', timeoutMs, refuseSql, 'reset all');

@@ -181,6 +181,8 @@ const transactionFiles = {
   'e.sql': 'insert into children values (1); insert into parents values (1)',
   'f.sql': 'insert into children values (1); create index on children (id)',
   'g.sql': "set standard_conforming_strings = off; insert into notes (note) values ('it\\'s;')",
+  'i.sql':
+    'prepare p as select 1; set local jit = off; insert into children values (1); alter table children add b int',
   'h.sql': 'grant select on notes to reader',
 };
 
@@ -198,14 +200,18 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       '2_b.up.sql': 'create table times as select now() as at; insert into times values (now())',
       '10_c.up.sql': 'create index concurrently on times (at)',
     });
-    const inits = [create, folder, migrations].flatMap((path) => ['--init', path]);
+    const flyway = saveFolder({
+      'V1__a.sql': "set search_path = moved; set app.kept = 'yes'",
+      'V2__b.sql': "create table settings as select current_setting('app.kept') as kept",
+    });
+    const inits = [create, folder, migrations, flyway].flatMap((path) => ['--init', path]);
     const { json, ok } = await cluster('--engine', 'postgres', '--nodes', '2', ...inits);
     await ok('put', 'x', '1');
     const state = `select (select string_agg(concat(id, note, mood), ' ' order by id) from notes) as notes,
       (select count(*) from children) as children, (select count(*) from other.notes) as other,
-      (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds`;
+      (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds, (table public.settings) as kept`;
     const expected = {
-      rows: [{ notes: "1 2sad 3do 4it's;", children: 2, other: 0, times: 1, folds: 'true' }],
+      rows: [{ notes: "1 2sad 3do 4it's;", children: 3, other: 0, times: 1, folds: 'true', kept: 'yes' }],
     };
     expect(await json('sql', state, '--read', 'n2')).toMatchObject(expected);
     await ok(

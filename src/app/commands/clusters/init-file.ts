@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
-import type { Migration } from '../../../cluster/client/dumps/migrations/folder.ts';
+import type { Migration, MigrationLayout } from '../../../cluster/client/dumps/migrations/folder.ts';
 import type { Spool } from '../../../cluster/client/dumps/spool.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
@@ -9,13 +9,21 @@ import { escapeControls } from '../../../lib/controls.ts';
 import type { Context } from '../command.ts';
 import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpPlace } from '../shared/dump-file.ts';
 import { nameInput } from '../shared/input.ts';
+import { adviseTool } from './init-folder.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
 export async function readInitFile(
   context: Context,
   spool: Spool,
   { name: path, asTransaction = false, ...rules }: Migration,
-  { kind, config }: { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>,
+  {
+    kind,
+    config,
+    layout,
+  }: { readonly kind: ClusterKind; readonly layout: MigrationLayout | undefined } & Pick<
+    DumpSetting,
+    'config'
+  >,
 ): Promise<DumpFile> {
   const { dumps, title, modes } = findEngine(kind.engine.name)!;
   const hasSql = ({ face }: EngineMode): boolean => face.accepted.operations.includes('sql');
@@ -31,15 +39,37 @@ export async function readInitFile(
   context.progress(`reading ${nameInput(path)}`);
   const given = await spoolInput(context, spool, path);
   const read = await readDump(context, spool, reader, given, { config, asTransaction, ...rules });
-  if ('refusal' in read) throw refuseInitFile(kind, read.refusal);
+  if ('refusal' in read)
+    throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal));
   if (read.file.statementCount === 0)
     context.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
   return read.file;
 }
 
 /** On the built-in nodes, the user may have forgotten `--engine`. */
-function refuseInitFile({ engine }: ClusterKind, place: DumpPlace): ReplabError {
-  return new ReplabError('init-failed', { ...place, isBuiltIn: engine.database === null });
+function refuseInitFile({ engine }: ClusterKind, place: DumpPlace, advice: string | undefined): ReplabError {
+  return new ReplabError('init-failed', {
+    ...place,
+    isBuiltIn: engine.database === null,
+    ...(advice && { advice }),
+  });
+}
+
+/** A migration that its tool has applied is seldom wrong. More often, it needs what only the tool gives it. */
+function adviseForLayout(
+  { engine }: ClusterKind,
+  layout: MigrationLayout | undefined,
+  { detail }: DumpPlace,
+): string | undefined {
+  if (layout === undefined || layout.isGuess === true) return undefined;
+  const { tool, table } = layout;
+  const isBuiltIn = engine.database === null;
+  const way = adviseTool(tool, isBuiltIn);
+  if (table.split(' or ').some((name) => detail.includes(name)))
+    return `Only the tool creates its table of versions, so ${way}.`;
+  return isBuiltIn
+    ? `If the migrations are for another database, name its engine, such as --engine postgres. If they are for SQLite, ${way}; \`replab help sql-tables\` lists what the built-in nodes lack.`
+    : `If the line is right, ${way}.`;
 }
 
 /** It does not wait for the followers. */
@@ -47,6 +77,7 @@ export async function loadInitFiles(
   context: Context,
   cluster: ClusterConnection,
   files: readonly DumpFile[],
+  layout: MigrationLayout | undefined,
 ): Promise<void> {
   const { nodes, health } = await cluster.freshSnapshot();
   const [node] = health.shards[0]!.writers;
@@ -57,7 +88,12 @@ export async function loadInitFiles(
     others: nodes.map(({ id }) => id).filter((id) => id !== node),
     region: null,
     findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
-    refuse: (place) => refuseInitFile(cluster.kind, place),
+    refuse: (place, isOfLine) =>
+      refuseInitFile(
+        cluster.kind,
+        place,
+        isOfLine ? adviseForLayout(cluster.kind, layout, place) : 'The line may be right. Start again.',
+      ),
   });
   for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
 }

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import {
   downName,
   listFiles,
+  MigrationRefusal,
   sqlName,
   type Migration,
   type MigrationLayout,
@@ -16,31 +17,95 @@ import type { Context } from '../command.ts';
 
 const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 
-/** The files of one `--init`, with their whole paths as names, in one list for each connection. */
-export function listInitFiles(context: Pick<Context, 'announce'>, path: string): MigrationLayout['sessions'] {
-  // If the path cannot be read at all, `readInitFile` says why.
-  const entries = path === '-' ? null : tryOr(() => readdirSync(path), null);
-  if (entries === null) return [[{ name: path }]];
-  const top = entries.filter((name) => !name.startsWith('.')).toSorted();
-  const say = (sentence: string): void => context.announce(escapeControls(sentence));
-  const layout = findMigrationLayout(path, top);
-  const sessions = layout?.sessions.filter((one) => one.length > 0) ?? listScripts(path, top, say);
-  if (layout !== null && sessions.length === 0)
-    throw usageError('up', escapeControls(`${path} has the layout of ${layout.tool}, but no up migration.`));
-  if (layout !== null) for (const sentence of describeLayout(path, layout)) say(sentence);
-  return sessions.map((files) => files.map((file) => ({ ...file, name: join(path, file.name) })));
+/** More files than these, of those that belong to a layout, would fill the screen. */
+const mostNamed = 8;
+
+/** What `--json` tells of a folder of migrations. The files are paths from the folder. */
+export interface FolderReport {
+  readonly path: string;
+  readonly tool: string;
+  readonly applied: readonly string[];
+  readonly leftOut: readonly string[];
 }
 
-function describeLayout(path: string, layout: MigrationLayout): readonly string[] {
-  const { tool, table, names, sessions, unused, warnings = [] } = layout;
-  const taken = new Set(sessions.flat().map(({ name }) => name));
-  const { stray = [], plain = [] } = Object.groupBy(
-    names.filter((name) => !taken.has(name)),
-    (name) => (mayBeMigration.test(name) && unused?.test(name) !== true ? 'stray' : 'plain'),
+/** The files of one `--init`. */
+export interface InitFiles {
+  /** One list for each connection, with whole paths as names. */
+  readonly sessions: MigrationLayout['sessions'];
+  readonly layout?: MigrationLayout;
+  readonly report?: FolderReport;
+}
+
+/** The way round all that replab cannot do for a tool. No such tool can connect to the built-in nodes. */
+export function adviseTool(tool: string, isBuiltIn: boolean): string {
+  return isBuiltIn
+    ? `let ${tool} migrate a file of SQLite, and give the output of \`sqlite3 FILE .dump\` to --init`
+    : `run ${tool} itself with --setup`;
+}
+
+export function listInitFiles(
+  context: Pick<Context, 'announce'>,
+  path: string,
+  isBuiltIn: boolean,
+): InitFiles {
+  // If the path cannot be read at all, `readInitFile` says why.
+  const entries = path === '-' ? null : tryOr(() => readdirSync(path), null);
+  if (entries === null) return { sessions: [[{ name: path }]] };
+  const top = entries.filter((name) => !name.startsWith('.')).toSorted();
+  const say = (sentence: string): void => context.announce(escapeControls(sentence));
+  const locate = (sessions: InitFiles['sessions']): InitFiles['sessions'] =>
+    sessions.map((files) => files.map((file) => ({ ...file, name: join(path, file.name) })));
+  const layout = findLayout(path, top, isBuiltIn);
+  if (layout === null) return { sessions: locate(listScripts(path, top, say)) };
+  const applied = new Set(layout.sessions.flat().map(({ name }) => name));
+  const leftOut = layout.names.filter((name) => !applied.has(name));
+  const report = { path, tool: layout.tool, applied: [...applied], leftOut };
+  for (const sentence of describeLayout(layout, report, isBuiltIn)) say(sentence);
+  return { sessions: locate(layout.sessions), layout, report };
+}
+
+function findLayout(path: string, top: readonly string[], isBuiltIn: boolean): MigrationLayout | null {
+  const refuse = (sentence: string): Error => usageError('up', escapeControls(sentence));
+  let layout: MigrationLayout | null;
+  try {
+    layout = findMigrationLayout(path, top);
+  } catch (error) {
+    if (!(error instanceof MigrationRefusal)) throw error;
+    throw refuse(
+      `${error.message}. Name the files with one --init each, or ${adviseTool(error.tool, isBuiltIn)}.`,
+    );
+  }
+  const unreadable = layout?.names.find((name) => name.endsWith('/'));
+  if (unreadable !== undefined)
+    throw refuse(`${join(path, unreadable)} cannot be read, and may have migrations.`);
+  if (layout?.sessions.flat().length === 0)
+    throw refuse(`${path} has the layout of ${layout.tool}, but no up migration.`);
+  return layout;
+}
+
+function describeLayout(
+  { table, unused, isGuess, warnings = [] }: MigrationLayout,
+  { path, tool, applied, leftOut }: FolderReport,
+  isBuiltIn: boolean,
+): readonly string[] {
+  const {
+    own = [],
+    stray = [],
+    other = [],
+  } = Object.groupBy(leftOut, (name) =>
+    unused?.test(name) === true ? 'own' : mayBeMigration.test(name) ? 'stray' : 'other',
   );
+  const named = [
+    ...other,
+    ...(own.length > mostNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
+  ];
+  const files = count(applied.length, 'file');
+  const versions = `It does not fill the table ${table}; for that, run the tool with --setup${isBuiltIn ? ' on a real engine' : ''}.`;
   return [
-    `${path} has the layout of ${tool}, so replab applies ${count(taken.size, 'file')} in that order, and no down part. It does not fill the table ${table}; for that, run the tool with --setup instead.`,
-    ...(plain.length === 0 ? [] : [`--init leaves out ${joinWithAnd(plain)}.`]),
+    isGuess === true
+      ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`
+      : `${path} has the layout of ${tool}, so replab applies ${files} in the tool's order, and no down part. ${versions}`,
+    ...(named.length === 0 ? [] : [`--init leaves out ${joinWithAnd(named)}.`]),
     ...stray.map((name) => `warning: --init skips ${join(path, name)}, which is no migration of ${tool}.`),
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
@@ -72,5 +137,11 @@ function listScripts(
         `warning: --init runs ${join(path, name)}, although its name is that of a down migration. replab does not know this layout, so run its tool with --setup.`,
       );
   }
-  return top.filter((name) => sqlName.test(name)).map((name) => [{ name }]);
+  const sql = top.filter((name) => sqlName.test(name));
+  const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));
+  if (early !== -1)
+    say(
+      `warning: --init runs ${join(path, sql[early]!)} before ${sql[early + 1]}. It sorts by number only if each script is NUMBER_NAME.sql, with a number of its own.`,
+    );
+  return sql.map((name) => [{ name }]);
 }

@@ -11,7 +11,7 @@ import type { DumpFile } from '../shared/dump-file.ts';
 import { Spool } from '../../../cluster/client/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
 import { loadInitFiles, readInitFile } from './init-file.ts';
-import { listInitFiles } from './init-folder.ts';
+import { listInitFiles, type FolderReport, type InitFiles } from './init-folder.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
@@ -20,7 +20,16 @@ const spreadMs = 600_000;
 /** A subscriber that has halted tries again within this time. */
 const haltedMs = 3000;
 
+/** The field `init` of `up --json` and `run --json`. */
+export interface InitReport {
+  readonly folders: readonly FolderReport[];
+  /** The notes and warnings that the command prints without `--json`. */
+  readonly messages: readonly string[];
+}
+
 export interface BaselinePlan {
+  /** Null without `--init`. It is complete after `make`. */
+  readonly report: InitReport | null;
   /** Call it when the cluster runs. */
   make(name: string): Promise<Snapshot | null>;
   /** Frees the copies of the files. */
@@ -47,15 +56,31 @@ export async function planBaseline(
       );
       return null;
     };
-    return { make, close() {} };
+    return { report: null, make, close() {} };
   }
   const spool = new Spool();
-  const sessions: DumpFile[][] = [];
+  const sessions: { readonly files: readonly DumpFile[]; readonly layout: InitFiles['layout'] }[] = [];
+  const [folders, messages]: [FolderReport[], string[]] = [[], []];
+  // Many files of a folder can have the same warning.
+  const announce = (message: string): void => {
+    if (messages.includes(message)) return;
+    messages.push(message);
+    context.announce(message);
+  };
   try {
-    for (const listed of init.flatMap((given) => listInitFiles(context, given))) {
-      const files: DumpFile[] = [];
-      for (const file of listed) files.push(await readInitFile(context, spool, file, { kind, config }));
-      sessions.push(files);
+    for (const given of init) {
+      const {
+        sessions: listed,
+        layout,
+        report,
+      } = listInitFiles({ announce }, given, kind.engine.database === null);
+      if (report !== undefined) folders.push(report);
+      for (const session of listed) {
+        const files: DumpFile[] = [];
+        for (const file of session)
+          files.push(await readInitFile({ ...context, announce }, spool, file, { kind, config, layout }));
+        sessions.push({ files, layout });
+      }
     }
   } catch (error) {
     spool.close();
@@ -65,7 +90,8 @@ export async function planBaseline(
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
-      for (const files of sessions) await loadInitFiles(own, cluster, files);
+      for (const { files, layout } of sessions)
+        await loadInitFiles({ ...own, announce }, cluster, files, layout);
       spool.close();
       // The command may read from a follower.
       if (sessions.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
@@ -79,7 +105,7 @@ export async function planBaseline(
       cluster.close();
     }
   };
-  return { make, close: () => spool.close() };
+  return { report: init.length === 0 ? null : { folders, messages }, make, close: () => spool.close() };
 }
 
 async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {

@@ -99,6 +99,7 @@ async function startForProgram(
   return {
     name: spec.name,
     title: count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`),
+    init: started.init,
     use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
     buildEnv,
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),

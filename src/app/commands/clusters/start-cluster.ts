@@ -24,6 +24,7 @@ import { requireInstallation } from '../../../cluster/servers/require-engine.ts'
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
+import type { InitReport } from './make-baseline.ts';
 import { addLag, startLag } from './start-lag.ts';
 
 /**
@@ -34,6 +35,7 @@ const endMs = 1500;
 export interface StartedCluster extends Launched {
   readonly kind: ClusterKind;
   readonly verified: VerifiedLinks | null;
+  readonly init: InitReport | null;
 }
 
 /**
@@ -94,7 +96,7 @@ export async function startCluster(
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);
-    return { ...launched, snapshot: lagged ?? snapshot, kind, verified };
+    return { ...launched, snapshot: lagged ?? snapshot, kind, verified, init: baseline?.report ?? null };
   } catch (error) {
     baseline?.close();
     await endStarted(context, launched);

@@ -84,7 +84,7 @@ export const upCommand = defineCommand({
   },
 });
 
-function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, snapshot }: StartedCluster) {
+function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, init, snapshot }: StartedCluster) {
   return {
     schema: 'replab.up/1',
     cluster: spec.name,
@@ -94,6 +94,7 @@ function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, snapshot }
     reaped,
     dir,
     verified,
+    ...(init && { init }),
     snapshot,
   };
 }

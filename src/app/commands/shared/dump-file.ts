@@ -44,8 +44,8 @@ export interface DumpRoute {
   readonly others: readonly NodeId[];
   readonly region: string | null;
   findAddress(node: NodeId): string | null | undefined;
-  /** Makes the error for a line, once a part of its file may have been sent. */
-  refuse(place: DumpPlace): Error;
+  /** Makes the error for a line, once a part of its file may have been sent. Without `isOfLine`, the connection has failed there. */
+  refuse(place: DumpPlace, isOfLine: boolean): Error;
 }
 
 export interface DumpPlace {
@@ -88,7 +88,7 @@ export async function readDump(
   spool: Spool,
   reader: DumpReader,
   given: NamedText,
-  { config, asTransaction, ...rules }: DumpSetting & LineRules,
+  { config, asTransaction, resetsSession, ...rules }: DumpSetting & LineRules,
 ): Promise<ReadDump> {
   const whole = await unpackDump(spool, reader, given, context.signal);
   let [named, mayBeRequest] = [whole, false];
@@ -99,6 +99,7 @@ export async function readDump(
     [named, mayBeRequest] = [{ ...whole, text }, true];
     const file = await checkDump(context, reader, named, {
       config,
+      resetsSession,
       asTransaction: asTransaction && !optsOut,
     });
     mayBeRequest = false;
@@ -202,8 +203,10 @@ export async function loadDumpFiles(
     if (error instanceof ReplabError && reached === -1) throw error;
     const detail =
       error instanceof ReplabError ? summarizeError(error) : `the connection failed: ${messageOf(error)}`;
+    const isOfLine = error instanceof DumpError;
     throw route.refuse(
-      locateDumpError(file, error instanceof DumpError ? error : new DumpError(Math.max(0, reached), detail)),
+      locateDumpError(file, isOfLine ? error : new DumpError(Math.max(0, reached), detail)),
+      isOfLine,
     );
   } finally {
     client.close();

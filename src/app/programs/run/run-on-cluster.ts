@@ -90,6 +90,7 @@ export async function runOnNewCluster(
       commandExit: ended.exit,
       ...review,
       leftUp,
+      ...(started.init && { init: started.init }),
     };
     return {
       kind: 'document',

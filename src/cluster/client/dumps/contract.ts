@@ -36,6 +36,8 @@ export interface DumpSetting {
   readonly config: Readonly<Record<string, string>>;
   /** The file is a migration that its tool runs as one transaction. */
   readonly asTransaction: boolean;
+  /** Before the file, the connection gets back its role, its default schema and its checks, as Flyway does it. */
+  readonly resetsSession?: boolean | undefined;
 }
 
 export interface Dump {

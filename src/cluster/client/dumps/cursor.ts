@@ -55,8 +55,8 @@ export class DumpCursor {
   }
 
   /** Without its line break. */
-  takeLine(): DumpStatement {
-    const { at, text } = this.take(findLineEnd);
+  takeLine(mostBytes?: number): DumpStatement {
+    const { at, text } = this.take(findLineEnd, mostBytes);
     return { at, text };
   }
 

@@ -14,14 +14,15 @@ export const programErrors = {
     (f) => detail(f, 'No folder of the PATH has it.'),
     "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
   ),
-  'init-failed': row<'source' | 'line' | 'isBuiltIn'>(
+  'init-failed': row<'source' | 'line' | 'isBuiltIn' | 'advice'>(
     exitCodes.refused,
     (f) => `${f.source}, line ${f.line}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
     'The file of --init did not load, so the cluster is down.',
     (f) =>
-      f.isBuiltIn === true
+      f.advice ??
+      (f.isBuiltIn === true
         ? 'The built-in nodes run the SQL of SQLite. For another database, name its engine, such as --engine postgres. Or correct that line.'
-        : "Correct that line, and start again. Or load the file with the database's own client, in --setup.",
+        : "Correct that line, and start again. Or load the file with the database's own client, in --setup."),
   ),
   'baseline-incomplete': row(
     exitCodes.refused,

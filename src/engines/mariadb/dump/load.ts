@@ -15,7 +15,7 @@ import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
 import { MariaConnection, MariaError } from '../connection.ts';
-import { quoteMariaText } from '../sql-text.ts';
+import { quoteMariaName, quoteMariaText } from '../sql-text.ts';
 import { createMariaKeyTable } from '../tables.ts';
 import {
   adaptMariaStatement,
@@ -33,6 +33,7 @@ export interface MariaDumpStatement extends DumpStatement {
 export interface MariaDump extends Dump {
   listStatements(): Iterable<MariaDumpStatement>;
   readonly longest: { readonly at: number; readonly bytes: number };
+  readonly resetsSession: boolean;
   /** A warning that the file may be cut off. */
   readonly doubt: string | null;
 }
@@ -83,13 +84,17 @@ class MariaDumpLoad {
   }
 
   async run(dump: MariaDump): Promise<void> {
-    const { packetBytes } = this.#facts;
+    const { home, packetBytes } = this.#facts;
     if (dump.longest.bytes + 1 >= packetBytes)
       throw new DumpLimitError(
         dump.longest.at,
         `A statement for MariaDB has at most ${formatLimit(packetBytes)} (--config max_allowed_packet)`,
       );
     if (dump.doubt !== null) this.#target.warn(dump.doubt);
+    if (dump.resetsSession)
+      await this.#connection.ask(
+        `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMariaName(home)}`,
+      );
     // The server commits each statement of a request by itself, and stops at the first error.
     const mayShare = ({ text, outline }: MariaDumpStatement): boolean =>
       outline === 'insert' && text.length < shortBytes && !/returning/i.test(text);

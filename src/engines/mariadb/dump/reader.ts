@@ -20,7 +20,7 @@ const client = 'the mariadb client';
 export const mariaDumpReader: DumpReader<MariaDump> = {
   binaryStart: /^(?:-- (?:MariaDB|MySQL) dump|\/\*M?!\d|SET NAMES)/im,
   load: loadMariaDumps,
-  *check(text, { config }) {
+  *check(text, { config, resetsSession = false }) {
     const sqlMode = config['sql_mode'] ?? '';
     let [count, controls, first, last, needsSession, isAdapted] = [0, 0, '', '', false, false];
     let longest = { at: 0, bytes: 0 };
@@ -39,6 +39,7 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
     return {
       listStatements: () => splitMariaDump(text, sqlMode),
       isWrapped,
+      resetsSession,
       longest,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
       fitsRequest: !needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
@@ -51,7 +52,7 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
 function* splitMariaDump(
   file: DumpText,
   sqlMode: string,
-  onCommand?: () => void,
+  onSessionNeeded?: () => void,
 ): Generator<MariaDumpStatement> {
   const first = findMariaGrammar(sqlMode);
   let [delimiter, grammar] = [';', first];
@@ -70,13 +71,15 @@ function* splitMariaDump(
       if (newDelimiter === undefined) yield describe({ at, text: line });
       else if (newDelimiter.includes('\\')) throw new DumpError(at, 'a delimiter cannot contain a backslash');
       else delimiter = newDelimiter.replace(/^(['"`])(.+)\1$/, '$2');
-      onCommand?.();
+      onSessionNeeded?.();
       cursor.takeLine();
       continue;
     }
     const { text, whole, backslash } = cursor.takeStatement(grammar, delimiter);
     if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
     if (text !== '') yield { ...describe({ at, text }), whole };
+    // The check of a request knows only one meaning of a backslash.
+    if (grammar !== first && text.includes('\\')) onSessionNeeded?.();
     grammar = followSqlMode(text, grammar, first);
   }
 }

@@ -47,18 +47,22 @@ export async function differsFromTrial(
 export async function isBlankDatabase(connection: PgConnection): Promise<boolean> {
   const found = await connection.query(`select from pg_namespace n where ${isOfUsers} and nspname <> 'replab'
       and (nspname <> 'public' or exists (select from pg_depend where refclassid = n.tableoid and refobjid = n.oid))
-    union select from pg_publication union select from pg_largeobject_metadata`);
+    union select from pg_database d where datname = current_database()
+      and (datacl is not null or exists (select from pg_db_role_setting where setdatabase = d.oid))
+    union select from pg_default_acl union select from pg_publication union select from pg_largeobject_metadata`);
   const tables = await listPgTables(connection);
   for (const { path } of tables)
     if ((await connection.query(`select from ${path} limit 1`)).length > 0) return false;
   return found.length === 0;
 }
 
-/** `admin` is connected to another database. */
+/** `admin` is connected to another database. The names change in one transaction, so no interruption leaves the cluster without its database. */
 export async function adoptTrialDatabase(admin: PgConnection, name: string): Promise<void> {
   await admin.visit(trialDatabase, (trial) => trial.query(listPgHomeStatements(name).join(';')));
-  await admin.query(`drop database ${quoteName(name)} with (force)`);
-  await admin.query(`alter database ${trialDatabase} rename to ${quoteName(name)}`);
+  await admin.query(`select pg_terminate_backend(pid) from pg_stat_activity where datname = ${quotePgText(name)};
+    alter database ${quoteName(name)} rename to replab_former;
+    alter database ${trialDatabase} rename to ${quoteName(name)};
+    alter database replab_former rename to ${trialDatabase}`);
 }
 
 /** Stands in for `DROP DATABASE`, as long as the database has no tables. */

@@ -23,6 +23,7 @@ export interface PgDump extends Dump {
   readonly isDump: boolean;
   /** Whether replab puts BEGIN and COMMIT around the file. With `allowed`, it does so only for a deferred constraint. */
   readonly transaction: 'needed' | 'wanted' | 'allowed' | 'never';
+  readonly resetsSession: boolean;
   /** A warning that the file may be cut off. */
   readonly doubt: string | null;
 }
@@ -75,6 +76,7 @@ class PgDumpLoad {
   async #runFile(dump: PgDump): Promise<void> {
     const { transaction, isDump, doubt } = dump;
     if (doubt !== null) this.#target.warn(doubt);
+    if (dump.resetsSession) await this.#runOwn('reset role', 'reset search_path');
     // Inside a transaction, rows cannot reach the subscribers before the next change of the schema.
     const isWrapped =
       transaction === 'needed' || (transaction === 'wanted' && this.#subscribers.length === 0);
@@ -88,13 +90,21 @@ class PgDumpLoad {
         throw error;
       if (dump.drawsValues === true) this.#target.warn(describeSecondAttempt(message));
       if (isWrapped) this.#changed = 0;
-      if (isWrapped) await this.#runStatements([{ at: 0, text: 'rollback', outline: 'rollback' }], isDump);
+      // A prepared statement outlasts a rollback.
+      if (isWrapped) await this.#runOwn('rollback', 'deallocate all');
       await this.#runStatements(
         isWrapped ? dump.listStatements() : wrapStatements(dump, this.#lastAt),
         isDump,
       );
     }
     this.#target.countRows(this.#changed);
+  }
+
+  async #runOwn(...texts: readonly string[]): Promise<void> {
+    await this.#runStatements(
+      texts.map((text) => ({ at: 0, text, outline: text })),
+      false,
+    );
   }
 
   /** Whether the error comes from a constraint that later statements of the same transaction could satisfy. */
@@ -196,8 +206,12 @@ class PgDumpLoad {
       const [end] = await admin.query('select pg_current_wal_flush_lsn() as lsn');
       const behind = `select from pg_replication_slots left join pg_stat_replication on pid = active_pid
         where slot_name ~ '^to_n' and greatest(confirmed_flush_lsn, replay_lsn) < '${end!['lsn']}'`;
-      const { signal } = this.#target;
-      await pollUntil(async () => (await admin.query(behind)).length === 0, { pauseMs: 20, signal });
+      const hasArrived = async (): Promise<boolean> => {
+        if (this.#subscribers.some((one) => !one.connection!.isOpen))
+          throw new Error('a subscriber has closed it');
+        return (await admin.query(behind)).length === 0;
+      };
+      await pollUntil(hasArrived, { pauseMs: 20, signal: this.#target.signal });
     });
     this.#hasRowsUnderWay = false;
   }

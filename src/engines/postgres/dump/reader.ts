@@ -18,7 +18,7 @@ export const pgDumpReader: DumpReader<PgDump> = {
   binaryStart: /^(?:SET client_encoding\s*(?:=|to)|\\encoding)\s*'?(?!UTF|UNICODE)\w/im,
   unpack: unpackPgArchive,
   load: loadPgDumps,
-  *check(text, { config, asTransaction }) {
+  *check(text, { config, asTransaction, resetsSession = false }) {
     const isDump = dumpMark.test(text.read(0, 8192));
     const hasEscapes = pgOffValue.test(config['standard_conforming_strings'] ?? '');
     const survey = new PgTransactionSurvey();
@@ -40,6 +40,7 @@ export const pgDumpReader: DumpReader<PgDump> = {
     return {
       listStatements: () => splitPgDump(text, hasEscapes),
       isDump,
+      resetsSession,
       isWrapped: survey.isWrapped,
       transaction: mayWrap ? wish : 'never',
       drawsValues: survey.drawsValues && !isDump,

@@ -129,10 +129,11 @@ export class PgDumpSession {
     await this.#send([trial], false);
     if (await differsFromTrial(this.connection!, name, create)) {
       if (name !== 'postgres' && (await this.connection!.visit(name, isBlankDatabase)))
-        return await this.#adoptTrial();
-      this.#target.warn(
-        `The database ${name} is in use, so it keeps its own encoding, locale, owner and contents, and does not get the options of CREATE DATABASE.`,
-      );
+        await this.#adoptTrial();
+      else
+        this.#target.warn(
+          `The database ${name} is in use, so it keeps its own encoding, locale, owner and contents, and does not get the options of CREATE DATABASE.`,
+        );
     }
     await dropTrial();
   }

@@ -43,6 +43,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
       const pragma = changesMeaning.exec(outline)?.[1];
       if (pragma !== undefined)
         warnings.add(`PRAGMA ${pragma} is left out, because it concerns the whole node.`);
+      if (/\btotal_changes\s*\(/i.test(statement.text))
+        warnings.add('total_changes() also counts the writes of replab and of other clients.');
       yield statement;
     }
     if (isOpen) throw refuseOpenTransaction(lastAt);
@@ -79,7 +81,10 @@ function classify(
 ): SqliteDumpStatement['kind'] {
   if (/^insert into sqlite_(?:schema|master)\b/.test(outline))
     throw new DumpError(at, 'this creates a virtual table, and the built-in nodes cannot replicate those');
-  if (/^insert into '?(?:main\.)?sqlite_sequence\b/.test(outline)) return 'counter';
+  if (/^insert into '?(?:main\.)?sqlite_sequence'? ?(?:\( ?name ?, ?seq ?\) ?)?values\b/.test(outline))
+    return 'counter';
+  if (/^insert into '?(?:main\.)?sqlite_sequence\b/.test(outline))
+    throw new DumpError(at, 'the built-in nodes take rows of sqlite_sequence only as VALUES (name, seq)');
   if (/^rollback\b/.test(outline))
     throw new DumpError(at, 'the built-in nodes cannot roll a part of a file back');
   if (isOfNode && text.startsWith('INSERT INTO kv VALUES')) return 'key';

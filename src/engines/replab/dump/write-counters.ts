@@ -1,6 +1,6 @@
 /**
  * `last_insert_rowid()` and `changes()` belong to a connection, but a node starts each request with 0 for both. So each
- * request of a file ends by reading them, and the next one has the values in its text.
+ * request of a file ends by reading them, and the next one has the values in its text. A row with the id 0 looks like no insert.
  */
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { listWords } from '../../../lib/sql/split.ts';

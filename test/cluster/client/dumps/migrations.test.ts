@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listInitFiles } from '../../../../src/app/commands/clusters/init-folder.ts';
-import { readDump } from '../../../engines/read-dump.ts';
+import { readDump, type ReadDump } from '../../../engines/read-dump.ts';
 import { tempDir } from '../../../support/until.ts';
 
 type Files = readonly (string | readonly [string, string])[];
@@ -15,9 +15,13 @@ function list(files: Files, inner = '') {
     writeFileSync(join(root, name), text);
   }
   const said: string[] = [];
-  const sessions = listInitFiles({ announce: (sentence) => void said.push(sentence) }, join(root, inner));
+  const { sessions, report } = listInitFiles(
+    { announce: (sentence) => void said.push(sentence) },
+    join(root, inner),
+    false,
+  );
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
-  return { order: order.replaceAll(`${root}/`, ''), said: said.join('\n'), files: sessions.flat() };
+  return { order: order.replaceAll(`${root}/`, ''), said: said.join('\n'), files: sessions.flat(), report };
 }
 
 const goose = '-- +goose Up\n';
@@ -49,7 +53,7 @@ test.for<readonly [string, Files, string]>([
       'V1_9__a.sql',
       'v3__x.sql',
     ],
-    'V1_9__a.sql|old/V1.10__a.sql|V2__b.sql|V10__c.sql|R__b_a.sql|R__bA.sql',
+    'V1_9__a.sql old/V1.10__a.sql V2__b.sql V10__c.sql R__b_a.sql R__bA.sql',
   ],
   [
     'Flyway',
@@ -62,7 +66,7 @@ test.for<readonly [string, Files, string]>([
       'beforeEachMigrate.sql',
       'afterClean.sql',
     ],
-    'beforeEachMigrate.sql B3__b.sql|beforeEachMigrate.sql V3.1__d.sql|afterMigrate.sql',
+    'beforeEachMigrate.sql B3__b.sql beforeEachMigrate.sql V3.1__d.sql afterMigrate.sql',
   ],
   [
     'golang-migrate or sqlx',
@@ -85,17 +89,19 @@ test.for<readonly [string, Files, string]>([
 ])('a folder of %s loads in its order, and each other file is named', ([tool, files, order]) => {
   const listed = list(files);
   expect(listed.order).toBe(order);
-  expect(listed.said).toMatch(new RegExp(`has the layout of ${tool},.* does not fill the table .*--setup`));
+  expect(listed.said).toMatch(new RegExp(`the layout of ${tool},.* does not fill the table .*--setup`));
   const names = files.map((file) => (typeof file === 'string' ? file : file[0]));
   for (const name of names) expect(listed.said.includes(name)).toBe(!order.split(/[ |]/).includes(name));
 });
 
 test.for<readonly [Files, string]>([
   [['2_b.sql', '10_a.sql', 'seed.sql'], '10_a.sql|2_b.sql|seed.sql'],
+  [['1_a.up.sql', '1_b.sql', 'seed.sql'], '1_a.up.sql|1_b.sql|seed.sql'],
+  [['schema.sql', '2020_old/up.sql'], 'schema.sql'],
   [['2_b.sql', '10_a.sql.gz'], '10_a.sql.gz|2_b.sql'],
   [['schema.sql', 'migration/V1__a.sql', 'extra/up.sql'], 'schema.sql'],
 ])('another folder loads in the order of its names: %j', ([files, order]) => {
-  expect(list(files)).toMatchObject({ order, said: expect.not.stringContaining('has the layout') });
+  expect(list(files)).toMatchObject({ order, said: expect.not.stringContaining('the layout of') });
 });
 
 test.for<readonly [Files, string]>([
@@ -105,7 +111,7 @@ test.for<readonly [Files, string]>([
   [['V1__a.sql', 'afterConnect.sql'], 'afterConnect.sql is a callback'],
   [['V1__a.sql', ['V1__a.sql.conf', 'shouldExecute=${env}==test']], 'V1__a.sql.conf has a condition'],
   [['mysql/V1__a.sql', 'postgres/V1.0__a.sql'], 'V1.0__a.sql have the same version'],
-  [['1_a.up.sql', '01_b.up.sql'], '1_a.up.sql have the same version'],
+  [['1_a.up.sql', '1_a.down.sql', '01_b.up.sql'], '1_a.up.sql have the same version'],
   [['1_a.up.json'], '1_a.up.json is a migration that is not SQL'],
   [['1_a.down.sql'], 'but no up migration'],
   [['1_a/migration.sql', '2_b/migration.ts'], '2_b has no migration.sql, but only migration.ts'],
@@ -120,10 +126,24 @@ test('a folder that may not load as its tool would gets a warning', () => {
   expect(list(['001.do.sql', '001.undo.sql']).said).toMatch(/^warning: .*001\.undo\.sql.* down migration/);
   expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/);
   expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
+  expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
   const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
   expect(list(project, 'src/main/resources/db').said).toMatch(
     /warning: .*V2__B\.java looks like a migration in code/,
   );
+});
+
+test('a long list of down parts is counted, and the report has each name', () => {
+  const downs = Array.from({ length: 9 }, (_, i) => `${i}_a.down.sql`);
+  const { said, report } = list(['1_a.up.sql', ...downs, 'README.md']);
+  expect(said).toContain('leaves out README.md and 9 files such as 0_a.down.sql');
+  expect(report).toMatchObject({ applied: ['1_a.up.sql'], leftOut: [...downs, 'README.md'] });
+});
+
+test('a line of megabytes stays whole', async () => {
+  const long = `select '${'x'.repeat(5e6)}'`;
+  const { texts } = (await readDump('postgres', `${dbmate}${long};\n-- migrate:down\n${long}`)) as ReadDump;
+  expect(texts.map((text) => text === long)).toEqual([true]);
 });
 
 test('the settings beside a migration count', () => {
@@ -143,6 +163,8 @@ test.for([
     {},
   ],
   ['-- migrate:up\na\n-- migrate:down\n\\! x\n-- migrate:up transaction:false\nb\n-- migrate:down\ny', {}],
+  [`${goose}a;\n  -- +goose Down\nx;\n\uFEFF${goose}b`, {}],
+  ['-- migrate:down is not offered\na; b', {}],
   ['-- +migrate Up\na; b;\n-- +migrate Down\nx;', {}],
   ['a--> statement-breakpoint\nb', { hasBreakpoints: true }],
 ] as const)('only the up parts of a file run: %j', async ([text, rules]) => {

@@ -5,7 +5,7 @@ import {
   listFiles,
   padNumber,
   readHead,
-  refuseMigration,
+  MigrationRefusal,
   sortByVersion,
   sqlName,
   type Migration,
@@ -31,23 +31,24 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
   const toMigration = (name: string): Migration => readMigration(folder, name);
   const on = (event: string): readonly Migration[] =>
     sortByDescription(sql.filter((name) => callback.exec(basename(name))?.[1] === event)).map(toMigration);
-  // Flyway resets the role and the search path before each migration.
-  const withCallbacks = (name: string): readonly Migration[] => [
-    ...on('beforeEachMigrate'),
-    toMigration(name),
-    ...on('afterEachMigrate'),
-  ];
+  const withCallbacks = (name: string): readonly Migration[] =>
+    [...on('beforeEachMigrate'), toMigration(name), ...on('afterEachMigrate')].map((step, i) => ({
+      ...step,
+      resetsSession: i === 0,
+    }));
   const repeatable = sortByDescription(sql.filter((name) => basename(name).startsWith('R__')));
   return {
     tool,
     table: 'flyway_schema_history',
     names,
     sessions: [
-      on('beforeMigrate'),
-      ...listVersioned(folder, sql).map(withCallbacks),
-      [...on('afterVersioned'), ...(repeatable.length > 0 ? on('beforeRepeatables') : [])],
-      ...repeatable.map(withCallbacks),
-      [...on('afterMigrateApplied'), ...on('afterMigrate')],
+      [
+        on('beforeMigrate'),
+        ...listVersioned(folder, sql).map(withCallbacks),
+        [...on('afterVersioned'), ...(repeatable.length > 0 ? on('beforeRepeatables') : [])],
+        ...repeatable.map(withCallbacks),
+        [...on('afterMigrateApplied'), ...on('afterMigrate')],
+      ].flat(),
     ],
     unused: /(?:^|\/)(?:[UVB]\d[\d._]*__|before[A-Z]|after[A-Z])[^/]*$|\.conf$/,
     warnings: listCodeElsewhere(folder).map(
@@ -61,9 +62,9 @@ function checkFile(path: string): void {
   const name = basename(path);
   const event = callback.exec(name)?.[1];
   if (code.test(name) && (typical.test(name) || event !== undefined))
-    throw refuseMigration(path, 'is a migration in code, which replab cannot run', tool);
+    throw new MigrationRefusal(path, 'is a migration in code, which replab cannot run', tool);
   if (sqlName.test(name) && /Connect|Statement/.test(event ?? ''))
-    throw refuseMigration(path, 'is a callback that replab cannot run at its event', tool);
+    throw new MigrationRefusal(path, 'is a callback that replab cannot run at its event', tool);
 }
 
 /** On an empty database, the newest baseline takes the place of all versions up to its own. */
@@ -103,7 +104,7 @@ function readMigration(folder: string, name: string): Migration {
       .exec(settings)?.[1]!
       .toLowerCase();
   if ((read('shouldExecute') ?? 'true') !== 'true')
-    throw refuseMigration(path, 'has a condition, which replab does not evaluate', tool);
+    throw new MigrationRefusal(path, 'has a condition, which replab does not evaluate', tool);
   return {
     name,
     asTransaction: read('executeInTransaction') !== 'false',

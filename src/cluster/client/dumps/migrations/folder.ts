@@ -1,9 +1,7 @@
 /** What the layouts of all tools for migrations share. */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { escapeControls } from '../../../../lib/controls.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
-import { usageError } from '../../../control/errors/errors.ts';
 import { headBytes, type LineRules } from './up-part.ts';
 
 /** A file of `--init`, with the rules of its tool. */
@@ -11,6 +9,7 @@ export interface Migration extends LineRules {
   /** In a layout, its path from the folder. */
   readonly name: string;
   readonly asTransaction?: boolean;
+  readonly resetsSession?: boolean;
 }
 
 export interface MigrationLayout {
@@ -31,15 +30,16 @@ export interface MigrationLayout {
 export const sqlName = /\.sql(?:\.gz)?$/;
 export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 
-/** The paths of the files in a folder, with up to `levels` parts, without hidden ones. */
+/** The paths in a folder, with up to `levels` parts, without hidden ones. That of a folder that cannot be read ends with a slash. */
 export function listFiles(folder: string, levels: number): readonly string[] {
   return tryOr(() => readdirSync(folder), [])
     .filter((name) => !name.startsWith('.') && name !== 'node_modules')
     .toSorted()
     .flatMap((name) => {
       const path = join(folder, name);
-      const isFolder = levels > 1 && tryOr(() => statSync(path).isDirectory(), false);
-      return isFolder ? listFiles(path, levels - 1).map((inner) => `${name}/${inner}`) : [name];
+      if (levels === 1 || !tryOr(() => statSync(path).isDirectory(), false)) return [name];
+      const inner = listFiles(path, levels - 1).map((one) => `${name}/${one}`);
+      return inner.length > 0 ? inner : [tryOr(() => readdirSync(path) && name, `${name}/`)];
     });
 }
 
@@ -56,9 +56,15 @@ export function readHead(path: string): string {
   }
 }
 
-/** `why` continues a sentence that begins with the path. */
-export function refuseMigration(path: string, why: string, tool: string): Error {
-  return usageError('up', escapeControls(`${path} ${why}. Run ${tool} itself with --setup.`));
+/** replab cannot do what the tool would. The message is a sentence without its full stop. */
+export class MigrationRefusal extends Error {
+  readonly tool: string;
+
+  /** `why` continues a sentence that begins with the path. */
+  constructor(path: string, why: string, tool: string) {
+    super(`${path} ${why}`);
+    this.tool = tool;
+  }
 }
 
 /** Sorts by the text of `findVersion`. Throws if two migrations have the same version. */
@@ -71,9 +77,10 @@ export function sortByVersion(
   for (const name of names) {
     const other = byVersion.get(findVersion(name));
     if (other !== undefined)
-      throw usageError(
-        'up',
-        escapeControls(`${join(folder, other)} and ${join(folder, name)} have the same version.`),
+      throw new MigrationRefusal(
+        join(folder, other),
+        `and ${join(folder, name)} have the same version`,
+        'its tool',
       );
     byVersion.set(findVersion(name), name);
   }

@@ -9,7 +9,7 @@ import {
   listFiles,
   padNumber,
   readHead,
-  refuseMigration,
+  MigrationRefusal,
   sortByVersion,
   sqlName,
   type Migration,
@@ -26,14 +26,16 @@ const findDrizzleJournal: FindLayout = (folder) => {
   const [tool, journal, names] = ['Drizzle', 'meta/_journal.json', listFiles(folder, 2)];
   if (!names.includes(journal)) return null;
   const path = join(folder, journal);
-  const listTags = (): readonly string[] => {
-    const json = checkJsonDepth(readUserFile(path, inputLimits.document), path);
-    return (JSON.parse(json) as { entries: { tag: string }[] }).entries.map(({ tag }) => `${tag}.sql`);
-  };
-  const listed = tryOr(listTags, null);
-  if (listed === null) throw refuseMigration(path, 'is no JSON with a list of entries', tool);
+  const json = checkJsonDepth(readUserFile(path, inputLimits.document), path);
+  const tags = tryOr(
+    () => (JSON.parse(json) as { entries: { tag: unknown }[] }).entries.map(({ tag }) => tag),
+    [null],
+  );
+  if (!tags.every((tag) => typeof tag === 'string'))
+    throw new MigrationRefusal(path, 'is no JSON with a list of entries that each have a tag', tool);
+  const listed = tags.map((tag) => `${String(tag)}.sql`);
   const missing = listed.find((name) => !names.includes(name));
-  if (missing !== undefined) throw refuseMigration(path, `lists ${missing}, which does not exist`, tool);
+  if (missing !== undefined) throw new MigrationRefusal(path, `lists ${missing}, which does not exist`, tool);
   const steps = listed.map((name) => ({ name, asTransaction: true, hasBreakpoints: true }));
   return { tool, table: '__drizzle_migrations', names, sessions: [steps], unused: /^meta\// };
 };
@@ -43,7 +45,13 @@ const findPrisma: FindLayout = (folder, top) => {
   const names = listFiles(folder, 2);
   const isDrizzle = names.some((name) => name.endsWith('/snapshot.json'));
   const tool = isDrizzle ? 'Drizzle' : 'Prisma';
-  const found = listInSubfolders(folder, top, 'migration.sql', tool);
+  const found = listInSubfolders(
+    folder,
+    top,
+    'migration.sql',
+    tool,
+    isDrizzle || top.includes('migration_lock.toml'),
+  );
   if (found.length === 0) return null;
   const ordered = isDrizzle ? found.toSorted((a, b) => a.localeCompare(b)) : found;
   return {
@@ -56,7 +64,9 @@ const findPrisma: FindLayout = (folder, top) => {
 };
 
 const findDiesel: FindLayout = (folder, top) => {
-  const found = listInSubfolders(folder, top, 'up.sql', 'Diesel');
+  const names = listFiles(folder, 2);
+  const hasDown = names.some((name) => /^\d.*\/down\.sql$/.test(name));
+  const found = listInSubfolders(folder, top, 'up.sql', 'Diesel', hasDown);
   if (found.length === 0) return null;
   const steps = sortByVersion(folder, found, (name) => name.split(/[_/]/)[0]!.replaceAll('-', '')).map(
     (name) => ({
@@ -66,7 +76,6 @@ const findDiesel: FindLayout = (folder, top) => {
       ),
     }),
   );
-  const names = listFiles(folder, 2);
   return {
     tool: 'Diesel',
     table: '__diesel_schema_migrations',
@@ -81,7 +90,7 @@ const findGoose: FindLayout = (folder, top) => {
   const versioned = top.filter((name) => /^0*[1-9]\d*_.*(?:\.sql|(?<!_test)\.go)$/.test(name));
   if (!versioned.some((name) => mark.test(readHead(join(folder, name))))) return null;
   const code = versioned.find((name) => name.endsWith('.go'));
-  if (code !== undefined) throw refuseMigration(join(folder, code), inCode, 'goose');
+  if (code !== undefined) throw new MigrationRefusal(join(folder, code), inCode, 'goose');
   const sessions = [sortByNumber(folder, versioned, { markedBy: 'goose' })];
   return { tool: 'goose', table: 'goose_db_version', names: top, sessions };
 };
@@ -97,12 +106,13 @@ const findDbmate: FindLayout = (folder, top) => {
 /** golang-migrate and sqlx name their pairs of files alike. Only sqlx also has migrations without a down part. */
 const findPairs: FindLayout = (folder, top) => {
   const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/.test(name));
-  if (paired.length === 0) return null;
+  const unused = /\.down\.\w+(?:\.gz)?$/;
+  // Without a down part, the names alone must not cost a folder of scripts any of its files.
+  if (paired.length === 0 || !(paired.some((name) => unused.test(name)) || isAllNumbered(top))) return null;
   const code = paired.find((name) => /\.up\.(?!\w*sql|sqlite)\w+$/.test(name));
   if (code !== undefined)
-    throw refuseMigration(join(folder, code), 'is a migration that is not SQL', 'its tool');
+    throw new MigrationRefusal(join(folder, code), 'is a migration that is not SQL', 'its tool');
   const single = top.filter((name) => numbered.test(name) && sqlName.test(name) && !paired.includes(name));
-  const unused = /\.down\.\w+(?:\.gz)?$/;
   return {
     tool: single.length > 0 ? 'sqlx' : 'golang-migrate or sqlx',
     table: single.length > 0 ? '_sqlx_migrations' : 'schema_migrations or _sqlx_migrations',
@@ -114,10 +124,8 @@ const findPairs: FindLayout = (folder, top) => {
 
 /** Many folders of scripts look like this too, so each file keeps its own connection, and gets no transaction. */
 const findSqlx: FindLayout = (folder, top) => {
-  const sql = top.filter((name) => /\.(?:sql|sql\.gz|sh)$/.test(name));
-  const versions = new Set(sql.map((name) => /^0*(\d+)_.*\.sql$/.exec(name)?.[1]));
-  if (sql.length === 0 || versions.has(undefined) || versions.size < sql.length) return null;
-  if (sql.some((name) => downName.test(name))) return null;
+  const sql = top.filter((name) => sqlName.test(name));
+  if (sql.length === 0 || !isAllNumbered(top) || sql.some((name) => downName.test(name))) return null;
   const sessions = sortByNumber(folder, sql).map(({ name }) => [{ name }]);
   return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true };
 };
@@ -134,13 +142,20 @@ const layouts = [
   findSqlx,
 ];
 
-/** Null for any other folder. Throws `usage` for what replab cannot honour. */
+/** Null for any other folder. Throws MigrationRefusal. */
 export function findMigrationLayout(folder: string, top: readonly string[]): MigrationLayout | null {
   for (const find of layouts) {
     const layout = find(folder, top);
     if (layout !== null) return layout;
   }
   return null;
+}
+
+/** Whether each script is plain SQL, and has a number of its own. */
+function isAllNumbered(top: readonly string[]): boolean {
+  const scripts = top.filter((name) => /\.(?:sql|sql\.gz|sh)$/.test(name));
+  const versions = new Set(scripts.map((name) => /^0*(\d+)_.*\.sql$/.exec(name)?.[1]));
+  return !versions.has(undefined) && versions.size === scripts.length;
 }
 
 function sortByNumber(
@@ -152,20 +167,20 @@ function sortByNumber(
   return sorted.map((name) => ({ name, asTransaction: true, ...more }));
 }
 
-/** The migrations of a tool that gives each one a folder. Beside other SQL, only numbered folders tell such a tool. */
+/** The migrations of a tool that gives each one a folder. Beside other SQL, it takes the sign that `isSure` stands for. */
 function listInSubfolders(
   folder: string,
   top: readonly string[],
   file: string,
   tool: string,
+  isSure: boolean,
 ): readonly string[] {
   const inner = new Map(top.map((name) => [name, listFiles(join(folder, name), 1)]));
   const found = top.filter((name) => inner.get(name)!.includes(file));
-  const hasOtherSql = top.some((name) => sqlName.test(name));
-  if (!found.some((name) => !hasOtherSql || /^\d/.test(name))) return [];
+  if (found.length === 0 || (!isSure && top.some((name) => sqlName.test(name)))) return [];
   const other = top.find((name) => /^\d/.test(name) && inner.get(name)!.length > 0 && !found.includes(name));
   if (other !== undefined)
-    throw refuseMigration(
+    throw new MigrationRefusal(
       join(folder, other),
       `has no ${file}, but only ${inner.get(other)!.join(', ')}`,
       tool,

@@ -24,10 +24,11 @@ export interface UpPart {
 const upMarks = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
 
 /** The marks of goose, dbmate and sql-migrate. The second group is the rest of the line. */
-const mark = /^--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)(\w+)(.*)/im;
+const mark = /^(?:\xEF\xBB\xBF)?[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)(\w+)(.*)/i;
+const upMark = /^[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)up\b/im;
 /** These also match the marks of node-pg-migrate, MyBatis, Play and tern. */
 const anyDownMark =
-  /^(?:(?:--|# ---)[ \t]*(?:(?:\+goose +|\+migrate +|migrate:)down\b|down migration\b|\/\/ *@undo|!downs)|---- create above).*/im;
+  /^[ \t]*(?:(?:--|# ---)[ \t]*(?:(?:\+goose +|\+migrate +|migrate:)down\b|down migration\b|\/\/ *@undo|!downs)|---- create above).*/im;
 /** The tools read lines, and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
 export const headBytes = 64 * 1024;
@@ -39,7 +40,7 @@ export async function keepUpPart(
   rules: LineRules,
 ): Promise<UpPart> {
   const head = text.read(0, headBytes);
-  const first = mark.exec(head);
+  const first = upMark.exec(head);
   const before = head.slice(0, first?.index);
   // A mark further down may stand in a string or a comment.
   const isMarked = first !== null && leadingComments.exec(before)![0] === before;
@@ -77,10 +78,13 @@ function editLines(
   write: (bytes: Buffer) => void,
 ): void {
   let edited = '';
-  for (const cursor = new DumpCursor(text); cursor.at < text.length; cursor.at += 1) {
-    const { at, text: line } = cursor.takeLine();
-    edited += `${edit(line, at)}\n`;
-    if (edited.length < headBytes && cursor.at + 1 < text.length) continue;
+  for (const cursor = new DumpCursor(text); cursor.at < text.length;) {
+    // A line of megabytes comes in pieces.
+    const { at, text: line } = cursor.takeLine(16 * headBytes);
+    const end = cursor.peek().startsWith('\n') ? '\n' : '';
+    edited += edit(line, at) + end;
+    cursor.at += end.length;
+    if (edited.length < headBytes && cursor.at < text.length) continue;
     write(Buffer.from(edited, 'latin1'));
     edited = '';
   }
@@ -89,5 +93,5 @@ function editLines(
 /** A mark that `keepUpPart` has not obeyed. It may also be an ordinary comment, or stand in a string. */
 export function findDownMark(text: DumpText): { readonly at: number; readonly line: string } | null {
   const found = anyDownMark.exec(text.read(0, 16 * headBytes));
-  return found && { at: found.index, line: decodeDumpText(found[0]).slice(0, 80) };
+  return found && { at: found.index, line: decodeDumpText(found[0]).trim().slice(0, 80) };
 }
