@@ -106,6 +106,11 @@ export class PgConnection {
     return this.#submit(new ByteRequest(sql, rows, rest));
   }
 
+  /** Like `sendBytes`, but each statement has its own message, and so its own start time. The server stops at the first error. */
+  sendEach(statements: readonly string[]): Promise<PgAnswer> {
+    return this.#submit(new PipelineRequest(statements));
+  }
+
   /** Sends messages of the extended protocol and a Sync. The answer is null if it has more than `mostBytes`. */
   async sendMessages(
     messages: Uint8Array,
@@ -361,6 +366,28 @@ class ByteRequest extends TextRequest {
       if (this.#hasFailed) return;
     }
     await writeMessage(connection, 'c', '');
+  }
+}
+
+/** A Bind and an Execute of the unnamed statement, without parameters. */
+const bindAndExecute = `B\0\0\0\x0C${'\0'.repeat(8)}E\0\0\0\x09${'\0'.repeat(5)}`;
+
+class PipelineRequest extends TextRequest {
+  readonly #statements: readonly string[];
+
+  constructor(statements: readonly string[]) {
+    super('', true);
+    this.#statements = statements;
+  }
+
+  override submit(connection: pg.Connection): void {
+    connection.stream.cork();
+    for (const text of this.#statements) {
+      void writeMessage(connection, 'P', `\0${text}\0\0\0`);
+      connection.stream.write(bindAndExecute, 'latin1');
+    }
+    void writeMessage(connection, 'S', '');
+    connection.stream.uncork();
   }
 }
 

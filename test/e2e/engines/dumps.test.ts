@@ -48,7 +48,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
   'what pg_dump writes gives the same dump again',
   slow,
   async () => {
-    const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '1', '--database', 'shop');
+    const { json, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1', '--database', 'shop');
     const program = join(dirname((await postgresEngine.find(process.env))!.server), 'pg_dump');
     const url = (await ok('url')).trim();
     const dump = (...flags: readonly string[]): string => run(program, ...flags, url);
@@ -78,6 +78,12 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     ).toMatchObject({
       exit: 9,
       stderr: expect.stringContaining('dump, line 4: invalid input syntax'),
+    });
+    const timed =
+      'vacuum t; create table u (a int primary key, at timestamptz default now());\ninsert into u values (1); insert into u values (2);\ninsert into u\nvalues (x);\ninsert into u values (3)';
+    expect((await say(['sql', '--file', save(timed)])).stderr).toContain('line 4: column "x" does not exist');
+    expect(await json('sql', 'select count(*) as rows, count(distinct at) as times from u')).toMatchObject({
+      rows: [{ rows: 2, times: 2 }],
     });
     const long = `insert into t values (length('${';'.repeat(9e6)}')), (2); delete from t where a = 9e6`;
     expect(await ok('sql', '--file', save(long))).toContain('; 3 rows changed');
@@ -178,7 +184,7 @@ const transactionFiles = {
     "insert into notes default values; alter type mood add value 'sad'; insert into notes (mood) values ('sad')",
   'c.sql': "do $$ begin insert into notes (note) values ('do'); commit; end $$",
   'd.sql': 'lock notes; set local search_path = other; create table notes (a int)',
-  'e.sql': 'insert into children values (1); insert into parents values (1)',
+  'e.sql': 'insert into parents values (0); insert into children values (1); insert into parents values (1)',
   'f.sql': 'insert into children values (1); create index on children (id)',
   'g.sql': "set standard_conforming_strings = off; insert into notes (note) values ('it\\'s;')",
   'i.sql':

@@ -54,8 +54,6 @@ class PgDumpLoad {
   #hasRowsUnderWay = false;
   /** The rows that the current file has changed. */
   #changed = 0;
-  /** The index of the statement that was sent last. */
-  #lastAt = 0;
 
   constructor(target: DumpTarget) {
     this.#target = target;
@@ -93,7 +91,7 @@ class PgDumpLoad {
       // A prepared statement outlasts a rollback.
       if (isWrapped) await this.#runOwn('rollback', 'deallocate all');
       await this.#runStatements(
-        isWrapped ? dump.listStatements() : wrapStatements(dump, this.#lastAt),
+        isWrapped ? dump.listStatements() : wrapStatements(dump, error.statementAt),
         isDump,
       );
     }
@@ -118,14 +116,12 @@ class PgDumpLoad {
 
   async #runStatements(statements: Iterable<PgDumpStatement>, isDump: boolean): Promise<void> {
     const [target, leader] = [this.#target, this.#leader];
-    let hasCreated = false;
-    // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
-    for (const batch of batchStatements(
-      statements,
-      ({ outline }) => isDump && /^insert\b(?! into \S*replab_kv)/.test(outline),
+    let [hasCreated, lastAt] = [false, 0];
+    for (const batch of batchStatements(statements, ({ outline }) =>
+      /^insert\b(?! into \S*replab_kv)/.test(outline),
     )) {
       const { at, text, outline, database } = batch[0]!;
-      this.#lastAt = batch.at(-1)!.at;
+      lastAt = batch.at(-1)!.at;
       target.advance(at);
       if (database !== undefined) {
         await this.#switchTo(database, at);
@@ -135,10 +131,12 @@ class PgDumpLoad {
       const isCleaning: boolean = isDump && !hasCreated && cleans.test(outline);
       hasCreated ||= !isCleaning && outline.startsWith('create ');
       if (this.#subscribers.length > 0) await this.#runAtSubscribers(batch, outline, isCleaning);
-      const rows = await leader.run(batch, isCleaning);
+      // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
+      const mayJoin = batch.length === 1 || isDump || leader.isInTransaction;
+      const rows = await (mayJoin ? leader.run(batch, isCleaning) : leader.commitEach(batch));
       if (!copiesOut.test(text)) this.#changed += rows;
     }
-    if (leader.isInTransaction) throw refuseOpenTransaction(this.#lastAt);
+    if (leader.isInTransaction) throw refuseOpenTransaction(lastAt);
   }
 
   close(): void {

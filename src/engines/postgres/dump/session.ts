@@ -25,6 +25,8 @@ const separator = '\n;';
 /** The server has refused a statement. */
 export class PgDumpError extends DumpError {
   declare cause: pg.DatabaseError;
+  /** The index of the statement. `at` may be that of its rows. */
+  declare statementAt: number;
 }
 
 /** The connection on which one node loads a dump. */
@@ -66,6 +68,15 @@ export class PgDumpSession {
     if (first.outline.startsWith('create')) await this.#applyOptions(first, name);
     else await this.connection!.visit(name, (database) => emptyHomeDatabase(database, name, first.at));
     return 0;
+  }
+
+  /** Commits each insert by itself, so that each has its own now(), but without a round trip for each. */
+  async commitEach(batch: readonly PgDumpStatement[]): Promise<number> {
+    const texts = batch.flatMap(({ text }, i) => [i === 0 ? 'begin' : 'commit and chain', text]);
+    const answer = await this.connection!.sendEach([...texts, 'commit']);
+    if (answer.error === null) return this.#record(answer, '');
+    await this.connection!.send('rollback');
+    throw locateError([batch[Math.max(0, answer.results.length - 1) >> 1]!], answer);
   }
 
   async #send(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
@@ -176,7 +187,10 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
     .replace(/\.$/, '');
   const words = more === '' ? message : `${message} (${more})`;
   const refuse = (at: number, linesLater = 0): DumpError =>
-    Object.assign(new PgDumpError(at, words, linesLater), { cause: error! });
+    Object.assign(new PgDumpError(at, words, linesLater), {
+      cause: error!,
+      statementAt: rows === undefined ? at : batch[0]!.at,
+    });
   const { rows } = batch[0]!;
   const row = /^COPY .*?, line (\d+)/m.exec(where ?? '')?.[1];
   if (rows !== undefined && row !== undefined) return refuse(rows.at, Number(row) - 1);
