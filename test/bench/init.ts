@@ -1,4 +1,4 @@
-import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findEngine } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
@@ -11,7 +11,7 @@ interface FileKind {
   readonly title: string;
   readonly engine: string;
   readonly client: string;
-  /** A line of the shell that loads `$FILE` at `$URL`. */
+  /** A line of the shell that loads `$FILE` at `$URL` or `$PORT`, with the variables of `--setup`. */
   readonly load: string;
   readonly start: string;
   readonly format: (rows: readonly (readonly [id: number, item: string])[]) => string;
@@ -31,8 +31,12 @@ const psql = {
 const mariadb = {
   engine: 'mariadb',
   client: 'mariadb',
-  load: 'mariadb --no-defaults -h"${HOST:?}" -P"${PORT:?}" -u"$LOGIN" -p"$PASSWORD" "$DATABASE" < "$FILE"',
+  load: 'mariadb --no-defaults -h127.0.0.1 -P"${PORT:?}" -u"$MYSQL_USER" "$MYSQL_DATABASE" < "$FILE"',
 };
+
+/** The client goes past the proxy, as `--init` does. */
+const timeClient = `URL=$(replab url n1 --direct); PORT=\${URL##*:}; export URL PORT=\${PORT%%/*}
+  ${gnuTime} -f '%e %M' -o "$FILE.cost" sh -c "$LOAD"`;
 
 const kinds: readonly FileKind[] = [
   {
@@ -54,7 +58,7 @@ const kinds: readonly FileKind[] = [
     title: 'Redis',
     engine: 'redis',
     client: 'redis-cli',
-    load: 'REDISCLI_AUTH=$PASSWORD redis-cli -h "${HOST:?}" -p "${PORT:?}" --pipe < "$FILE"',
+    load: 'redis-cli -h 127.0.0.1 -p "${PORT:?}" --pipe < "$FILE"',
     start: '',
     format: (rows) => rows.map(([id, item]) => `set order:${id} "${item}"\n`).join(''),
   },
@@ -69,7 +73,7 @@ const kinds: readonly FileKind[] = [
   },
 ];
 
-/** Time and peak memory of `--init` on one node, beside the engine's own client on a node that already runs. */
+/** Time and peak memory of `--init` on one node, beside the engine's own client in `--setup`, and alone. */
 export function initAt(megabytes: number): (bench: Bench) => Promise<readonly Figure[]> {
   return async (bench) => {
     const figures: Figure[] = [];
@@ -84,38 +88,45 @@ export function initAt(megabytes: number): (bench: Bench) => Promise<readonly Fi
 
 async function measureKind(bench: Bench, kind: FileKind, megabytes: number): Promise<readonly Figure[]> {
   const file = join(bench.env['XDG_STATE_HOME']!, 'orders');
-  const start = async (): Promise<ProcessCost> => {
-    const args = ['up', '-c', 'init', '--engine', kind.engine, '--nodes', '1', '--init', file];
-    return requireSuccess(await measureProcess(bench.program, args, bench.env));
+  const env = { ...bench.env, FILE: file, LOAD: kind.load };
+  const measureUp = async (flags: readonly string[], check?: () => Promise<void>): Promise<ProcessCost> => {
+    const cost = await measureProcess(
+      bench.program,
+      ['up', '-c', 'init', '--engine', kind.engine, '--nodes', '1', ...flags],
+      env,
+    );
+    if (cost.exit !== 0) throw new Error(cost.stderr);
+    await Promise.resolve(check?.()).finally(() => bench.replab('down', '-c', 'init'));
+    return cost;
   };
   writeFileSync(file, '');
-  const empty = await start();
-  const url = new URL(
-    (JSON.parse(await bench.replab('url', 'n1', '--direct', '-c', 'init')) as { url: string }).url,
-  );
+  // The first start of an engine also fills the cache of its data.
+  await measureUp(['--init', file]);
+  const empty = await measureUp(['--init', file]);
   const rows = writeRows(file, kind, megabytes);
-  const env = { ...bench.env, FILE: file, URL: url.href, HOST: url.hostname, PORT: url.port };
-  const login = { LOGIN: url.username, PASSWORD: url.password, DATABASE: url.pathname.slice(1) };
-  let [theirs, ours] = [empty, empty];
-  try {
-    theirs = requireSuccess(await measureProcess('sh', ['-c', kind.load], { ...env, ...login }));
-    await bench.replab('down', '-c', 'init');
-    ours = await start();
+  const inSetup = await measureUp(['--setup', timeClient]);
+  const [seconds, kibibytes] = readFileSync(`${file}.cost`, 'utf8').split(' ').map(Number);
+  rmSync(`${file}.db`, { force: true });
+  const ours = await measureUp(['--init', file], async () => {
     const ask = kind.engine === 'redis' ? ['get', `order:${rows}`] : ['sql', 'select count(*) from orders'];
     const answer = await bench.replab(...ask, '-c', 'init', '--timeout', '5m');
     if (!String((JSON.parse(answer) as { value: unknown }).value).includes(String(rows)))
       throw new Error(`${kind.title} lacks some of its ${rows} rows: ${answer}`);
-  } finally {
-    rmSync(`${file}.db`, { force: true });
-    // A start that fails has ended its cluster itself.
-    await bench.replab('down', '-c', 'init').catch(() => {});
-  }
+  });
   if (ours.mb > mostMegabytes) throw new Error(`--init took ${ours.mb} MB on ${kind.title}`);
-  const beside = (value: number): Figure['beside'] => [{ name: `\`${kind.client}\``, values: [value] }];
-  const name = `\`--init\` of ${megabytes} MB: ${kind.title}`;
+  const [name, client] = [`\`--init\` of ${megabytes} MB: ${kind.title}`, `\`${kind.client}\``];
+  const beside = [
+    { name: `${client} in \`--setup\``, values: [inSetup.ms - empty.ms] },
+    { name: `${client} alone`, values: [1000 * seconds!] },
+  ];
   return [
-    { name, unit: 'ms', values: [ours.ms - empty.ms], beside: beside(theirs.ms) },
-    { name: `${name}, peak memory`, unit: 'MB', values: [ours.mb], beside: beside(theirs.mb) },
+    { name, unit: 'ms', values: [ours.ms - empty.ms], beside },
+    {
+      name: `${name}, peak memory`,
+      unit: 'MB',
+      values: [ours.mb],
+      beside: [{ name: client, values: [(kibibytes! * 1024) / 1e6] }],
+    },
   ];
 }
 
@@ -132,9 +143,4 @@ function writeRows(file: string, { start, format, end = '' }: FileKind, megabyte
   }
   appendFileSync(file, end);
   return id;
-}
-
-function requireSuccess(cost: ProcessCost): ProcessCost {
-  if (cost.exit !== 0) throw new Error(cost.stderr);
-  return cost;
 }
