@@ -96,7 +96,11 @@ async function measureKind(bench: Bench, kind: FileKind, megabytes: number): Pro
       env,
     );
     if (cost.exit !== 0) throw new Error(cost.stderr);
-    await Promise.resolve(check?.()).finally(() => bench.replab('down', '-c', 'init'));
+    try {
+      await check?.();
+    } finally {
+      await bench.replab('down', '-c', 'init');
+    }
     return cost;
   };
   writeFileSync(file, '');
