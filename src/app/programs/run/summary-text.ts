@@ -35,9 +35,7 @@ export function describeRun(summary: ProgramSummary, style: Style, isForPage = f
     ],
     connections: describeConnections(summary, style),
     dropped:
-      dropped === null || drops.length > 0
-        ? drops
-        : [style.good("no committed change in the old leader's log")],
+      dropped === null || drops.length > 0 ? drops : [style.good('no committed change that reached a log')],
     incomplete: gaps.map((gap) => style.caution(gap)),
   };
   return Object.entries(parts)
