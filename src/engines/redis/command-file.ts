@@ -6,10 +6,12 @@ import {
   type DumpTarget,
   type DumpText,
 } from '../../cluster/client/dumps/contract.ts';
-import { batchStatements, decodeDumpText, refuseOpenTransaction } from '../../cluster/client/dumps/scan.ts';
+import { batchStatements } from '../../cluster/client/dumps/batch.ts';
+import { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
+import { refuseOpenTransaction } from '../../cluster/client/dumps/sentences.ts';
+import { decodeDumpText } from '../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 import { readCommandAt, splitCliLine } from '../../wire/resp/command-text.ts';
-import { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 
 interface FileCommand extends DumpStatement {

@@ -15,7 +15,7 @@ import type { Context, DocumentResult } from '../command.ts';
 import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } from '../shared/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
-import { describeSecondAttempt } from '../../../cluster/client/dumps/scan.ts';
+import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
 
 /** The parts of the command `sql` that a file needs too. */
 export interface SqlFileInput {

@@ -9,7 +9,7 @@ import {
   type DumpTarget,
   type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
-import { findDumpLine } from '../../../cluster/client/dumps/cursor.ts';
+import { findDumpLine } from '../../../cluster/client/dumps/text.ts';
 import {
   findDownMark,
   keepUpPart,

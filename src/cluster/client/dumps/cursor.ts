@@ -3,12 +3,12 @@
  * end of the window, the cursor repeats it on a larger one. The text has one character for each byte, so `\s` would
  * match parts of letters.
  */
-import { lineAt } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
 import { DumpError, type DumpStatement, type DumpText } from './contract.ts';
 import { scanLongStatement } from './long-statement.ts';
+import { windowBytes } from './text.ts';
 
 /** Must not throw, because it may see only a part of what it looks for. */
 type Scan<T> = (window: string, from: number) => T;
@@ -17,7 +17,6 @@ type Scan<T> = (window: string, from: number) => T;
 const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
 /** No opener of a comment, and no name of a client's command, is longer. */
 const lookahead = 32;
-const windowBytes = 128 * 1024;
 /** Only these statements get long in practice, and their start tells a loader all that it needs. */
 const writesRows = /^(?:insert|replace|update)\b/i;
 
@@ -111,25 +110,4 @@ function findBlankEnd(window: string, from: number): { readonly end: number } {
 function findLineEnd(window: string, from: number): { readonly end: number } {
   const end = window.indexOf('\n', from);
   return { end: end === -1 ? window.length : end };
-}
-
-/** The parts of a text, in their order. */
-export function* listPieces(text: DumpText, from = 0, to = text.length): Generator<DumpStatement> {
-  for (let at = from; at < to; at += windowBytes)
-    yield { at, text: text.read(at, Math.min(to, at + windowBytes)) };
-}
-
-/** The index of the first `wanted` from `from` on, or -1. */
-export function findInDump(text: DumpText, wanted: string, from: number): number {
-  for (let at = from; at < text.length; at += windowBytes) {
-    const found = text.read(at, at + windowBytes + wanted.length).indexOf(wanted);
-    if (found !== -1) return at + found;
-  }
-  return -1;
-}
-
-export function findDumpLine(text: DumpText, at: number): number {
-  let line = 1;
-  for (const piece of listPieces(text, 0, at)) line += lineAt(piece.text, Infinity) - 1;
-  return line;
 }

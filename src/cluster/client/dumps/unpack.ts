@@ -7,8 +7,7 @@ import { messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { decodeUserText } from '../../control/user-files.ts';
 import type { DumpReader, DumpText } from './contract.ts';
-import { findInDump } from './cursor.ts';
-import { listBytes } from './scan.ts';
+import { findInDump, listBytes } from './text.ts';
 import type { Spool } from './spool.ts';
 
 export interface NamedText {

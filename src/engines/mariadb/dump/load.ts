@@ -5,12 +5,9 @@ import {
   type DumpStatement,
   type DumpTarget,
 } from '../../../cluster/client/dumps/contract.ts';
-import {
-  batchStatements,
-  decodeDumpText,
-  describeOtherDatabase,
-  refuseOpenTransaction,
-} from '../../../cluster/client/dumps/scan.ts';
+import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
+import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
+import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';

@@ -5,7 +5,7 @@ import {
   type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
-import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/scan.ts';
+import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { findMariaGrammar, followSqlMode } from '../../../lib/sql/mariadb.ts';
 import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
 import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { DumpText } from '../../../cluster/client/dumps/contract.ts';
-import { listBytes } from '../../../cluster/client/dumps/scan.ts';
+import { listBytes } from '../../../cluster/client/dumps/text.ts';
 import { isProgram } from '../../../cluster/control/is-program.ts';
 import { loadExeca } from '../../../cluster/control/load-execa.ts';
 import { findProgram } from '../../../cluster/servers/find-program.ts';

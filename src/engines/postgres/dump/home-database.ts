@@ -3,7 +3,7 @@
  * another name, which then takes the place of the cluster's, if it differs and if that loses nothing.
  */
 import { DumpError } from '../../../cluster/client/dumps/contract.ts';
-import { decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
+import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords, replaceTokens } from '../../../lib/sql/split.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';

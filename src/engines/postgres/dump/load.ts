@@ -1,11 +1,11 @@
 import pg from 'pg';
 import { DumpError, type Dump, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
+import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
 import {
-  batchStatements,
   describeOtherDatabase,
   describeSecondAttempt,
   refuseOpenTransaction,
-} from '../../../cluster/client/dumps/scan.ts';
+} from '../../../cluster/client/dumps/sentences.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';

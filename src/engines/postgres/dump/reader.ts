@@ -1,5 +1,5 @@
 import type { DumpReader } from '../../../cluster/client/dumps/contract.ts';
-import { describeMissingEnd } from '../../../cluster/client/dumps/scan.ts';
+import { describeMissingEnd } from '../../../cluster/client/dumps/sentences.ts';
 import { adaptPgStatement } from './adapt.ts';
 import { unpackPgArchive } from './archive.ts';
 import { loadPgDumps, type PgDump } from './load.ts';

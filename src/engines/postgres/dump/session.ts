@@ -1,11 +1,10 @@
 import type pg from 'pg';
 import { DumpError, type DumpTarget, type DumpRange } from '../../../cluster/client/dumps/contract.ts';
-import { decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
+import { decodeDumpText, listPieces } from '../../../cluster/client/dumps/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { pgKeyTableName } from '../catalog.ts';
 import { PgConnection, type PgAnswer } from '../connection.ts';
-import { listPieces } from '../../../cluster/client/dumps/cursor.ts';
 import { pgBegin, pgEnding } from '../sql-text.ts';
 import { adaptPgStatement, mendPgStatement } from './adapt.ts';
 import {

@@ -4,8 +4,9 @@ import {
   type DumpText,
   type DumpRange,
 } from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor, findInDump } from '../../../cluster/client/dumps/cursor.ts';
-import { decodeDumpText, refuseClientCommand } from '../../../cluster/client/dumps/scan.ts';
+import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
+import { refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
+import { decodeDumpText, findInDump } from '../../../cluster/client/dumps/text.ts';
 import { findPgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords, type SqlGrammar } from '../../../lib/sql/split.ts';
 import { outlinePgStatement } from './adapt.ts';

@@ -5,7 +5,8 @@ import {
   type DumpStatement,
   type DumpTarget,
 } from '../../../cluster/client/dumps/contract.ts';
-import { batchStatements, decodeDumpText } from '../../../cluster/client/dumps/scan.ts';
+import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
+import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { summarizeSql, type SqlAnswer } from '../../../cluster/client/sql.ts';
 import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';

@@ -6,7 +6,7 @@ import {
   type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
-import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/scan.ts';
+import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { outlineSql } from '../../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';

@@ -1,7 +1,7 @@
 /** The rules that tools for migrations apply to the lines of a file, before a database sees it. */
 import { DumpError, type DumpText } from '../contract.ts';
 import { DumpCursor } from '../cursor.ts';
-import { decodeDumpText } from '../scan.ts';
+import { decodeDumpText } from '../text.ts';
 import type { Spool } from '../spool.ts';
 import type { NamedText } from '../unpack.ts';
 

@@ -1,33 +1,6 @@
-/** What the readers of all engines share. */
-import { DumpError, type DumpStatement, type DumpText } from './contract.ts';
-import { findInDump, listPieces } from './cursor.ts';
-
-export function* listBytes(text: DumpText): Generator<Buffer> {
-  for (const piece of listPieces(text)) yield Buffer.from(piece.text, 'latin1');
-}
-
-export function decodeDumpText(bytes: string): string {
-  return Buffer.from(bytes, 'latin1').toString();
-}
-
-/** Groups neighbours that may share a request, because a round trip for each row is slow. */
-export function* batchStatements<S extends DumpStatement>(
-  statements: Iterable<S>,
-  mayShare: (statement: S) => boolean,
-  bytes = 64 * 1024,
-): Generator<readonly S[]> {
-  let batch: S[] = [];
-  for (const next of statements) {
-    const shares = next.whole === undefined && mayShare(next);
-    if (batch.length > 0 && (!shares || next.at + next.text.length - batch[0]!.at >= bytes)) {
-      yield batch;
-      batch = [];
-    }
-    if (shares) batch.push(next);
-    else yield [next];
-  }
-  if (batch.length > 0) yield batch;
-}
+/** The refusals and warnings that the readers of several engines give. */
+import { DumpError, type DumpText } from './contract.ts';
+import { findInDump } from './text.ts';
 
 export function refuseClientCommand(at: number, command: string, client: string): DumpError {
   return new DumpError(

@@ -1,0 +1,20 @@
+import type { DumpStatement } from './contract.ts';
+
+/** Groups neighbours that may share a request, because a round trip for each row is slow. */
+export function* batchStatements<S extends DumpStatement>(
+  statements: Iterable<S>,
+  mayShare: (statement: S) => boolean,
+  bytes = 64 * 1024,
+): Generator<readonly S[]> {
+  let batch: S[] = [];
+  for (const next of statements) {
+    const shares = next.whole === undefined && mayShare(next);
+    if (batch.length > 0 && (!shares || next.at + next.text.length - batch[0]!.at >= bytes)) {
+      yield batch;
+      batch = [];
+    }
+    if (shares) batch.push(next);
+    else yield [next];
+  }
+  if (batch.length > 0) yield batch;
+}
