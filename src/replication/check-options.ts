@@ -61,7 +61,7 @@ export function renewKeptOptions(
   mode: ModeFace,
   kept: ModeOptions,
   given: ModeOptions,
-  mark: 'changesAtStart' | 'actsAtStart' = 'changesAtStart',
+  mark: 'changesAtStart' | 'actsWithoutRequest' = 'changesAtStart',
 ): ModeOptions {
   const changed = mode.options.filter((option) => option[mark] && Object.hasOwn(given, option.name));
   if (changed.length === 0) return kept;

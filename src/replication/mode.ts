@@ -17,7 +17,7 @@ export interface OptionSpec {
   /** It is not live, but no data depend on it. So `up` can change it for kept data. */
   readonly changesAtStart?: true;
   /** Nodes act on this live option without a request, so kept data get a new value before they start. Any value must fit all other options. */
-  readonly actsAtStart?: true;
+  readonly actsWithoutRequest?: true;
   /** The values of a live option that only `up` can choose. A cluster that has one of them keeps it. */
   readonly fixedValues?: readonly string[];
   /** In a value that begins with this, the path of a file follows. Nodes get it as an absolute path. */

@@ -58,7 +58,7 @@ export interface Claim {
 
 export interface ClaimOptions extends MigrationWatch {
   readonly attached?: Attachment | undefined;
-  /** The options that the user gives now. Kept data take those with `actsAtStart` here, and the others by `set`. */
+  /** The options that the user gives now. Kept data take those with `actsWithoutRequest` here, and the others by `set`. */
   readonly settings?: ModeOptions | undefined;
   /** Kept data decide the kind, so it is known only under the lock. */
   loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
@@ -182,7 +182,7 @@ function takenOver(
     ...(configuration && {
       configuration: {
         ...configuration,
-        options: renewKeptOptions(kind.face, configuration.options, settings, 'actsAtStart'),
+        options: renewKeptOptions(kind.face, configuration.options, settings, 'actsWithoutRequest'),
       },
     }),
     spec:

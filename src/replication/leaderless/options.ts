@@ -66,7 +66,7 @@ export const leaderlessOptions: readonly OptionSpec[] = [
     summary: 'how often each node compares its keys with the others, and copies what it lacks',
     fallback: 'off',
     live: true,
-    actsAtStart: true,
+    actsWithoutRequest: true,
     check: wordOrDuration(['off'], 100),
   },
   wordOption(
@@ -81,7 +81,7 @@ export const leaderlessOptions: readonly OptionSpec[] = [
     summary: 'how long a node keeps a hint that it cannot deliver',
     fallback: '3h',
     live: true,
-    actsAtStart: true,
+    actsWithoutRequest: true,
     check: (text) => (parseDuration(text) === null ? 'a duration, such as 30s or 3h' : null),
   },
   {
@@ -90,7 +90,7 @@ export const leaderlessOptions: readonly OptionSpec[] = [
     summary: 'when tombstones go: once repair shows that this is safe, never, or unchecked at this age',
     fallback: 'safe',
     live: true,
-    actsAtStart: true,
+    actsWithoutRequest: true,
     check: wordOrDuration(['safe', 'keep'], 0),
   },
   wordOption(
