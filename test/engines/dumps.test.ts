@@ -16,6 +16,8 @@ test.for([
   ['replab', 'BEGIN;\ncreate table t (a);', '2: the file ends inside a transaction'],
   ['redis', 'set a 1\n"module" load x', '2: module writes no data'],
   ['replab', 'insert into sqlite_sequence (seq, name) values (1, 2)', '1: the built-in nodes take rows'],
+  ['replab', 'select 1;\n/* note\nselect 2;', '2: the comment has no end'],
+  ['mariadb', 'select 1\n/* note; select 2', '2: the comment has no end'],
   ['redis', 'set a "b', '1: a quote is not closed'],
   ['redis', '*2\r\n$3\r\ndel\r\n$9\r\na\r\n', '1: the command is not valid RESP'],
 ] as const)('%s refuses before it sends anything: %j', async ([engine, text, refusal]) => {
@@ -25,6 +27,7 @@ test.for([
 test.for([
   ['postgres', "begin; select e'\\';', $a$;$$;$a$, a$b$ /* /* ; */ ; */; commit", 3],
   ['postgres', 'vacuum', 1],
+  ['replab', 'select 1; /* this hides no statement', 1],
   ['mariadb', "use information_schema; select '\\';', 1--1 # ;\n, \\N", 2],
   ['mariadb', 'create procedure p() begin select 1; commit; end', 1],
   ['replab', "pragma  main.table_info(t); select '\\', [;]", 2],
@@ -95,14 +98,17 @@ test.for(['utf8', 'utf16le'] as const)(
 
 test('a statement or a row may be longer than a window, up to the limit of its engine', async () => {
   const long = 'x'.repeat(9 * 2 ** 20);
+  const countKept = async (engine: string, text: string) =>
+    ((await read(engine, text)) as ReadDump).texts.filter((one) => one.length < long.length / 2).length;
+  const rule = `create rule r as on insert to t do (select '${long}'; select 2)`;
   expect(
-    await read('postgres', `select '${long}'; copy t from stdin;\n${long}\n\\.x\n\\.\nselect 1`),
-  ).toMatchObject({
-    statements: { length: 3 },
-  });
-  expect(await read('redis', `*2\r\n$3\r\ndel\r\n$${long.length}\r\n${long}\r\nping`)).toMatchObject({
-    statements: { length: 2 },
-  });
+    await countKept('postgres', `/* ${long}; */ ${rule}; copy t from stdin;\n${long}\n\\.x\n\\.\nselect 1`),
+  ).toBe(3);
+  expect(
+    await countKept('redis', `*2\r\n$3\r\ndel\r\n$${long.length}\r\n${long}\r\n# ${long}\ndel "${long}"`),
+  ).toBe(2);
+  expect(await read('redis', `ping\nconfig set a "${long}"`)).toContain('2: config writes no data');
+  expect(await read('postgres', `copy (select '${long}') to program 'id'`)).toContain('1: a lab cannot use');
   await expect(read('replab', `select 1;\nselect '${long}'`)).rejects.toMatchObject({
     code: 'over-limit',
     given: { source: 'The statement in f, line 2,', detail: 'A text of SQL has at most 8 MiB' },

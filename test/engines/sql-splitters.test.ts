@@ -1,17 +1,20 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
+import { scanLongComment, scanLongStatement } from '../../src/cluster/client/dumps/long-statement.ts';
 import { splitMariaStatements } from '../../src/engines/mariadb/sql-text.ts';
 import { parsePgTransaction } from '../../src/engines/postgres/sql-text.ts';
+import { measureLongLine } from '../../src/engines/redis/long-command.ts';
 import { mariaGrammar } from '../../src/lib/sql/mariadb.ts';
 import { pgGrammar } from '../../src/lib/sql/postgres.ts';
 import { SqlLexer } from '../../src/lib/sql/lexer.ts';
 import { listWords, scanStatement } from '../../src/lib/sql/split.ts';
 import { sqliteGrammar } from '../../src/lib/sql/sqlite.ts';
+import { encodeCommand } from '../../src/node/process/resp-writer.ts';
 import { splitStatements } from '../../src/replication/sql/statements.ts';
 import { readLatin1, writeLatin1 } from '../../src/wire/latin1.ts';
 import { PgSql } from '../../src/wire/postgres/statements.ts';
+import { splitCliLine } from '../../src/wire/resp/command-text.ts';
 import { fc } from '../support/property.ts';
-import { scanLongStatement } from '../../src/cluster/client/dumps/long-statement.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 
 /** In a template, any blank or comment stands for a space, any string for `S`, and any quoted name for `N`. */
@@ -160,27 +163,82 @@ test.for(Object.entries(dialects))(
   },
 );
 
+function asFile(text: string) {
+  return { length: text.length, read: (from: number, to: number) => text.slice(from, to) };
+}
+
+const longNasty = fc.array(nasty, { maxLength: 20 }).map((parts) => parts.join('text'));
+const pieceSize = fc.integer({ min: 1, max: 200 });
+
 test.for(Object.entries(dialects))(
-  'a long statement of %s has the same end in pieces of any size',
+  'a long statement or comment of %s has the same end in pieces of any size',
   ([, dialect]) => {
-    const long = fc.array(nasty, { maxLength: 20 }).map((parts) => parts.join('text'));
+    const { grammar, strings, names, comments } = dialect;
+    const comment = fc
+      .tuple(fc.constantFrom(...comments), longNasty)
+      .map(([form, text]) => form.replace('@', () => text));
     const token = fc.oneof(
-      fc.tuple(fc.constantFrom(...dialect.strings), long).map(([form, text]) => form(text)),
-      fc.constantFrom(`0x${'ab'.repeat(50)}`, ', ', ' create trigger begin ', '/* ; */', '-- ;\n'),
+      fc.tuple(fc.constantFrom(...strings, ...names), longNasty).map(([form, text]) => form(text)),
+      fc.constantFrom(
+        `0x${'ab'.repeat(50)}`,
+        ', ',
+        ' '.repeat(99),
+        ' create trigger begin ',
+        `a${'b'.repeat(99)}$$`,
+      ),
+      comment,
+      nasty,
+    );
+    const statement = fc.oneof(
+      fc
+        .array(token)
+        .map((tokens) => `insert ${tokens.join(' ')}; select 'a long rest, which is no part of it'`),
+      arbitraryScript(dialect).map(({ text }) => text),
     );
     fc.assert(
-      fc.property(fc.array(token), nasty, fc.integer({ min: 1, max: 200 }), (tokens, more, pieceBytes) => {
-        const text = `insert ${tokens.join(' ')}${more}; select 'a long rest, which must not count as a part of it'`;
-        const file = { length: text.length, read: (from: number, to: number) => text.slice(from, to) };
-        const { end, backslash } = scanStatement(text, 0, dialect.grammar);
-        expect(scanLongStatement(file, 0, dialect.grammar, ';', pieceBytes)).toMatchObject(
-          backslash === -1 ? { end, backslash } : { backslash },
-        );
-      }),
+      fc.property(
+        statement,
+        fc.constantFrom(';', ';', '$$'),
+        comment,
+        pieceSize,
+        (text, delimiter, first, size) => {
+          const { from, to, end, backslash } = scanStatement(text, 0, grammar, { delimiter });
+          expect(scanLongStatement(asFile(text), 0, grammar, delimiter, size)).toMatchObject({
+            end,
+            backslash,
+            ...(from < to && { to }),
+          });
+          const lexer = new SqlLexer(first + text, grammar.lexicon);
+          lexer.next();
+          expect(scanLongComment(asFile(first + text), 0, grammar.lexicon, size)).toEqual({
+            end: lexer.end,
+            isCut: lexer.isCut,
+          });
+        },
+      ),
       { numRuns: 500 },
     );
   },
 );
+
+test('a long line for Redis has the same words in pieces of any size', () => {
+  const text = fc
+    .array(fc.constantFrom('abc', ' ', '\\x41', '\\x4', '\\n', '\\\\', '\\"', "\\'", '\\'), {
+      maxLength: 30,
+      size: 'max',
+    })
+    .map((parts) => parts.join(''));
+  const word = fc.tuple(fc.constantFrom('', 'a'), fc.constantFrom('', '"', "'"), text);
+  fc.assert(
+    fc.property(fc.array(word), pieceSize, (parts, size) => {
+      const line = `rpush ${parts.map(([bare, mark, inner]) => bare + mark + inner + mark).join(' ')}`;
+      const words = splitCliLine(line);
+      const long = measureLongLine({ file: asFile(line), at: 0, end: line.length }, size);
+      expect(long && [...long.encode()].join('')).toBe(words && encodeCommand(words));
+    }),
+    { numRuns: 500 },
+  );
+});
 
 test('SQLite ends each statement where replab does', () => {
   fc.assert(

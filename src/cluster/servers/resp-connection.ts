@@ -3,6 +3,7 @@ import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
 import { markAsOwn } from '../../wire/resp/own-mark.ts';
+import { writePieces } from './long-text.ts';
 import { type Unanswered, connectionEndings } from './unanswered.ts';
 
 export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
@@ -19,6 +20,8 @@ export interface RespConnection {
     withinMs: number,
     prefaces?: readonly (readonly string[])[],
   ): Promise<RespExchange>;
+  /** Like `ask` without a time limit, for a command that is RESP already. No other may be asked until it has its answer. */
+  askInPieces(pieces: Iterable<string>): Promise<RespExchange>;
   /** Ends the connection. Commands that still wait for an answer end as `lost`. */
   close(): void;
 }
@@ -27,7 +30,7 @@ interface Open {
   /** The number of answers that come before the answer to the command itself. */
   prefaces: number;
   readonly settle: (exchange: RespExchange) => void;
-  readonly timer: NodeJS.Timeout;
+  readonly timer?: NodeJS.Timeout;
 }
 
 /**
@@ -112,6 +115,12 @@ export function speakResp(
         if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
         needsMark = false;
         stream.write(commands.map((words) => encodeCommand(words, encoding)).join(''), encoding);
+      }),
+    askInPieces: (pieces) =>
+      new Promise((resolve) => {
+        if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
+        open.push({ prefaces: 0, settle: resolve });
+        void writePieces(stream, pieces);
       }),
     close: () => end('lost', connectionEndings.byRespClient),
   };

@@ -1,7 +1,9 @@
 import { connect, type Socket } from 'node:net';
 import mysql, { type Connection, type FieldPacket, type QueryError, type ResultSetHeader } from 'mysql2';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { LongText } from '../../cluster/servers/long-text.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { prepareLongQuery } from './long-query.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
 export const mariaAdmin = 'replab_admin';
@@ -106,8 +108,9 @@ export class MariaConnection {
     });
   }
 
-  /** Runs statements, keeps no row, and returns the number of rows that they have changed. */
-  async execute(sql: string): Promise<number> {
+  /** Runs statements, keeps no row, and returns the number of rows that they have changed. `rest` needs `sendsBytes`. */
+  async execute(start: string, rest?: LongText): Promise<number> {
+    const sql = rest === undefined ? start : prepareLongQuery(this.#client, this.#socket, start, rest);
     let changed = 0;
     // For a statement without rows, mysql2 gives its summary in place of a row.
     await this.stream(sql, (row) => (changed += (row as Partial<ResultSetHeader>).affectedRows ?? 0));

@@ -1,5 +1,6 @@
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
+import { writePieces, type LongText } from '../../cluster/servers/long-text.ts';
 import { maxResult } from '../../replication/limits.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { createPgClient } from './client.ts';
@@ -28,12 +29,6 @@ export interface PgAnswer {
 type PgNotice = Readonly<Record<'severity' | 'message' | 'routine', string | undefined>>;
 
 type TakeRow = (row: PgResult['rows'][number], fields: PgResult['fields']) => void;
-
-/** The rest of a statement that is too long for the memory. */
-interface LongText {
-  readonly bytes: number;
-  readonly pieces: Iterable<string>;
-}
 
 export type PgRow = Readonly<Record<string, string | null>>;
 
@@ -353,11 +348,7 @@ class ByteRequest extends TextRequest {
 
   async #sendLong(connection: pg.Connection): Promise<void> {
     await writeMessage(connection, 'Q', this.#sql, this.#rest.bytes + 1);
-    for (const piece of this.#rest.pieces) {
-      await new Promise((resolve) => void connection.stream.write(piece, 'latin1', resolve));
-      if (this.#hasFailed) return;
-    }
-    connection.stream.write('\0');
+    await writePieces(connection.stream, this.#rest.pieces, ['\0']);
   }
 
   async #sendRows(connection: pg.Connection): Promise<void> {

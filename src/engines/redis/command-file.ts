@@ -9,13 +9,17 @@ import {
 import { batchStatements } from '../../cluster/client/dumps/batch.ts';
 import { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
 import { refuseOpenTransaction } from '../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText } from '../../cluster/client/dumps/text.ts';
+import { decodeDumpText, sendRange } from '../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 import { readCommandAt, splitCliLine } from '../../wire/resp/command-text.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
+import { measureLongLine, skipRespCommand } from './long-command.ts';
 
 interface FileCommand extends DumpStatement {
+  /** Of a long command, only the name. */
   readonly words: RedisCommand;
+  /** A long command in RESP. */
+  readonly encode?: (target: DumpTarget) => Iterable<string>;
 }
 
 interface CommandFile extends Dump {
@@ -56,18 +60,28 @@ export const redisCommandReader: DumpReader<CommandFile> = {
 
 function* splitCommands(file: DumpText): Generator<FileCommand> {
   for (const cursor = new DumpCursor(file); cursor.skipBlanks();) {
-    if (cursor.peek().startsWith('*')) {
-      const { at, text, found } = cursor.take(readCommandAt);
-      if (found.words === null) throw new DumpError(at, 'the command is not valid RESP, or is cut off');
-      yield { at, text, words: found.words };
-      continue;
-    }
-    const { at, text } = cursor.takeLine();
-    if (text.startsWith('#')) continue;
-    const words = splitCliLine(text);
-    if (words === null) throw new DumpError(at, 'a quote is not closed, or no space follows it');
-    yield { at, text, words };
+    if (cursor.peek().startsWith('#')) cursor.takeLine();
+    else yield cursor.peek().startsWith('*') ? takeRespCommand(cursor, file) : takeLineCommand(cursor);
   }
+}
+
+function takeRespCommand(cursor: DumpCursor, file: DumpText): FileCommand {
+  const { at, text, found } = cursor.take(readCommandAt);
+  if (found.words !== null) return { at, text, words: found.words };
+  cursor.at = at;
+  const name = skipRespCommand(cursor);
+  if (name === null) throw new DumpError(at, 'the command is not valid RESP, or is cut off');
+  const whole = { file, at, end: cursor.at };
+  return { at, text, whole, words: [name], encode: (target) => sendRange(whole, target) };
+}
+
+function takeLineCommand(cursor: DumpCursor): FileCommand {
+  const { at, text, whole } = cursor.takeLine();
+  const words = whole === undefined ? splitCliLine(text) : null;
+  if (words !== null) return { at, text, words };
+  const long = whole === undefined ? null : measureLongLine(whole);
+  if (long === null) throw new DumpError(at, 'a quote is not closed, or no space follows it');
+  return { at, text, whole, words: [long.name], encode: () => long.encode() };
 }
 
 async function sendCommands(files: Iterable<CommandFile>, target: DumpTarget): Promise<void> {
@@ -75,8 +89,13 @@ async function sendCommands(files: Iterable<CommandFile>, target: DumpTarget): P
   await useAndClose(connection, target.signal, async () => {
     for (const file of files)
       for (const batch of batchStatements(file.listStatements(), () => true)) {
-        target.advance(batch[0]!.at);
-        for (const [i, reply] of (await connection.send(...batch.map(({ words }) => words))).entries()) {
+        const { at, encode } = batch[0]!;
+        target.advance(at);
+        const replies =
+          encode === undefined
+            ? await connection.send(...batch.map(({ words }) => words))
+            : [await connection.sendPieces(encode(target))];
+        for (const [i, reply] of replies.entries()) {
           // The reply to EXEC has those of the commands before it.
           const error = [reply, ...listItems(reply)].find((one) => one.kind === 'error');
           if (error !== undefined) throw new DumpError(batch[i]!.at, decodeDumpText(error.text).trim());

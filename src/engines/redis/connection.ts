@@ -3,7 +3,7 @@ import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
-import { speakResp, type RespConnection } from '../../cluster/servers/resp-connection.ts';
+import { speakResp, type RespConnection, type RespExchange } from '../../cluster/servers/resp-connection.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
@@ -39,10 +39,12 @@ export class RedisConnection {
     this.#stream.cork();
     const asked = commands.map((command) => this.#resp.ask(command, foreverMs));
     this.#stream.uncork();
-    return (await Promise.all(asked)).map((answer) => {
-      if (answer.type === 'reply') return answer.value;
-      throw new Error('detail' in answer ? answer.detail : connectionEndings.lateReply);
-    });
+    return (await Promise.all(asked)).map(requireAnswer);
+  }
+
+  /** Like `send`, for one command that is RESP already, and too long for the memory. */
+  async sendPieces(pieces: Iterable<string>): Promise<RespValue> {
+    return requireAnswer(await this.#resp.askInPieces(pieces));
   }
 
   /** Like `send`, but returns the last reply, and throws a RedisError if any reply is an error. */
@@ -104,6 +106,11 @@ function listLogin({ user, password, database }: Endpoint): readonly RedisComman
   // As in redis-cli, the first database needs no right to SELECT.
   const commands = [...login, ...(database === null || database === '0' ? [] : [['SELECT', database]])];
   return commands.length === 0 ? [['PING']] : commands;
+}
+
+function requireAnswer(answer: RespExchange): RespValue {
+  if (answer.type === 'reply') return answer.value;
+  throw new Error('detail' in answer ? answer.detail : connectionEndings.lateReply);
 }
 
 export function requireReply(reply: RespValue): RespValue {

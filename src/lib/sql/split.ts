@@ -34,26 +34,41 @@ export interface ScanOptions {
   readonly delimiter?: string;
   /** Gets each token of code. */
   readonly visit?: (lexer: SqlLexer) => void;
+  readonly part?: StatementPart;
+}
+
+/** What lasts from one scan to the next, if a statement comes in parts. */
+export interface StatementPart {
+  /** From this index on, the text may mean something else together with the next part. */
+  sure: number;
+  /** The index of the token that reaches `sure`, if the scan has stopped there. */
+  stoppedAt?: number | undefined;
+  body?: SqlBodyWatch | null | undefined;
 }
 
 export function scanStatement(
   text: string,
   start: number,
   grammar: SqlGrammar,
-  { delimiter = ';', visit }: ScanOptions = {},
+  { delimiter = ';', visit, part = { sure: Infinity } }: ScanOptions = {},
 ): SqlSpan {
   const lexer = new SqlLexer(text, grammar.lexicon, start);
   const span = { start, from: -1, to: -1, end: text.length, backslash: -1 };
-  let body: SqlBodyWatch | null | undefined = delimiter === ';' ? undefined : null;
+  if (delimiter !== ';') part.body = null;
   let next = -1;
   while (lexer.next()) {
     const { kind, start: at, end } = lexer;
     // A comment without an end must not look like white space: a server refuses the whole request.
-    if (kind === 'space' || (kind === 'comment' && !lexer.isCut)) continue;
+    const isBlank = kind === 'space' || (kind === 'comment' && !lexer.isCut);
+    if (isBlank && end < part.sure) continue;
     if (next < at) next = text.indexOf(delimiter, at);
     if (next === -1) next = text.length;
     const isQuoted = kind === 'string' || kind === 'name' || kind === 'comment';
-    const ends = (next === at || (next < end && !isQuoted)) && body?.isInBody !== true;
+    const ends = !isBlank && (next === at || (next < end && !isQuoted)) && part.body?.isInBody !== true;
+    if ((ends ? next : end) >= part.sure) {
+      part.stoppedAt = at;
+      break;
+    }
     if (!ends || next > at) {
       if (span.from === -1) span.from = at;
       span.to = ends ? next : end;
@@ -64,8 +79,8 @@ export function scanStatement(
     }
     if (kind === 'mark') continue;
     if (kind === 'sign' && text[at] === '\\' && span.backslash === -1) span.backslash = at;
-    if (body === undefined) body = grammar.watchBody(lexer.token.toLowerCase());
-    body?.add(lexer.token.toLowerCase());
+    if (part.body === undefined) part.body = grammar.watchBody(lexer.token.toLowerCase());
+    part.body?.add(lexer.token.toLowerCase());
     visit?.(lexer);
   }
   return span.from === -1 ? { ...span, from: span.end, to: span.end } : span;

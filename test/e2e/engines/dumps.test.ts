@@ -131,18 +131,27 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     );
     const { stdout } = await say(['diff']);
     for (const name of ['shop.notes', 'user app@%']) expect(stdout).toContain(name);
+    // With its command, the first statement fills one packet exactly, so an empty one must follow.
+    const fill = (bytes: number): string => `set @a = concat(@a, length('${';'.repeat(bytes - 32)}'));`;
+    const long = `set @a = '';${fill(2 ** 24 - 1)}${fill(2 ** 24 + 99)}create table sizes as select @a`;
+    await ok('sql', '--file', save(long));
+    expect(await ok('sql', 'select * from sizes')).toContain(`${2 ** 24 - 33}${2 ** 24 + 67}`);
   },
 );
 
 test.skipIf(!(await isEngineInstalled('redis')))('Redis loads a file of commands', slow, async () => {
+  const long = 'x'.repeat(2 ** 21);
   const { json } = await cluster(
     '--engine',
     'redis',
     '--nodes',
     '1',
     '--init',
-    save('SET x "a b"\nAPPEND x c'),
+    save(
+      `SET x "a b"\nSET y "${long}\\n"\n*3\r\n$6\r\nappend\r\n$1\r\ny\r\n$${long.length}\r\n${long}\r\nAPPEND x c`,
+    ),
   );
+  expect((await json('get', 'y')).value === `${long}\n${long}`).toBe(true);
   expect(await json('get', 'x')).toMatchObject({ value: 'a bc' });
 });
 

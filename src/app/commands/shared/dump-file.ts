@@ -3,6 +3,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import {
   DumpError,
   DumpLimitError,
+  DumpLossError,
   type Dump,
   type DumpReader,
   type DumpSetting,
@@ -107,6 +108,7 @@ export async function readDump(
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file });
   } catch (error) {
+    mayBeRequest &&= !(error instanceof DumpLossError);
     return addUpPart({ refusal: locateDumpError(named, error), mayBeRequest });
   }
 }

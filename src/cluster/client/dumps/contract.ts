@@ -95,3 +95,6 @@ export class DumpError extends Error {
 
 /** A statement is too large. The message names the limit. */
 export class DumpLimitError extends DumpError {}
+
+/** A request may take the file, but would leave a part of it out in silence. */
+export class DumpLossError extends DumpError {}

@@ -6,9 +6,9 @@
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
-import { DumpError, type DumpStatement, type DumpText } from './contract.ts';
-import { scanLongStatement } from './long-statement.ts';
-import { windowBytes } from './text.ts';
+import { DumpLossError, type DumpStatement, type DumpText } from './contract.ts';
+import { scanLongComment, scanLongStatement } from './long-statement.ts';
+import { findInDump, windowBytes } from './text.ts';
 
 /** Must not throw, because it may see only a part of what it looks for. */
 type Scan<T> = (window: string, from: number) => T;
@@ -17,8 +17,8 @@ type Scan<T> = (window: string, from: number) => T;
 const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
 /** No opener of a comment, and no name of a client's command, is longer. */
 const lookahead = 32;
-/** Only these statements get long in practice, and their start tells a loader all that it needs. */
-const writesRows = /^(?:insert|replace|update)\b/i;
+/** A longer line or comment is not kept in memory. */
+const mostLineBytes = 2 ** 20;
 
 export class DumpCursor {
   at = 0;
@@ -33,7 +33,7 @@ export class DumpCursor {
   /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
   take<T extends { readonly end: number }>(
     scan: Scan<T>,
-    mostBytes = Infinity,
+    mostBytes = mostLineBytes,
   ): DumpStatement & { readonly found: T } {
     const { at } = this;
     for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
@@ -53,44 +53,66 @@ export class DumpCursor {
     return this.#window.slice(this.at - this.#offset, this.at - this.#offset + lookahead);
   }
 
-  /** Without its line break. */
-  takeLine(mostBytes?: number): DumpStatement {
-    const { at, text } = this.take(findLineEnd, mostBytes);
+  /** Without its line break. Of a long line, it takes only a part. */
+  takeLinePart(): DumpStatement {
+    const { at, text } = this.take(findLineEnd);
     return { at, text };
+  }
+
+  /** Without its line break. */
+  takeLine(): DumpStatement {
+    const line = this.takeLinePart();
+    if (line.text.length <= mostLineBytes) return line;
+    const end = findInDump(this.#text, '\n', this.at);
+    this.at = end === -1 ? this.#text.length : end;
+    return { ...line, whole: { file: this.#text, at: line.at, end: this.at } };
   }
 
   /** False at the end of the file. */
   skipBlanks(): boolean {
-    this.take(findBlankEnd);
+    while (this.take(findBlankEnd).text.length > mostLineBytes);
     return this.at < this.#text.length;
   }
 
   /** Moves to the next statement. False at the end of the file. */
   skipComments({ lexicon }: SqlGrammar): boolean {
+    const file = this.#text;
     while (this.skipBlanks()) {
       const first = new SqlLexer(this.peek(), lexicon);
       if (!first.next() || first.kind !== 'comment') return true;
-      const { at, found } = this.take((window, from) => {
+      const { at, text, found } = this.take((window, from) => {
         const lexer = new SqlLexer(window, lexicon, from);
         lexer.next();
         return lexer;
       });
-      if (found.isCut) throw new DumpError(at, 'the comment has no end');
+      const { end, isCut } =
+        text.length > mostLineBytes
+          ? scanLongComment(file, at, lexicon)
+          : { end: this.at, isCut: found.isCut };
+      this.at = end;
+      // SQLite and the client of MariaDB let the end of the file close a comment, also one that hides statements.
+      const isOpen = end === file.length && text.startsWith('/*') && file.read(end - 2, end) !== '*/';
+      if (isCut || (isOpen && findInDump(file, ';', at) !== -1))
+        throw new DumpLossError(at, 'the comment has no end');
     }
     return false;
   }
 
   /** Moves past the delimiter. `backslash` is an index in the file, or -1. */
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
-    const mostBytes = writesRows.test(this.peek()) ? inputLimits.sql.bytes : Infinity;
-    const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
-    const { at, text, found } = this.take(scan, mostBytes);
-    this.at += delimiter.length;
-    if (text.length <= mostBytes)
-      return { at, text, backslash: found.backslash === -1 ? -1 : at + found.backslash - found.start };
     const file = this.#text;
-    const { end, backslash } = scanLongStatement(file, at, grammar, delimiter);
-    [this.at, this.#window] = [end + delimiter.length, ''];
+    const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
+    const { at, text, found } = this.take(scan, inputLimits.sql.bytes);
+    const isLong = text.length > inputLimits.sql.bytes;
+    const span = isLong ? scanLongStatement(file, at, grammar, delimiter) : found;
+    const offset = isLong ? 0 : at - found.start;
+    const backslash = span.backslash === -1 ? -1 : offset + span.backslash;
+    // After a last statement without a delimiter, `skipComments` must see the comments.
+    const hasDelimiter = offset + span.end < file.length;
+    const end = offset + (hasDelimiter ? span.end : span.to);
+    this.at = hasDelimiter ? end + delimiter.length : end;
+    if (end - at <= inputLimits.sql.bytes) return { at, text: text.slice(0, end - at), backslash };
+    this.#window = '';
     return { at, text: file.read(at, at + windowBytes), whole: { file, at, end }, backslash };
   }
 

@@ -1,6 +1,7 @@
 /** Reads a `DumpText` piece by piece. */
 import { lineAt } from '../../../lib/decode-file.ts';
-import type { DumpStatement, DumpText } from './contract.ts';
+import type { LongText } from '../../servers/long-text.ts';
+import type { DumpRange, DumpStatement, DumpTarget, DumpText } from './contract.ts';
 
 export const windowBytes = 128 * 1024;
 
@@ -8,6 +9,34 @@ export const windowBytes = 128 * 1024;
 export function* listPieces(text: DumpText, from = 0, to = text.length): Generator<DumpStatement> {
   for (let at = from; at < to; at += windowBytes)
     yield { at, text: text.read(at, Math.min(to, at + windowBytes)) };
+}
+
+/** The pieces of a range, of which each counts as progress when it is taken. */
+export function* sendRange({ file, at, end }: DumpRange, target: DumpTarget): Generator<string> {
+  for (const piece of listPieces(file, at, end)) {
+    target.advance(piece.at);
+    yield piece.text;
+  }
+}
+
+/** What follows the `text` of a long statement. */
+export function findRest({ text, whole }: DumpStatement, target: DumpTarget): LongText | undefined {
+  if (whole === undefined) return undefined;
+  const rest = { ...whole, at: whole.at + text.length };
+  return { bytes: rest.end - rest.at, pieces: sendRange(rest, target) };
+}
+
+/** The whole text, for the rare step that needs it even of a long statement. */
+export function readStatement({ text, whole }: DumpStatement): string {
+  return whole?.file.read(whole.at, whole.end) ?? text;
+}
+
+/** `pattern` must match no more than a few words. */
+export function matchesStatement({ text, whole }: DumpStatement, pattern: RegExp): boolean {
+  if (whole === undefined) return pattern.test(text);
+  for (let { at } = whole; at < whole.end; at += windowBytes / 2)
+    if (pattern.test(whole.file.read(at, Math.min(whole.end, at + windowBytes)))) return true;
+  return false;
 }
 
 /** The index of the first `wanted` from `from` on, or -1. */

@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/client/dumps/contract.ts';
 import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
 import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
+import { decodeDumpText, findRest } from '../../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
@@ -115,8 +115,8 @@ class MariaDumpLoad {
 
   async #runBatch(batch: readonly MariaDumpStatement[]): Promise<void> {
     const { home, rights } = this.#facts;
-    const { outline, whole } = batch[0]!;
-    const text = whole?.file.read(whole.at, whole.end) ?? batch.map((one) => one.text).join('\n;');
+    const { outline } = batch[0]!;
+    const text = batch.map((one) => one.text).join('\n;');
     const [, verb, named = ''] = namesDatabase.exec(outline) ?? [];
     if (systemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
       return this.#target.warn(
@@ -125,7 +125,7 @@ class MariaDumpLoad {
     this.#hasDroppedKeys ||= verb === 'drop' && named === 'replab';
     const namesHome = verb === 'create' && named === home.toLowerCase() && text.includes(home);
     if (namesHome && (await this.#keepsHome(batch[0]!))) return;
-    const changed = await this.#send(adaptMariaStatement(text, outline, rights));
+    const changed = await this.#send(adaptMariaStatement(text, outline, rights), batch[0]!);
     if (/^(?:insert|replace|update|delete)\b/.test(outline)) this.#target.countRows(changed);
     if (!/^use\b/.test(outline)) return;
     const database = String(await this.#connection.readRows('SELECT DATABASE()'));
@@ -135,7 +135,8 @@ class MariaDumpLoad {
   }
 
   /** The database of the cluster stands in for a new one, and takes its options as long as it has no tables. */
-  async #keepsHome({ text, outline }: MariaDumpStatement): Promise<boolean> {
+  async #keepsHome(create: MariaDumpStatement): Promise<boolean> {
+    const { text, outline } = create;
     const { home } = this.#facts;
     const name = quoteMariaText(home);
     const [[databases, tables] = []] = await this.#connection.readRows(`SELECT
@@ -143,22 +144,22 @@ class MariaDumpLoad {
       (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ${name} AND table_name <> 'replab_kv') LIMIT 1`);
     if (String(databases) === '0') return false;
     if (!setsDatabaseOptions(outline)) return true;
-    if (String(tables) === '0') await this.#send({ text: alterInsteadOfCreate(text) });
+    if (String(tables) === '0') await this.#send({ text: alterInsteadOfCreate(text) }, create);
     else if (!outline.includes(' if not exists '))
       this.#target.warn(`The database ${home} has tables, so it keeps its character set and its collation.`);
     return true;
   }
 
   /** Returns the number of changed rows. It keeps no row of a query. */
-  async #send({ text, warning }: MariaAdaptation): Promise<number> {
+  async #send({ text, warning }: MariaAdaptation, original: DumpStatement): Promise<number> {
     if (warning !== undefined) this.#target.warn(warning);
     try {
-      return text === '' ? 0 : await this.#connection.execute(text);
+      return text === '' ? 0 : await this.#connection.execute(text, findRest(original, this.#target));
     } catch (error) {
       const isCollation = error instanceof MariaError && error.errno === errors.unknownCollation;
       const replaced = replaceMysqlCollations(text);
       if (!isCollation || error.answered > 0 || replaced.text === text) throw error;
-      return await this.#send(replaced);
+      return await this.#send(replaced, original);
     }
   }
 }

@@ -6,6 +6,7 @@ import {
   describeSecondAttempt,
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/sentences.ts';
+import { matchesStatement, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
@@ -176,12 +177,12 @@ class PgDumpLoad {
     outline: string,
     isCleaning: boolean,
   ): Promise<void> {
-    const { at, text } = batch[0]!;
+    const first = batch[0]!;
     let own = batch;
     if (this.#isPublished) {
       if (
         /^do\b/.test(outline)
-          ? !/\b(?:create|alter|drop|grant|revoke)\s/i.test(text)
+          ? !matchesStatement(first, /\b(?:create|alter|drop|grant|revoke)\s/i)
           : writesPgRows.test(outline)
       ) {
         this.#hasRowsUnderWay = true;
@@ -189,7 +190,8 @@ class PgDumpLoad {
       }
       if (/^(?:alter|drop|refresh|create (?:unique|materialized))\b/.test(outline)) await this.#awaitRows();
       if (/^create table \S+ (?:\([^()]*\) )?as\b/.test(outline)) {
-        own = [{ at, outline, text: `${text.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data` }];
+        const text = readStatement(first).replace(/\bwith\s+(?:no\s+)?data\s*$/i, '');
+        own = [{ at: first.at, outline, text: `${text}\nwith no data` }];
         this.#hasRowsUnderWay = true;
       }
     }

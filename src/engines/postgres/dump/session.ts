@@ -1,6 +1,6 @@
 import type pg from 'pg';
-import { DumpError, type DumpTarget, type DumpRange } from '../../../cluster/client/dumps/contract.ts';
-import { decodeDumpText, listPieces } from '../../../cluster/client/dumps/text.ts';
+import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
+import { decodeDumpText, findRest, sendRange } from '../../../cluster/client/dumps/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { pgKeyTableName } from '../catalog.ts';
@@ -87,14 +87,12 @@ export class PgDumpSession {
     let next = adaptPgStatement(first, this.#keyTable) ?? {
       text: batch.map(({ text }) => text).join(separator),
     };
-    const { whole } = first;
-    const range = whole && { ...whole, at: whole.at + first.text.length };
     for (;;) {
-      const rest = range && { bytes: range.end - range.at, pieces: this.#listChunks(range) };
       if (next.warning !== undefined) this.#target.warn(next.warning);
       if (next.text === '') return 0;
       if (isGuarded) await this.connection!.query('savepoint replab');
-      const answer = await this.connection!.sendBytes(next.text, this.#listChunks(first.rows), rest);
+      const rows = first.rows === undefined ? [] : sendRange(first.rows, this.#target);
+      const answer = await this.connection!.sendBytes(next.text, rows, findRest(first, this.#target));
       if (isGuarded)
         await this.connection!.query(`${answer.error === null ? '' : 'rollback to replab;'} release replab`);
       if (answer.error === null) return this.#record(answer, outline);
@@ -103,14 +101,6 @@ export class PgDumpSession {
       const mended = mendPgStatement(next.text, answer.error, isCleaning);
       if (mended === null) throw locateError(batch, answer);
       next = mended;
-    }
-  }
-
-  *#listChunks(range: DumpRange | undefined): Generator<string> {
-    if (range === undefined) return;
-    for (const { at, text } of listPieces(range.file, range.at, range.end)) {
-      this.#target.advance(at);
-      yield text;
     }
   }
 

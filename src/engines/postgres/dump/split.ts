@@ -6,7 +6,7 @@ import {
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText, findInDump } from '../../../cluster/client/dumps/text.ts';
+import { decodeDumpText, findInDump, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { findPgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords, type SqlGrammar } from '../../../lib/sql/split.ts';
 import { outlinePgStatement } from './adapt.ts';
@@ -50,8 +50,8 @@ export function* splitPgDump(
       );
     if (text === '') continue;
     const outline = outlinePgStatement(text, grammar);
-    const source = /^copy\b/.test(outline) ? findCopySource(text, grammar) : '';
-    if (source === 'from stdin') yield { at, text, outline, rows: takeRows(cursor, file, at) };
+    const source = /^copy\b/.test(outline) ? findCopySource(readStatement({ at, text, whole }), grammar) : '';
+    if (source === 'from stdin') yield { at, text, outline, whole, rows: takeRows(cursor, file, at) };
     else yield { at, text, outline, whole, startsProgram: source.endsWith(' program') };
     if (setsPgStrings.test(outline))
       grammar = findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));

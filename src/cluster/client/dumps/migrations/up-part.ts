@@ -79,8 +79,7 @@ function editLines(
 ): void {
   let edited = '';
   for (const cursor = new DumpCursor(text); cursor.at < text.length;) {
-    // A line of megabytes comes in pieces.
-    const { at, text: line } = cursor.takeLine(16 * headBytes);
+    const { at, text: line } = cursor.takeLinePart();
     const end = cursor.peek().startsWith('\n') ? '\n' : '';
     edited += edit(line, at) + end;
     cursor.at += end.length;
