@@ -25,13 +25,17 @@ export function noteFootprint(pid: number): () => readonly string[] {
   const descriptors = new Set(pids.flatMap(listDescriptors));
   const maps = pids.map((one) => orEmpty(() => readFileSync(`/proc/${one}/maps`, 'utf8'))).join('');
   const files = [...new Set(maps.match(/\/dev\/shm\/\S+/g))];
+  // An earlier process with the same id may have left a segment, which then has no process attached.
+  const segments = readTable('/proc/sysvipc/shm')
+    .filter((row) => pids.includes(row[4]!) && row[6] !== '0')
+    .map((row) => row[1]);
   return () => [
     ...processes.filter(isAlive).map((one) => `process ${one.pid}`),
     ...readTable('/proc/net/tcp')
       .filter((row) => row[3] === '0A' && descriptors.has(`socket:[${row[9]}]`))
       .map((row) => `listener ${row[1]}`),
     ...readTable('/proc/sysvipc/shm')
-      .filter((row) => pids.includes(row[4]!))
+      .filter((row) => segments.includes(row[1]))
       .map((row) => `segment ${row[1]}`),
     ...files.filter((file) => existsSync(file)),
   ];
