@@ -141,7 +141,7 @@ function listScripts(
   const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));
   if (early !== -1)
     say(
-      `warning: --init runs ${join(path, sql[early]!)} before ${sql[early + 1]}. It sorts by number only if each script is NUMBER_NAME.sql, with a number of its own.`,
+      `warning: --init runs ${join(path, sql[early]!)} before ${sql[early + 1]}. It sorts by number only in a folder called migrations, in which each script is NUMBER_NAME.sql with a number of its own. For another order, give --init once for each file.`,
     );
   return sql.map((name) => [{ name }]);
 }

@@ -74,7 +74,7 @@ test.for<readonly [string, Files, string]>([
     '2_a.up.sql 10_b.up.sql',
   ],
   ['sqlx', ['2_b.up.sql', '2_b.down.sql', '1_a.sql'], '1_a.sql 2_b.up.sql'],
-  ['sqlx', ['10_b.sql', '2_a.sql', 'README.md'], '2_a.sql|10_b.sql'],
+  ['sqlx', ['10_b.sql', '02_a.sql', 'README.md'], '02_a.sql|10_b.sql'],
   [
     'goose',
     [['10_b.sql', goose], ['2_a.sql', goose], 'embed.go', '2_a_test.go', 'seed.sql'],
@@ -95,6 +95,7 @@ test.for<readonly [string, Files, string]>([
 });
 
 test.for<readonly [Files, string]>([
+  [['2_b.sql', '10_a.sql'], '10_a.sql|2_b.sql'],
   [['2_b.sql', '10_a.sql', 'seed.sql'], '10_a.sql|2_b.sql|seed.sql'],
   [['1_a.up.sql', '1_b.sql', 'seed.sql'], '1_a.up.sql|1_b.sql|seed.sql'],
   [['schema.sql', '2020_old/up.sql'], 'schema.sql'],
@@ -102,6 +103,15 @@ test.for<readonly [Files, string]>([
   [['schema.sql', 'migration/V1__a.sql', 'extra/up.sql'], 'schema.sql'],
 ])('another folder loads in the order of its names: %j', ([files, order]) => {
   expect(list(files)).toMatchObject({ order, said: expect.not.stringContaining('the layout of') });
+});
+
+test.for<readonly [string, Files]>([
+  ['migrations', []],
+  ['migrations/postgres', []],
+  ['db', [['Cargo.toml', '[dependencies]\nsqlx = "0.8"']]],
+])('with a sign of sqlx, the numbers overrule the names: %s', ([folder, more]) => {
+  const { report } = list([`${folder}/10_b.sql`, `${folder}/2_a.sql`, ...more], folder);
+  expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_a.sql', '10_b.sql'] });
 });
 
 test.for<readonly [Files, string]>([

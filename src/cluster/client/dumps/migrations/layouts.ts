@@ -1,5 +1,5 @@
 /** Tells from the files of a folder which tool for migrations has made it, and what that tool would run on an empty database. */
-import { join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { inputLimits } from '../../../../lib/input-limits.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
 import { checkJsonDepth, readUserFile } from '../../../control/user-files.ts';
@@ -122,13 +122,28 @@ const findPairs: FindLayout = (folder, top) => {
   };
 };
 
-/** Many folders of scripts look like this too, so each file keeps its own connection, and gets no transaction. */
+/**
+ * Many folders of scripts look like this too. So each file keeps its own connection and gets no transaction, and the
+ * numbers overrule the order of the names only with another sign of migrations.
+ */
 const findSqlx: FindLayout = (folder, top) => {
   const sql = top.filter((name) => sqlName.test(name));
   if (sql.length === 0 || !isAllNumbered(top) || sql.some((name) => downName.test(name))) return null;
-  const sessions = sortByNumber(folder, sql).map(({ name }) => [{ name }]);
+  const steps = sortByNumber(folder, sql);
+  if (steps.some(({ name }, i) => name !== sql[i]) && !hasSignOfSqlx(folder)) return null;
+  const sessions = steps.map(({ name }) => [{ name }]);
   return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true };
 };
+
+/** sqlx calls its folder `migrations`, and a project may have one in it for each database. */
+function hasSignOfSqlx(folder: string): boolean {
+  const path = resolve(folder);
+  return (
+    /migrat|sqlx/i.test(basename(path)) ||
+    /^migrations$/i.test(basename(dirname(path))) ||
+    /^[^#\n]*\bsqlx\b/m.test(readHead(join(path, '../Cargo.toml')))
+  );
+}
 
 /** The layouts with the clearest signs come first. The last one takes all numbered scripts. */
 const layouts = [
