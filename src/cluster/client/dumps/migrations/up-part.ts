@@ -64,12 +64,22 @@ export async function keepUpPart(
       (rules.hasPlaceholders === true && /\$\{[^}]{0,80}\}?/.exec(line)) ||
       (marks.fillsVariables && !line.startsWith('--') && /\$(?:\{[^}]{0,80}\}?|\w+|\$)/.exec(line)) ||
       [];
-    if (variable !== undefined)
-      throw new DumpError(at, `${decodeDumpText(variable)} is a placeholder, which only its tool can fill`);
+    if (variable !== undefined) throw refusePlaceholder(at, variable, rules);
     return rules.hasBreakpoints === true ? line.replaceAll('--> statement-breakpoint', ';') : line;
   };
   const kept = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));
   return { text: kept, optsOut: marks.optsOut };
+}
+
+function refusePlaceholder(at: number, variable: string, { hasPlaceholders }: LineRules): DumpError {
+  const way =
+    hasPlaceholders === true
+      ? ' (if it is plain text, write placeholderReplacement=false into a file beside this one, with .conf added to its name)'
+      : '';
+  return new DumpError(
+    at,
+    `${decodeDumpText(variable)} is a placeholder, which only its tool can fill${way}`,
+  );
 }
 
 function editLines(
