@@ -31,6 +31,8 @@ export interface MariaDump extends Dump {
   listStatements(): Iterable<MariaDumpStatement>;
   readonly longest: { readonly at: number; readonly bytes: number };
   readonly resetsSession: boolean;
+  /** It has no BEGIN and no COMMIT. A request commits such a file also after `SET autocommit = 0`. */
+  readonly commitsAtEnd: boolean;
   /** A warning that the file may be cut off. */
   readonly doubt: string | null;
 }
@@ -105,8 +107,13 @@ class MariaDumpLoad {
       this.#target.advance(at);
       await this.#runBatch(batch).catch((error: unknown) => Promise.reject(locateError(batch, error)));
     }
-    if (String(await this.#connection.readRows('SELECT @@in_transaction')) === '1')
-      throw refuseOpenTransaction(at);
+    if (String(await this.#connection.readRows('SELECT @@in_transaction')) === '1') {
+      if (!dump.commitsAtEnd) throw refuseOpenTransaction(at);
+      await this.#connection.ask('COMMIT');
+      this.#target.warn(
+        'The file turns autocommit off and has no COMMIT, so replab has committed at its end.',
+      );
+    }
     if (this.#hasDroppedKeys)
       await this.#connection.ask(
         `UNLOCK TABLES; CREATE DATABASE IF NOT EXISTS replab; ${createMariaKeyTable}`,

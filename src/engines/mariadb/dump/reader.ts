@@ -41,6 +41,7 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
       isWrapped,
       resetsSession,
       longest,
+      commitsAtEnd: controls === 0,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
       fitsRequest: !needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
       mayLoadAfter: () => isAdapted,
