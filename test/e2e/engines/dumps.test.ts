@@ -207,7 +207,8 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
   async () => {
     const folder = saveFolder(transactionFiles);
     const create = save(
-      "set search_path = nowhere; create database app template template0 locale 'C.UTF-8' owner boss",
+      `set search_path = nowhere; set app.early = 1; create database app template template0 locale 'C.UTF-8' owner boss;
+      select 1 / current_setting('app.early')::int`,
     );
     const migrations = saveFolder({
       '1_a.up.sql': 'create schema moved; set search_path = moved',

@@ -20,6 +20,7 @@ import type { PgDumpStatement } from './split.ts';
 
 /** The line break ends a comment at the end of a statement. */
 const separator = '\n;';
+const setsCustom = /^(?:set (?:session )?|select (?:pg_catalog\.)?set_config ?\( ?')(\w+(?:\.\w+)+)/;
 
 /** The server has refused a statement. */
 export class PgDumpError extends DumpError {
@@ -38,6 +39,8 @@ export class PgDumpSession {
   isInTransaction = false;
   #database = '';
   #keyTable = '';
+  /** The settings with a dot that the file has named. pg_settings lacks those that belong to no extension. */
+  readonly #customSettings = new Set<string>();
 
   constructor(target: DumpTarget, node: NodeId) {
     this.#target = target;
@@ -61,6 +64,8 @@ export class PgDumpSession {
   /** Runs one statement, or several that insert rows. Returns the number of changed rows. */
   async run(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
     const first = batch[0]!;
+    const custom = setsCustom.exec(first.outline)?.[1];
+    if (custom !== undefined) this.#customSettings.add(custom);
     const name = findNamedDatabase(first);
     // The databases that replab and its clients are connected to stand in for new ones.
     if (name !== this.home && name !== 'postgres') return await this.#send(batch, isCleaning);
@@ -142,8 +147,9 @@ export class PgDumpSession {
   async #adoptTrial(): Promise<void> {
     const database = this.#database;
     const [saved] = await this.connection!.query(`select pg_catalog.string_agg(
-        pg_catalog.format('select pg_catalog.set_config(%L, %L, false)', name, setting), ';') as sql
-      from pg_catalog.pg_settings where source = 'session'`);
+        pg_catalog.format('select pg_catalog.set_config(%L, %L, false)', name, pg_catalog.current_setting(name, true)), ';') as sql
+      from (select name from pg_catalog.pg_settings where source = 'session'
+        union select pg_catalog.unnest('{${[...this.#customSettings].join()}}'::pg_catalog.text[])) names`);
     await this.connect('postgres');
     await adoptTrialDatabase(this.connection!, this.home);
     await this.connect(database);
