@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { summarizeClusters } from '../../../src/cluster/control/attach.ts';
 import { stateRoot } from '../../../src/cluster/control/state-dir.ts';
 import {
@@ -12,7 +13,7 @@ import {
   type ClientOptions,
   type UpOptions,
 } from '../../../src/app/library/index.ts';
-import { until } from '../../support/until.ts';
+import { tempDir, until } from '../../support/until.ts';
 
 async function up(options?: UpOptions): Promise<Cluster> {
   const cluster = await Cluster.up(options);
@@ -37,6 +38,15 @@ describe('Cluster', () => {
     });
     expect(ran).toMatchObject({ exit: 42, document: { outcome: 'failed' } });
     expect(names()).not.toContain(ran.document['cluster']);
+  });
+
+  test('warns of a file that does not load as it is written', async () => {
+    const init = join(tempDir(), 'schema.sql');
+    writeFileSync(init, 'pragma foreign_keys = on; create table t (a)');
+    const emitWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    onTestFinished(() => emitWarning.mockRestore());
+    await up({ nodes: 1, init });
+    expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining('PRAGMA foreign_keys'), 'ReplabWarning');
   });
 
   test('a client goes on after its only node was replaced', async () => {

@@ -23,7 +23,7 @@ const haltedMs = 3000;
 /** The field `init` of `up --json` and `run --json`. */
 export interface InitReport {
   readonly folders: readonly FolderReport[];
-  /** The notes and warnings that the command prints without `--json`. */
+  /** The notes and warnings that the command prints without `--json`. A warning begins with `warning: `. */
   readonly messages: readonly string[];
 }
 
