@@ -10,6 +10,7 @@ import { findEngine } from '../../../engines/engines.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } from '../shared/dump-file.ts';
@@ -150,13 +151,19 @@ async function loadFile(
       cluster.kind.rules.leader?.missing(facts) ??
       new ReplabError('unavailable', { ...facts, detail: 'no node takes writes' })
     );
-  const { state } = snapshot.nodes.find(({ id }) => id === node)!;
-  if (isDown({ state })) throw new ReplabError('node-down', { ...facts, node, state });
+  const requireRunning = (wanted: NodeId): void => {
+    const { state } = snapshot.nodes.find(({ id }) => id === wanted)!;
+    if (isDown({ state })) throw new ReplabError('node-down', { ...facts, node: wanted, state });
+  };
+  requireRunning(node);
   const { changed, warnings } = await loadDumpFiles(context, cluster, [file], {
     node,
     others: at === null ? snapshot.nodes.map(({ id }) => id).filter((id) => id !== node) : [],
     region,
-    findAddress: (wanted) => targetIn(snapshot, wanted, placeIn(cluster, region))?.address,
+    findAddress(wanted) {
+      requireRunning(wanted);
+      return targetIn(snapshot, wanted, placeIn(cluster, region))?.address;
+    },
     refuse: (place) => new ReplabError('partly-done', { ...facts, ...place }),
   });
   const { statementCount } = file;
