@@ -13,6 +13,7 @@ interface FileKind {
   readonly client: string;
   /** A line of the shell that loads `$FILE` at `$URL` or `$PORT`, with the variables of `--setup`. */
   readonly load: string;
+  readonly flags?: readonly string[];
   readonly start: string;
   readonly format: (rows: readonly (readonly [id: number, item: string])[]) => string;
   readonly end?: string;
@@ -31,7 +32,7 @@ const psql = {
 const mariadb = {
   engine: 'mariadb',
   client: 'mariadb',
-  load: 'mariadb --no-defaults -h127.0.0.1 -P"${PORT:?}" -u"$MYSQL_USER" "$MYSQL_DATABASE" < "$FILE"',
+  load: 'mariadb --no-defaults --max-allowed-packet=1G -h127.0.0.1 -P"${PORT:?}" -u"$MYSQL_USER" "$MYSQL_DATABASE" < "$FILE"',
 };
 
 /** The client goes past the proxy, as `--init` does. */
@@ -52,6 +53,14 @@ const kinds: readonly FileKind[] = [
     title: 'MariaDB, long INSERTs',
     start: table,
     format: (rows) => `INSERT INTO orders VALUES ${rows.map(([id, item]) => `(${id},'${item}')`).join()};\n`,
+  },
+  {
+    ...mariadb,
+    title: 'MariaDB, one INSERT',
+    flags: ['--config', 'max_allowed_packet=1G'],
+    start: `${table}INSERT INTO orders VALUES (0,'')`,
+    format: (rows) => rows.map(([id, item]) => `,(${id},'${item}')`).join(''),
+    end: ';\nDELETE FROM orders WHERE id = 0;\n',
   },
   { ...mariadb, title: 'MariaDB, an INSERT for each row', start: table, format: inserts, isSmall: true },
   {
@@ -92,7 +101,7 @@ async function measureKind(bench: Bench, kind: FileKind, megabytes: number): Pro
   const measureUp = async (flags: readonly string[], check?: () => Promise<void>): Promise<ProcessCost> => {
     const cost = await measureProcess(
       bench.program,
-      ['up', '-c', 'init', '--engine', kind.engine, '--nodes', '1', ...flags],
+      ['up', '-c', 'init', '--engine', kind.engine, '--nodes', '1', ...(kind.flags ?? []), ...flags],
       env,
     );
     if (cost.exit !== 0) throw new Error(cost.stderr);
