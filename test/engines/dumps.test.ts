@@ -107,6 +107,7 @@ test('a statement or a row may be longer than a window, up to the limit of its e
   expect(
     await countKept('redis', `*2\r\n$3\r\ndel\r\n$${long.length}\r\n${long}\r\n# ${long}\ndel "${long}"`),
   ).toBe(2);
+  expect(await read('postgres', `select 1;\nselect '${long};`)).toContain('2: a quote or a comment');
   expect(await read('redis', `ping\nconfig set a "${long}"`)).toContain('2: config writes no data');
   expect(await read('postgres', `copy (select '${long}') to program 'id'`)).toContain('1: a lab cannot use');
   await expect(read('replab', `select 1;\nselect '${long}'`)).rejects.toMatchObject({

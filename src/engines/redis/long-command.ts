@@ -1,7 +1,6 @@
 /** Reads a command of a file that is too long for the memory, such as a SET of a large value. */
 import type { DumpRange } from '../../cluster/client/dumps/contract.ts';
 import type { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
-import { windowBytes } from '../../cluster/client/dumps/text.ts';
 import { splitCliLine } from '../../wire/resp/command-text.ts';
 
 export interface LongLine {
@@ -33,7 +32,7 @@ export function skipRespCommand(cursor: DumpCursor): string | null {
 }
 
 /** Null if the quotes are not balanced. RESP has the lengths in front, so this takes a pass of its own to find them. */
-export function measureLongLine(line: DumpRange, pieceBytes = windowBytes): LongLine | null {
+export function measureLongLine(line: DumpRange, pieceBytes = 2 ** 13): LongLine | null {
   /** For each piece, the bytes that its last word gains in later ones. */
   const gains: number[] = [];
   let [name, count, last] = ['', 0, 0];
@@ -76,9 +75,10 @@ function* listWordParts(
     if (cut === undefined) continue;
     from += cut;
     const text = before + window.slice(0, cut);
-    const quote = (from === end ? [''] : ['', '"', "'"]).find((one) => splitCliLine(text + one) !== null);
-    if (quote === undefined) return yield null;
-    const words = splitCliLine(text + quote)!;
+    let [words, quote]: [readonly string[] | null, string] = [null, ''];
+    for (quote of from === end ? [''] : ['', '"', "'"])
+      if ((words = splitCliLine(text + quote)) !== null) break;
+    if (words === null) return yield null;
     yield words.with(0, words[0]!.slice(1));
     before = `${quote}x`;
   }

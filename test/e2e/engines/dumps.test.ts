@@ -87,6 +87,8 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     });
     const long = `insert into t values (length('${';'.repeat(9e6)}')), (2); delete from t where a = 9e6`;
     expect(await ok('sql', '--file', save(long))).toContain('; 3 rows changed');
+    const wrong = `select 1;\nselect '${'\xC3\xA9'.repeat(5e6)}',\nx,\n1`;
+    expect((await say(['sql', '--file', save(wrong)])).stderr).toContain('line 3: column "x" does not exist');
     expect(await ok('sql', '--file', save('copy t from stdin;\n1\n\\.\ncopy t to stdout;'))).toContain(
       '; 1 row changed',
     );

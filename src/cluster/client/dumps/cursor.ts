@@ -6,7 +6,7 @@
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
-import { DumpLossError, type DumpStatement, type DumpText } from './contract.ts';
+import { DumpError, DumpLossError, type DumpStatement, type DumpText } from './contract.ts';
 import { scanLongComment, scanLongStatement } from './long-statement.ts';
 import { findInDump, windowBytes } from './text.ts';
 
@@ -17,8 +17,8 @@ type Scan<T> = (window: string, from: number) => T;
 const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
 /** No opener of a comment, and no name of a client's command, is longer. */
 const lookahead = 32;
-/** A longer line or comment is not kept in memory. */
-const mostLineBytes = 2 ** 20;
+/** The memory keeps only the start of a longer statement, unless the whole file fits one request. */
+const mostStatementBytes = 2 ** 20;
 
 export class DumpCursor {
   at = 0;
@@ -33,7 +33,7 @@ export class DumpCursor {
   /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
   take<T extends { readonly end: number }>(
     scan: Scan<T>,
-    mostBytes = mostLineBytes,
+    mostBytes = windowBytes,
   ): DumpStatement & { readonly found: T } {
     const { at } = this;
     for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
@@ -53,16 +53,16 @@ export class DumpCursor {
     return this.#window.slice(this.at - this.#offset, this.at - this.#offset + lookahead);
   }
 
-  /** Without its line break. Of a long line, it takes only a part. */
-  takeLinePart(): DumpStatement {
-    const { at, text } = this.take(findLineEnd);
+  /** Without its line break. Of a line with more than `mostBytes`, it may take only a part. */
+  takeLinePart(mostBytes: number): DumpStatement {
+    const { at, text } = this.take(findLineEnd, mostBytes);
     return { at, text };
   }
 
   /** Without its line break. */
   takeLine(): DumpStatement {
-    const line = this.takeLinePart();
-    if (line.text.length <= mostLineBytes) return line;
+    const line = this.takeLinePart(windowBytes);
+    if (line.text.length <= windowBytes) return line;
     const end = findInDump(this.#text, '\n', this.at);
     this.at = end === -1 ? this.#text.length : end;
     return { ...line, whole: { file: this.#text, at: line.at, end: this.at } };
@@ -70,7 +70,7 @@ export class DumpCursor {
 
   /** False at the end of the file. */
   skipBlanks(): boolean {
-    while (this.take(findBlankEnd).text.length > mostLineBytes);
+    while (this.take(findBlankEnd).text.length > windowBytes);
     return this.at < this.#text.length;
   }
 
@@ -86,9 +86,7 @@ export class DumpCursor {
         return lexer;
       });
       const { end, isCut } =
-        text.length > mostLineBytes
-          ? scanLongComment(file, at, lexicon)
-          : { end: this.at, isCut: found.isCut };
+        text.length > windowBytes ? scanLongComment(file, at, lexicon) : { end: this.at, isCut: found.isCut };
       this.at = end;
       // SQLite and the client of MariaDB let the end of the file close a comment, also one that hides statements.
       const isOpen = end === file.length && text.startsWith('/*') && file.read(end - 2, end) !== '*/';
@@ -102,16 +100,18 @@ export class DumpCursor {
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
     const file = this.#text;
     const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
-    const { at, text, found } = this.take(scan, inputLimits.sql.bytes);
-    const isLong = text.length > inputLimits.sql.bytes;
-    const span = isLong ? scanLongStatement(file, at, grammar, delimiter) : found;
-    const offset = isLong ? 0 : at - found.start;
+    const mostBytes = file.length > inputLimits.sql.bytes ? mostStatementBytes : Infinity;
+    const { at, text, found } = this.take(scan, mostBytes);
+    const long = text.length > mostBytes ? scanLongStatement(file, at, grammar, delimiter) : null;
+    // A server would refuse it too, but PostgreSQL would quote the rest of the file.
+    if (long?.isCut === true) throw new DumpError(at, 'a quote or a comment of this statement has no end');
+    const [span, offset] = long === null ? [found, at - found.start] : [long, 0];
     const backslash = span.backslash === -1 ? -1 : offset + span.backslash;
     // After a last statement without a delimiter, `skipComments` must see the comments.
     const hasDelimiter = offset + span.end < file.length;
     const end = offset + (hasDelimiter ? span.end : span.to);
     this.at = hasDelimiter ? end + delimiter.length : end;
-    if (end - at <= inputLimits.sql.bytes) return { at, text: text.slice(0, end - at), backslash };
+    if (end - at <= mostBytes) return { at, text: text.slice(0, end - at), backslash };
     this.#window = '';
     return { at, text: file.read(at, at + windowBytes), whole: { file, at, end }, backslash };
   }

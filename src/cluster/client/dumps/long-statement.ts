@@ -10,9 +10,6 @@ import { windowBytes } from './text.ts';
 /** The last characters of a piece may mean something else together with the next ones. No keyword is longer. */
 const unsureChars = 32;
 
-/** The characters that can close a token, or keep it open. */
-const signs = '\'"`\\$*/';
-
 /** Returns the index in `window` at which to go on, or undefined. `offset` turns an index near the end into one of the file. */
 type ScanPiece = (window: string, sure: number, offset: number) => number | undefined;
 
@@ -23,12 +20,13 @@ export function scanLongStatement(
   grammar: SqlGrammar,
   delimiter: string,
   pieceBytes = windowBytes,
-): Pick<SqlSpan, 'to' | 'end' | 'backslash'> {
-  const found = { to: at, end: at, backslash: -1 };
+): Pick<SqlSpan, 'to' | 'end' | 'backslash'> & Pick<SqlLexer, 'isCut'> {
+  const found = { to: at, end: at, backslash: -1, isCut: false };
+  const visit = ({ isCut }: SqlLexer): void => void (found.isCut = isCut);
   const part: StatementPart = { sure: 0 };
   scanInPieces(file, at, grammar.lexicon, pieceBytes, (window, sure, offset) => {
     [part.sure, part.stoppedAt] = [sure, undefined];
-    const { from, to, end, backslash } = scanStatement(window, 0, grammar, { delimiter, part });
+    const { from, to, end, backslash } = scanStatement(window, 0, grammar, { delimiter, part, visit });
     if (from < to) found.to = offset + to;
     if (backslash !== -1 && found.backslash === -1) found.backslash = offset + backslash;
     found.end = offset + end;
@@ -45,8 +43,7 @@ export function scanLongComment(
 ): Pick<SqlLexer, 'end' | 'isCut'> {
   let found = { end: at, isCut: false };
   scanInPieces(file, at, lexicon, pieceBytes, (window, sure, offset) => {
-    const lexer = new SqlLexer(window, lexicon);
-    lexer.next();
+    const lexer = readFirstToken(window, lexicon);
     found = { end: offset + lexer.end, isCut: lexer.isCut };
     return lexer.end < sure ? undefined : 0;
   });
@@ -73,16 +70,26 @@ function scanInPieces(
 
 /** Drops the middle of the first token, before `sure`. The lexer ends the result at the same place. */
 function shortenToken(text: string, sure: number, lexicon: SqlLexicon): string {
-  const lexer = new SqlLexer(text, lexicon);
-  lexer.next();
-  const { kind, end } = lexer;
+  const { kind, end } = readFirstToken(text, lexicon);
   const opener = (kind === 'string' ? /^(?:\$[^$]*\$|[eE]?.)/ : /^(?:\/\*M?!|\/\*|--|[^])/).exec(text)![0];
+  const quote = /['"`]$/.exec(opener)?.[0];
+  // Such a pair is an escape, a doubled quote, or a mark of a comment.
+  const cutsPair = (at: number): boolean =>
+    quote === undefined
+      ? /^(?:\/\*|\*\/)/.test(text.slice(at - 1, at + 1))
+      : readFirstToken(text.slice(0, at) + quote, lexicon).isCut;
   let from = Math.min(sure, end - opener.length);
-  while (from > opener.length && signs.includes(text[from - 1]!)) from -= 1;
+  while (from > opener.length && cutsPair(from)) from -= 1;
   if (from <= opener.length + unsureChars) return text;
   const nested = opener === '/*' ? countOpenComments(text.slice(opener.length, from)) : 0;
   const filler = kind === 'space' || kind === 'comment' ? ' ' : '0';
   return opener + filler + '/* '.repeat(nested) + text.slice(from);
+}
+
+function readFirstToken(text: string, lexicon: SqlLexicon): SqlLexer {
+  const lexer = new SqlLexer(text, lexicon);
+  lexer.next();
+  return lexer;
 }
 
 function countOpenComments(text: string): number {

@@ -26,7 +26,11 @@ export function findRest({ text, whole }: DumpStatement, target: DumpTarget): Lo
   return { bytes: rest.end - rest.at, pieces: sendRange(rest, target) };
 }
 
-/** The whole text, for the rare step that needs it even of a long statement. */
+export function measureStatement({ text, whole }: DumpStatement): number {
+  return whole === undefined ? text.length : whole.end - whole.at;
+}
+
+/** The whole text, also of a long statement. */
 export function readStatement({ text, whole }: DumpStatement): string {
   return whole?.file.read(whole.at, whole.end) ?? text;
 }

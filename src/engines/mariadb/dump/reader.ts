@@ -6,6 +6,7 @@ import {
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
+import { measureStatement } from '../../../cluster/client/dumps/text.ts';
 import { findMariaGrammar, followSqlMode } from '../../../lib/sql/mariadb.ts';
 import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
 import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';
@@ -30,9 +31,8 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
       if (controlsMariaTransaction(statement)) controls += 1;
       isAdapted ||= needsMariaAdaptation(last);
       needsSession ||= needsMariaSession(statement);
-      const { at, whole } = statement;
-      const bytes = whole === undefined ? statement.text.length : whole.end - at;
-      if (bytes > longest.bytes) longest = { at, bytes };
+      const bytes = measureStatement(statement);
+      if (bytes > longest.bytes) longest = { at: statement.at, bytes };
       yield statement;
     }
     const isWrapped = mariaBegin.test(first) && last === 'commit';

@@ -1,6 +1,6 @@
 import type pg from 'pg';
 import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
-import { decodeDumpText, findRest, sendRange } from '../../../cluster/client/dumps/text.ts';
+import { findRest, listPieces, sendRange } from '../../../cluster/client/dumps/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { pgKeyTableName } from '../catalog.ts';
@@ -191,12 +191,14 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
   if (rows !== undefined && row !== undefined) return refuse(rows.at, Number(row) - 1);
   // The server counts characters from the start of the request.
   let left = Number(position ?? 0);
-  for (const { at, text } of position === undefined ? [] : batch) {
+  for (const { at, text, whole } of position === undefined ? [] : batch) {
     let lines = 0;
-    for (const character of decodeDumpText(text)) {
-      if (--left <= 0) break;
-      if (character === '\n') lines += 1;
-    }
+    for (const piece of whole === undefined ? [{ text }] : listPieces(whole.file, at, whole.end))
+      for (let i = 0; i < piece.text.length && left > 0; i += 1) {
+        const code = piece.text.charCodeAt(i);
+        const beginsCharacter = code < 0x80 || code > 0xbf;
+        if (beginsCharacter && --left > 0 && piece.text[i] === '\n') lines += 1;
+      }
     left -= separator.length;
     if (left <= 0) return refuse(at, lines);
   }

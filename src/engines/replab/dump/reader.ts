@@ -7,6 +7,7 @@ import {
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
+import { measureStatement, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { outlineSql } from '../../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';
@@ -66,9 +67,11 @@ function* splitSqliteDump(file: DumpText, isOfNode = false): Generator<SqliteDum
     const command = /^[.\\][a-z!]+/i.exec(cursor.peek())?.[0];
     if (command !== undefined)
       throw refuseClientCommand(cursor.at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
-    const { at, text, whole } = cursor.takeStatement(sqliteGrammar);
-    if (whole !== undefined || text.length > inputLimits.sql.bytes)
+    const statement = cursor.takeStatement(sqliteGrammar);
+    const { at } = statement;
+    if (measureStatement(statement) > inputLimits.sql.bytes)
       throw new DumpLimitError(at, describeSize(inputLimits.sql));
+    const text = readStatement(statement);
     const outline = outlineSql(text, sqliteGrammar, 80);
     if (text !== '') yield { at, text, outline, kind: classify({ at, text }, outline, isOfNode) };
   }

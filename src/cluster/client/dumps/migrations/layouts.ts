@@ -145,7 +145,7 @@ function hasSignOfSqlx(folder: string): boolean {
   );
 }
 
-/** The layouts with the clearest signs come first. The last one takes all numbered scripts. */
+/** The layouts with the clearest signs come first. The last one takes numbered scripts. */
 const layouts = [
   findDrizzleJournal,
   findPrisma,

@@ -89,7 +89,7 @@ function editLines(
 ): void {
   let edited = '';
   for (const cursor = new DumpCursor(text); cursor.at < text.length;) {
-    const { at, text: line } = cursor.takeLinePart();
+    const { at, text: line } = cursor.takeLinePart(16 * headBytes);
     const end = cursor.peek().startsWith('\n') ? '\n' : '';
     edited += edit(line, at) + end;
     cursor.at += end.length;
