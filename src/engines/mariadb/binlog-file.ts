@@ -12,7 +12,7 @@ export interface BinlogEvent {
 }
 
 export const eventTypes = { tableMap: 19, gtid: 162, encryption: 164, compressedUpdate: 167 } as const;
-/** The types that MariaDB 10.11 writes: statements with their context, LOAD DATA, rows, XA, and its own from 160 on. */
+/** The types that MariaDB 10 and 11 write: statements with their context, LOAD DATA, rows, XA, and its own from 160 on. */
 const knownTypes = new Set([
   2, 3, 4, 5, 9, 11, 13, 14, 15, 16, 17, 18, 19, 23, 24, 25, 38, 160, 161, 162, 163, 165, 166, 167, 168,
 ]);
