@@ -65,7 +65,7 @@ function* encodeParts(
 function* listWordParts(
   { file, at, end }: DumpRange,
   pieceBytes: number,
-): Generator<readonly string[] | null> {
+): Generator<readonly string[] | null, void, void> {
   // The letter stands for the word so far, after the quote that is still open.
   for (let [from, before, size] = [at, 'x ', pieceBytes]; from < end;) {
     const window = file.read(from, Math.min(end, from + 2 * size));

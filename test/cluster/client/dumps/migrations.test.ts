@@ -196,6 +196,8 @@ test('the down part of another tool runs with a warning, and a mark in the data 
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
     announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
+  for (const text of [`${goose}a;\n-- migrate:down\nb;`, `${dbmate}a;\n-- migrate:down is not possible\nb;`])
+    expect(await readDump('postgres', text)).toMatchObject({ texts: ['a', 'b'], announced: { length: 1 } });
   expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });
   const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
   expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], announced: [] });

@@ -21,10 +21,15 @@ export interface UpPart {
   readonly optsOut: boolean;
 }
 
-const upMarks = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
+const upLines = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
 
-/** The marks of goose, dbmate and sql-migrate. The second group is the rest of the line. */
-const mark = /^(?:\xEF\xBB\xBF)?[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)(\w+)(.*)/i;
+/** The marks of each tool. The groups are the word of a mark, such as `up` or `down`, and the rest of its line. */
+const markLines = {
+  goose: /^[ \t]*--[ \t]*\+goose[ \t]+(\w+)(.*)/i,
+  // With more than one word after it, dbmate takes the mark of a down part for a comment.
+  dbmate: /^--[ \t]*migrate:(up\b|down(?=\s*$|\s+\S+\s*$))(.*)/i,
+  'sql-migrate': /^[ \t]*--[ \t]*\+migrate[ \t]+(\w+)(.*)/i,
+} as const;
 const upMark = /^[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)up\b/im;
 /** These also match the marks of node-pg-migrate, MyBatis, Play and tern. */
 const anyDownMark =
@@ -44,15 +49,16 @@ export async function keepUpPart(
   const before = head.slice(0, first?.index);
   // A mark further down may stand in a string or a comment.
   const isMarked = first !== null && leadingComments.exec(before)![0] === before;
+  const mark = isMarked ? Object.values(markLines).find((one) => one.test(first[0].trim())) : undefined;
   if (!isMarked && rules.markedBy !== undefined)
     throw new DumpError(
       0,
-      `${rules.markedBy} needs the line \`${upMarks[rules.markedBy]}\` before the first statement`,
+      `${rules.markedBy} needs the line \`${upLines[rules.markedBy]}\` before the first statement`,
     );
   const marks = { isDown: false, fillsVariables: false, optsOut: head.startsWith('-- no-transaction') };
   if (!isMarked && rules.hasBreakpoints !== true && rules.hasPlaceholders !== true) return { text, ...marks };
   const edit = (line: string, at: number): string => {
-    const [, word, rest = ''] = (isMarked && mark.exec(line.toLowerCase())) || [];
+    const [, word, rest = ''] = mark?.exec(line.replace(/^\xEF\xBB\xBF/, '').toLowerCase()) ?? [];
     if (word === 'up' || word === 'down') marks.isDown = word === 'down';
     if (word === 'envsub') marks.fillsVariables = /^\s*on/.test(rest);
     if (word === 'no' || (word === 'up' && /notransaction|transaction:false/.test(rest)))
