@@ -1,7 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
-  downName,
   listFiles,
   MigrationRefusal,
   sqlName,
@@ -15,6 +14,7 @@ import { count, joinWithAnd } from '../../../lib/text.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import type { Context } from '../command.ts';
 
+const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 
 /** More files than these, of those that belong to a layout, would fill the screen. */
@@ -56,6 +56,11 @@ export function listInitFiles(
   const locate = (sessions: InitFiles['sessions']): InitFiles['sessions'] =>
     sessions.map((files) => files.map((file) => ({ ...file, name: join(path, file.name) })));
   const layout = findLayout(path, top, isBuiltIn);
+  if (layout === null || layout.isGuess === true)
+    for (const name of top.filter((one) => downName.test(one) && sqlName.test(one)))
+      say(
+        `warning: --init runs ${join(path, name)}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`,
+      );
   if (layout === null) return { sessions: locate(listScripts(path, top, say)) };
   const applied = new Set(layout.sessions.flat().map(({ name }) => name));
   const leftOut = layout.names.filter((name) => !applied.has(name));
@@ -132,10 +137,6 @@ function listScripts(
     const advice = name.endsWith('.sh') ? ' Run a script with --setup.' : '';
     if (!sqlName.test(name))
       say(`warning: --init skips ${join(path, name)}, which is not a .sql or .sql.gz file.${advice}`);
-    else if (downName.test(name))
-      say(
-        `warning: --init runs ${join(path, name)}, although its name is that of a down migration. replab does not know this layout, so run its tool with --setup.`,
-      );
   }
   const sql = top.filter((name) => sqlName.test(name));
   const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));

@@ -110,8 +110,8 @@ test.for<readonly [string, Files]>([
   ['migrations/postgres', []],
   ['db', [['Cargo.toml', '[dependencies]\nsqlx = "0.8"']]],
 ])('with a sign of sqlx, the numbers overrule the names: %s', ([folder, more]) => {
-  const { report } = list([`${folder}/10_b.sql`, `${folder}/2_a.sql`, ...more], folder);
-  expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_a.sql', '10_b.sql'] });
+  const { report } = list([`${folder}/10_b.sql`, `${folder}/2_cool_down.sql`, ...more], folder);
+  expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_cool_down.sql', '10_b.sql'] });
 });
 
 test.for<readonly [Files, string]>([

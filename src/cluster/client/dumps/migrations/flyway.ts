@@ -15,7 +15,7 @@ import {
 const tool = 'Flyway';
 const levels = 12;
 const typical = /^(?:[VB]\d+(?:[._]\d+)*|R)__/;
-const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.sql(?:\.gz)?$/i;
+const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.sql(?:\.gz)?$/;
 const code = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/;
 /** The events of `flyway migrate` that succeeds. */
 const callback =
@@ -72,6 +72,7 @@ function listVersioned(folder: string, sql: readonly string[]): readonly string[
   const list = (prefix: string): readonly string[] =>
     sortByVersion(
       folder,
+      tool,
       sql.filter((name) => versioned.exec(basename(name))?.[1] === prefix),
       findVersion,
     );

@@ -28,7 +28,6 @@ export interface MigrationLayout {
 }
 
 export const sqlName = /\.sql(?:\.gz)?$/;
-export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 
 /** The paths in a folder, with up to `levels` parts, without hidden ones. That of a folder that cannot be read ends with a slash. */
 export function listFiles(folder: string, levels: number): readonly string[] {
@@ -70,6 +69,7 @@ export class MigrationRefusal extends Error {
 /** Sorts by the text of `findVersion`. Throws if two migrations have the same version. */
 export function sortByVersion(
   folder: string,
+  tool: string,
   names: readonly string[],
   findVersion: (name: string) => string,
 ): readonly string[] {
@@ -80,7 +80,7 @@ export function sortByVersion(
       throw new MigrationRefusal(
         join(folder, other),
         `and ${join(folder, name)} have the same version`,
-        'its tool',
+        tool,
       );
     byVersion.set(findVersion(name), name);
   }

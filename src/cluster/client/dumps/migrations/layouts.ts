@@ -5,7 +5,6 @@ import { tryOr } from '../../../../lib/try-or.ts';
 import { checkJsonDepth, readUserFile } from '../../../control/user-files.ts';
 import { findFlywayLayout } from './flyway.ts';
 import {
-  downName,
   listFiles,
   padNumber,
   readHead,
@@ -68,14 +67,14 @@ const findDiesel: FindLayout = (folder, top) => {
   const hasDown = names.some((name) => /^\d.*\/down\.sql$/.test(name));
   const found = listInSubfolders(folder, top, 'up.sql', 'Diesel', hasDown);
   if (found.length === 0) return null;
-  const steps = sortByVersion(folder, found, (name) => name.split(/[_/]/)[0]!.replaceAll('-', '')).map(
-    (name) => ({
-      name,
-      asTransaction: !/^\s*run_in_transaction\s*=\s*false/m.test(
-        readHead(join(folder, name, '../metadata.toml')),
-      ),
-    }),
-  );
+  const steps = sortByVersion(folder, 'Diesel', found, (name) =>
+    name.split(/[_/]/)[0]!.replaceAll('-', ''),
+  ).map((name) => ({
+    name,
+    asTransaction: !/^\s*run_in_transaction\s*=\s*false/m.test(
+      readHead(join(folder, name, '../metadata.toml')),
+    ),
+  }));
   return {
     tool: 'Diesel',
     table: '__diesel_schema_migrations',
@@ -91,7 +90,7 @@ const findGoose: FindLayout = (folder, top) => {
   if (!versioned.some((name) => mark.test(readHead(join(folder, name))))) return null;
   const code = versioned.find((name) => name.endsWith('.go'));
   if (code !== undefined) throw new MigrationRefusal(join(folder, code), inCode, 'goose');
-  const sessions = [sortByNumber(folder, versioned, { markedBy: 'goose' })];
+  const sessions = [sortByNumber(folder, 'goose', versioned, { markedBy: 'goose' })];
   return { tool: 'goose', table: 'goose_db_version', names: top, sessions };
 };
 
@@ -113,11 +112,12 @@ const findPairs: FindLayout = (folder, top) => {
   if (code !== undefined)
     throw new MigrationRefusal(join(folder, code), 'is a migration that is not SQL', 'its tool');
   const single = top.filter((name) => numbered.test(name) && sqlName.test(name) && !paired.includes(name));
+  const tool = single.length > 0 ? 'sqlx' : 'golang-migrate or sqlx';
   return {
-    tool: single.length > 0 ? 'sqlx' : 'golang-migrate or sqlx',
+    tool,
     table: single.length > 0 ? '_sqlx_migrations' : 'schema_migrations or _sqlx_migrations',
     names: top,
-    sessions: [sortByNumber(folder, [...paired.filter((name) => !unused.test(name)), ...single])],
+    sessions: [sortByNumber(folder, tool, [...paired.filter((name) => !unused.test(name)), ...single])],
     unused,
   };
 };
@@ -128,8 +128,8 @@ const findPairs: FindLayout = (folder, top) => {
  */
 const findSqlx: FindLayout = (folder, top) => {
   const sql = top.filter((name) => sqlName.test(name));
-  if (sql.length === 0 || !isAllNumbered(top) || sql.some((name) => downName.test(name))) return null;
-  const steps = sortByNumber(folder, sql);
+  if (sql.length === 0 || !isAllNumbered(top)) return null;
+  const steps = sortByNumber(folder, 'sqlx', sql);
   if (steps.some(({ name }, i) => name !== sql[i]) && !hasSignOfSqlx(folder)) return null;
   const sessions = steps.map(({ name }) => [{ name }]);
   return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true };
@@ -175,10 +175,11 @@ function isAllNumbered(top: readonly string[]): boolean {
 
 function sortByNumber(
   folder: string,
+  tool: string,
   names: readonly string[],
   more: Partial<Migration> = {},
 ): readonly Migration[] {
-  const sorted = sortByVersion(folder, names, (name) => padNumber(numbered.exec(name)![1]!));
+  const sorted = sortByVersion(folder, tool, names, (name) => padNumber(numbered.exec(name)![1]!));
   return sorted.map((name) => ({ name, asTransaction: true, ...more }));
 }
 
