@@ -69,6 +69,13 @@ test.for([
 );
 
 test.for([
+  `select set_config('a.b', '${'x'.repeat(400)}', true)`,
+  'create temp table t () on /* */ commit drop',
+])('a statement that lasts until the commit makes its file one transaction: %#', async (text) => {
+  expect(await read('postgres', `${text}; select 1`)).toMatchObject({ transaction: 'needed' });
+});
+
+test.for([
   ['mariadb', { sql_mode: 'NO_BACKSLASH_ESCAPES' }, "select '\\'; select ';'"],
   [
     'mariadb',

@@ -128,3 +128,11 @@ export function replaceTokens(
   }
   return result + text.slice(copied);
 }
+
+/** The text with spaces in place of its comments, so that a pattern finds code at the same index. */
+export function blankComments(text: string, { lexicon }: SqlGrammar): string {
+  let blanked = '';
+  for (const lexer = new SqlLexer(text, lexicon); lexer.next();)
+    blanked += lexer.kind === 'comment' ? ' '.repeat(lexer.end - lexer.start) : lexer.token;
+  return blanked;
+}

@@ -252,7 +252,7 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     const migrations = saveFolder({
       '1_a.sql': `-- migrate:up
         create table codes (code varchar(9) primary key, n int);
-        create definer = gone@localhost trigger t before insert on codes for each row
+        create definer /* ann */ = gone@localhost trigger t before insert on codes for each row
           begin if new.n is null then set new.n = 7; end if; end;
         set autocommit = 0;
         insert ignore into codes (code) values ('ab'), ('AB');

@@ -14,7 +14,10 @@ export interface DumpReader<D extends Dump = Dump> {
   unpack?(file: DumpText, write: (bytes: Buffer) => void, signal: AbortSignal): Promise<string | null>;
   /** Yields each statement that it has checked. Throws DumpError. */
   check(text: DumpText, setting: DumpSetting): Generator<DumpStatement, D>;
-  /** Loads the files on one connection. It stops at the first error, and throws DumpError if the server has refused a statement. */
+  /**
+   * Loads the files on one connection. It stops at the first error, and throws DumpError if the server has refused a
+   * statement. It must take a file from `dumps` only when it begins that file, because errors name the last one taken.
+   */
   load(dumps: Iterable<D>, target: DumpTarget): Promise<void>;
 }
 

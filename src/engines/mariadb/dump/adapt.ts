@@ -1,7 +1,7 @@
 /** The ways in which a dump of another server has to change to fit a cluster of replab. */
 import { mariaLogins } from '../accounts.ts';
 import { mariaGrammar } from '../../../lib/sql/mariadb.ts';
-import { replaceTokens } from '../../../lib/sql/split.ts';
+import { blankComments, replaceTokens } from '../../../lib/sql/split.ts';
 
 export interface MariaAdaptation {
   /** The statement that runs in place of the original; empty for none. */
@@ -77,26 +77,36 @@ export function adaptMariaStatement(text: string, outline: string, rights: strin
     };
   if (hasDefiner.test(outline))
     return {
-      text: text.replace(definer, 'DEFINER=CURRENT_USER'),
+      text: replaceCode(text, definer, 'DEFINER=CURRENT_USER'),
       warning: 'Views, triggers, routines and events have the user replab as their DEFINER.',
     };
-  if (grantsAll.test(text))
+  if (grantsAll.test(outline))
     return {
-      text: text.replace(grantsAll, `GRANT ${rights}`),
+      text: replaceCode(text, grantsAll, `GRANT ${rights}`),
       warning: 'GRANT ALL ON *.* gives the rights of the user replab, so followers still refuse writes.',
     };
   // A follower would give the role to a new account without a name.
   if (outline.startsWith('grant '))
-    return { text: text.replace(/\bto\s+current_user\b(?:\(\))?/i, "TO replab@'127.0.0.1'") };
+    return { text: replaceCode(text, /\bto\s+current_user\b(?:\(\))?/i, "TO replab@'127.0.0.1'") };
   return { text };
+}
+
+/** A comment may stand between the words of `pattern`. */
+function replaceCode(text: string, pattern: RegExp, other: string): string {
+  const found = pattern.exec(blankComments(text, mariaGrammar));
+  return found === null
+    ? text
+    : text.slice(0, found.index) + other + text.slice(found.index + found[0].length);
 }
 
 /** MariaDB knows the collations of MySQL 8 from version 11.4.5 on, as other names of these. */
 export function replaceMysqlCollations(text: string): MariaAdaptation {
   return {
-    text: text
-      .replaceAll('utf8mb4_0900_bin', 'utf8mb4_nopad_bin')
-      .replaceAll('utf8mb4_0900_', 'utf8mb4_uca1400_nopad_'),
+    text: replaceTokens(text, mariaGrammar, (token) =>
+      /^\W?utf8mb4_0900_\w+\W?$/.test(token)
+        ? token.replace('0900_bin', 'nopad_bin').replace('0900_', 'uca1400_nopad_')
+        : undefined,
+    ),
     warning: 'The collations utf8mb4_0900_* of MySQL are replaced by the closest ones of MariaDB.',
   };
 }

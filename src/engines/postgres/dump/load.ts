@@ -15,9 +15,6 @@ import { PgDumpError, PgDumpSession } from './session.ts';
 import type { PgDumpStatement } from './split.ts';
 import { needsEarlierCommit, writesPgRows } from './transactions.ts';
 
-/** The server counts the rows of COPY TO as it does those of COPY FROM. */
-const copiesOut = /^copy\s*(?:\(|(?:"[^"]*"|(?!\bfrom\b)[^"])*?\bto\b)/i;
-
 export interface PgDump extends Dump {
   listStatements(): Iterable<PgDumpStatement>;
   /** pg_dump has written it. */
@@ -77,22 +74,22 @@ class PgDumpLoad {
     if (doubt !== null) this.#target.warn(doubt);
     if (dump.resetsSession) await this.#runOwn('reset role', 'reset search_path');
     // Inside a transaction, rows cannot reach the subscribers before the next change of the schema.
-    const isWrapped =
+    const addsTransaction =
       transaction === 'needed' || (transaction === 'wanted' && this.#subscribers.length === 0);
     this.#changed = 0;
     try {
-      await this.#runStatements(isWrapped ? wrapStatements(dump, 0) : dump.listStatements(), isDump);
+      await this.#runStatements(addsTransaction ? wrapStatements(dump, 0) : dump.listStatements(), isDump);
     } catch (error) {
       if (!(error instanceof PgDumpError) || transaction === 'never') throw error;
       const { code = '', message } = error.cause;
-      if (isWrapped ? !needsEarlierCommit.includes(code) : !(await this.#isDeferred(error.cause)))
+      if (addsTransaction ? !needsEarlierCommit.includes(code) : !(await this.#isDeferred(error.cause)))
         throw error;
       if (dump.drawsValues === true) this.#target.warn(describeSecondAttempt(message));
-      if (isWrapped) this.#changed = 0;
+      if (addsTransaction) this.#changed = 0;
       // A prepared statement outlasts a rollback.
-      if (isWrapped) await this.#runOwn('rollback', 'deallocate all');
+      if (addsTransaction) await this.#runOwn('rollback', 'deallocate all');
       await this.#runStatements(
-        isWrapped ? dump.listStatements() : wrapStatements(dump, error.statementAt),
+        addsTransaction ? dump.listStatements() : wrapStatements(dump, error.statementAt),
         isDump,
       );
     }
@@ -121,7 +118,7 @@ class PgDumpLoad {
     for (const batch of batchStatements(statements, ({ outline }) =>
       /^insert\b(?! into \S*replab_kv)/.test(outline),
     )) {
-      const { at, text, outline, database } = batch[0]!;
+      const { at, outline, database, copiesOut = false } = batch[0]!;
       lastAt = batch.at(-1)!.at;
       target.advance(at);
       if (database !== undefined) {
@@ -135,7 +132,7 @@ class PgDumpLoad {
       // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
       const mayJoin = batch.length === 1 || isDump || leader.isInTransaction;
       const rows = await (mayJoin ? leader.run(batch, isCleaning) : leader.commitEach(batch));
-      if (!copiesOut.test(text)) this.#changed += rows;
+      if (!copiesOut) this.#changed += rows;
     }
     if (leader.isInTransaction) throw refuseOpenTransaction(lastAt);
   }

@@ -15,6 +15,8 @@ export interface PgDumpStatement extends DumpStatement {
   readonly outline: string;
   /** The place of the lines after `COPY … FROM stdin`. */
   readonly rows?: DumpRange;
+  /** It is a `COPY … TO`, whose rows the server counts as it does those of `COPY … FROM`. */
+  readonly copiesOut?: boolean;
   /** The database of `\connect`. */
   readonly database?: string;
 }
@@ -52,7 +54,15 @@ export function* splitPgDump(
     const outline = outlinePgStatement(text, grammar);
     const source = /^copy\b/.test(outline) ? findCopySource(readStatement({ at, text, whole }), grammar) : '';
     if (source === 'from stdin') yield { at, text, outline, whole, rows: takeRows(cursor, file, at) };
-    else yield { at, text, outline, whole, startsProgram: source.endsWith(' program') };
+    else
+      yield {
+        at,
+        text,
+        outline,
+        whole,
+        copiesOut: source.startsWith('to '),
+        startsProgram: source.endsWith(' program'),
+      };
     if (setsPgStrings.test(outline))
       grammar = findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
     else if (/^reset (?:all|standard_conforming_strings)$/.test(outline)) grammar = findPgGrammar(hasEscapes);

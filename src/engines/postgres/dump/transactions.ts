@@ -3,7 +3,7 @@
  * migrations commit once. Some files work in only one of these ways, and then every command takes that way.
  */
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
-import { listWords } from '../../../lib/sql/split.ts';
+import { blankComments, listWords } from '../../../lib/sql/split.ts';
 import { pgBegin, pgEnding, pgPlainCommit } from '../sql-text.ts';
 import type { PgDumpStatement } from './split.ts';
 
@@ -12,8 +12,12 @@ const runsAlone =
 const commitsInside = /(?:;|\b(?:begin|loop|then|else))\s*(?:commit|rollback)\s*(?:and [\w ]+)?;/i;
 /** The effect of these ends with their transaction. */
 const lastsUntilCommit =
-  /^(?:set (?:local|constraints|transaction)|lock|savepoint|declare(?!.* with hold))\b|^select (?:pg_catalog\.)?set_config ?\(.*, ?true ?\)/;
-const temporary = /^create (?:\w+ )?temp/;
+  /^(?:set (?:local|constraints|transaction)|lock|savepoint|declare(?!.* with hold))\b/;
+/** These need the whole text, because the second pattern may lie past the outline. */
+const mayLastUntilCommit = [
+  [/^select (?:pg_catalog\.)?set_config ?\(/, /,\s*true\s*\)/i],
+  [/^create (?:\w+ )?temp/, /\bon\s+commit\s+d/i],
+] as const;
 
 export const writesPgRows =
   /^(?:insert|update|delete|merge|copy|truncate|with|call|select(?! (?:pg_catalog\.)?(?:set_config|setval|lo_\w+|lowrite) ?\())\b/;
@@ -46,7 +50,10 @@ export class PgTransactionSurvey {
     this.#runsAlone ||= runsAlone.test(outline);
     this.drawsValues ||= writesPgRows.test(outline) || outline.startsWith('do ');
     this.needsOne ||=
-      lastsUntilCommit.test(outline) || (temporary.test(outline) && /\bon\s+commit\s+d/i.test(text));
+      lastsUntilCommit.test(outline) ||
+      mayLastUntilCommit.some(
+        ([start, rest]) => start.test(outline) && rest.test(blankComments(text, pgGrammar)),
+      );
     // The server would refuse these too, but only after the statements before them have used up values of sequences.
     this.#needsCommit ||=
       (outline.startsWith('do ') && commitsInside.test(text)) ||
