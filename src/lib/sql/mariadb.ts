@@ -11,6 +11,11 @@ export function findMariaGrammar(sqlMode: string): SqlGrammar {
   return /ANSI|DB2|MAXDB|MSSQL|ORACLE|POSTGRESQL/i.test(sqlMode) ? withAnsiQuotes : mariaGrammar;
 }
 
+/** A value of `sql_mode` with this grammar. */
+export function findSqlMode(grammar: SqlGrammar): string {
+  return ['', 'ANSI_QUOTES', 'NO_BACKSLASH_ESCAPES'].find((mode) => findMariaGrammar(mode) === grammar)!;
+}
+
 /** The grammar after a statement. A value from a variable counts as the `first` one, which dumps save and restore. */
 export function followSqlMode(statement: string, now: SqlGrammar, first: SqlGrammar): SqlGrammar {
   if (listWords(statement, now, 1)[0] !== 'set') return now;

@@ -219,15 +219,15 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       '10_c.up.sql': 'create index concurrently on times (at)',
     });
     const flyway = saveFolder({
-      'V1__a.sql': "set search_path = moved; set app.kept = 'yes'",
-      'V2__b.sql': "create table settings as select current_setting('app.kept') as kept",
+      'V1__a.sql': "set search_path = moved; set app.kept = 'yes'; set standard_conforming_strings = off",
+      'V2__b.sql': "create table settings as select current_setting('app.kept') as kept, 'a\\';' as quote",
     });
     const inits = [create, folder, migrations, flyway].flatMap((path) => ['--init', path]);
     const { json, ok } = await cluster('--engine', 'postgres', '--nodes', '2', ...inits);
     await ok('put', 'x', '1');
     const state = `select (select string_agg(concat(id, note, mood), ' ' order by id) from notes) as notes,
       (select count(*) from children) as children, (select count(*) from other.notes) as other,
-      (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds, (table public.settings) as kept`;
+      (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds, (select kept from public.settings) as kept`;
     const expected = {
       rows: [{ notes: "1 2sad 3do 4it's;", children: 3, other: 0, times: 1, folds: 'true', kept: 'yes' }],
     };

@@ -77,8 +77,10 @@ export async function planBaseline(
       if (report !== undefined) folders.push(report);
       for (const session of listed) {
         const files: DumpFile[] = [];
-        for (const file of session)
-          files.push(await readInitFile({ ...context, announce }, spool, file, { kind, config, layout }));
+        for (const file of session) {
+          const setting = { kind, config: files.at(-1)?.dump.configAfter ?? config, layout };
+          files.push(await readInitFile({ ...context, announce }, spool, file, setting));
+        }
         sessions.push({ files, layout });
       }
     }

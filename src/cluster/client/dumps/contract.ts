@@ -50,6 +50,8 @@ export interface Dump {
   readonly isWrapped: boolean;
   /** False if the file needs a session of its own. */
   readonly fitsRequest: boolean;
+  /** What `DumpSetting.config` is for a next file on the same connection. */
+  readonly configAfter?: DumpSetting['config'];
   /** A refused request may have used up values of sequences. */
   readonly drawsValues?: boolean;
   /** Whether `load` may succeed although a request was refused. `state` is the SQLSTATE, or empty. */

@@ -7,7 +7,7 @@ import {
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { measureStatement } from '../../../cluster/client/dumps/text.ts';
-import { findMariaGrammar, followSqlMode } from '../../../lib/sql/mariadb.ts';
+import { findMariaGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mariadb.ts';
 import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
 import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';
 import { loadMariaDumps, type MariaDump, type MariaDumpStatement } from './load.ts';
@@ -25,6 +25,8 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
     const sqlMode = config['sql_mode'] ?? '';
     let [count, controls, first, last, needsSession, isAdapted] = [0, 0, '', '', false, false];
     let longest = { at: 0, bytes: 0 };
+    const firstGrammar = findMariaGrammar(sqlMode);
+    let grammar = firstGrammar;
     for (const statement of splitMariaDump(text, sqlMode, () => (needsSession = true))) {
       [count, last] = [count + 1, statement.outline];
       if (count === 1) first = last;
@@ -33,6 +35,7 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
       needsSession ||= needsMariaSession(statement);
       const bytes = measureStatement(statement);
       if (bytes > longest.bytes) longest = { at: statement.at, bytes };
+      grammar = followSqlMode(statement.text, grammar, firstGrammar);
       yield statement;
     }
     const isWrapped = mariaBegin.test(first) && last === 'commit';
@@ -41,6 +44,7 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
       isWrapped,
       resetsSession,
       longest,
+      configAfter: { ...config, sql_mode: findSqlMode(grammar) },
       commitsAtEnd: controls === 0,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
       fitsRequest: !needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),

@@ -1,9 +1,10 @@
 import type { DumpReader } from '../../../cluster/client/dumps/contract.ts';
 import { describeMissingEnd } from '../../../cluster/client/dumps/sentences.ts';
+import { findPgGrammar, pgGrammar } from '../../../lib/sql/postgres.ts';
 import { adaptPgStatement } from './adapt.ts';
 import { unpackPgArchive } from './archive.ts';
 import { loadPgDumps, type PgDump } from './load.ts';
-import { pgOffValue, setsPgStrings, splitPgDump } from './split.ts';
+import { followPgStrings, pgOffValue, splitPgDump } from './split.ts';
 import { needsEarlierCommit, PgTransactionSurvey } from './transactions.ts';
 
 /** Rails removes the comments of pg_dump, but keeps its settings. */
@@ -22,16 +23,18 @@ export const pgDumpReader: DumpReader<PgDump> = {
     const isDump = dumpMark.test(text.read(0, 8192));
     const hasEscapes = pgOffValue.test(config['standard_conforming_strings'] ?? '');
     const survey = new PgTransactionSurvey();
-    let [needsSession, connects] = [false, false];
+    const first = findPgGrammar(hasEscapes);
+    let [needsSession, connects, grammar] = [false, false, first];
     for (const statement of splitPgDump(text, hasEscapes, () => (needsSession = true))) {
       const { outline, rows, database } = statement;
       survey.add(statement);
       connects ||= database !== undefined;
+      grammar = followPgStrings(outline, grammar, first);
       // The server reads all strings of a request before it runs a SET.
       needsSession ||=
         rows !== undefined ||
         setsOtherEncoding.test(outline) ||
-        (setsPgStrings.test(outline) && pgOffValue.test(outline.replace(setsPgStrings, '')) !== hasEscapes) ||
+        grammar !== first ||
         adaptPgStatement(statement, '')?.warning !== undefined;
       yield statement;
     }
@@ -41,6 +44,7 @@ export const pgDumpReader: DumpReader<PgDump> = {
       listStatements: () => splitPgDump(text, hasEscapes),
       isDump,
       resetsSession,
+      configAfter: { ...config, standard_conforming_strings: grammar === pgGrammar ? 'on' : 'off' },
       isWrapped: survey.isWrapped,
       transaction: mayWrap ? wish : 'never',
       drawsValues: survey.drawsValues && !isDump,

@@ -26,7 +26,7 @@ const commandName = /^\\(?:[a-z]+\+?|[^])?/i;
 const withoutEffect =
   /^\\(?:(?:un)?restrict|q?echo|timing|pset|x|encoding SQL_ASCII|set\s+(?:ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))(?:\s[^`\\]*)?$/;
 export const pgOffValue = /^'?(?:off|false|no|0)\b/i;
-export const setsPgStrings = /^set (?:session |local )?standard_conforming_strings ?(?:=|to) ?/;
+const setsPgStrings = /^set (?:session |local )?standard_conforming_strings ?(?:=|to) ?/;
 
 /** Splits a script as psql does. `onCommand` learns of each command of psql, also of one that has no effect. */
 export function* splitPgDump(
@@ -63,10 +63,14 @@ export function* splitPgDump(
         copiesOut: source.startsWith('to '),
         startsProgram: source.endsWith(' program'),
       };
-    if (setsPgStrings.test(outline))
-      grammar = findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
-    else if (/^reset (?:all|standard_conforming_strings)$/.test(outline)) grammar = findPgGrammar(hasEscapes);
+    grammar = followPgStrings(outline, grammar, findPgGrammar(hasEscapes));
   }
+}
+
+/** The grammar after a statement. */
+export function followPgStrings(outline: string, now: SqlGrammar, first: SqlGrammar): SqlGrammar {
+  if (setsPgStrings.test(outline)) return findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
+  return /^reset (?:all|standard_conforming_strings)$/.test(outline) ? first : now;
 }
 
 /** The first FROM or TO outside parentheses, with the word after it. */
