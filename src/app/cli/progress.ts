@@ -1,5 +1,6 @@
 import { escapeControls, escapeInLines } from '../../lib/controls.ts';
 import { takeCells } from '../../lib/cells.ts';
+import { fold } from '../../lib/fold.ts';
 
 /** Progress appears only after this time, so quick commands print none. */
 const quietMs = 1000;
@@ -53,10 +54,13 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
       if (!skipsLines) show();
     },
     announce(text) {
-      if (enabled)
-        stream.write(
-          `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(text)}\n\n`,
-        );
+      if (!enabled) return;
+      const columns = stream.isTTY === true ? (stream.columns ?? 0) : 0;
+      // A text of several lines has its own layout.
+      const lines = columns < 40 || text.includes('\n') ? [text] : fold(text, columns);
+      stream.write(
+        `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(lines.join('\n'))}\n\n`,
+      );
     },
     end() {
       clearInterval(timer);

@@ -22,6 +22,14 @@ test('nothing about what is quick', () => {
   expect(to.written).toEqual([]);
 });
 
+test('a notice breaks between its words on a terminal', () => {
+  const to = { ...stream(true), columns: 40 };
+  const progress = createProgress(to, true);
+  progress.announce('word '.repeat(9).trim());
+  progress.end();
+  expect(to.written).toEqual([`${'word '.repeat(8).trim()}\nword\n\n`]);
+});
+
 test('after a second the newest line, then each new one once', () => {
   fakeTime();
   const to = stream(false);
