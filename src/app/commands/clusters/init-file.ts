@@ -40,7 +40,7 @@ export async function readInitFile(
   const given = await spoolInput(context, spool, path);
   const read = await readDump(context, spool, reader, given, { config, asTransaction, ...rules });
   if ('refusal' in read)
-    throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal));
+    throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal, read.mayBeRequest));
   if (read.file.statementCount === 0)
     context.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
   return read.file;
@@ -60,11 +60,13 @@ function adviseForLayout(
   { engine }: ClusterKind,
   layout: MigrationLayout | undefined,
   { detail }: DumpPlace,
+  dependsOnEngine: boolean,
 ): string | undefined {
   if (layout === undefined || layout.isGuess === true) return undefined;
   const { tool, table } = layout;
   const isBuiltIn = engine.database === null;
   const way = adviseTool(tool, isBuiltIn);
+  if (!dependsOnEngine) return `Correct the file, or ${way}.`;
   if (table.split(' or ').some((name) => detail.includes(name)))
     return `Only the tool creates its table of versions, so ${way}.`;
   return isBuiltIn
@@ -92,7 +94,7 @@ export async function loadInitFiles(
       refuseInitFile(
         cluster.kind,
         place,
-        isOfLine ? adviseForLayout(cluster.kind, layout, place) : 'The line may be right. Start again.',
+        isOfLine ? adviseForLayout(cluster.kind, layout, place, true) : 'The line may be right. Start again.',
       ),
   });
   for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));

@@ -40,7 +40,7 @@ export interface InitFiles {
 export function adviseTool(tool: string, isBuiltIn: boolean): string {
   return isBuiltIn
     ? `let ${tool} migrate a file of SQLite, and give the output of \`sqlite3 FILE .dump\` to --init`
-    : `run ${tool} itself with --setup`;
+    : `run ${tool} itself with --setup, in place of --init`;
 }
 
 export function listInitFiles(
@@ -77,7 +77,7 @@ function findLayout(path: string, top: readonly string[], isBuiltIn: boolean): M
   } catch (error) {
     if (!(error instanceof MigrationRefusal)) throw error;
     throw refuse(
-      `${error.message}. Name the files with one --init each, or ${adviseTool(error.tool, isBuiltIn)}.`,
+      `${error.message}. Correct the folder, or ${adviseTool(error.tool, isBuiltIn)}. With one --init for each file, they run as plain SQL.`,
     );
   }
   const unreadable = layout?.names.find((name) => name.endsWith('/'));
@@ -105,7 +105,7 @@ function describeLayout(
     ...(own.length > mostNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
   ];
   const files = count(applied.length, 'file');
-  const versions = `It does not fill the table ${table}; for that, run the tool with --setup${isBuiltIn ? ' on a real engine' : ''}.`;
+  const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${isBuiltIn ? ', on a real engine' : ''}.`;
   return [
     isGuess === true
       ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`
@@ -133,10 +133,13 @@ function listScripts(
       ),
     );
   }
-  for (const name of top) {
-    const advice = name.endsWith('.sh') ? ' Run a script with --setup.' : '';
-    if (!sqlName.test(name))
-      say(`warning: --init skips ${join(path, name)}, which is not a .sql or .sql.gz file.${advice}`);
+  for (const name of top.filter((one) => !sqlName.test(one))) {
+    const skipped = join(path, name);
+    const hasSql = listFiles(skipped, 2).some((inner) => sqlName.test(inner));
+    const advice = hasSql ? ` To load its SQL too, give --init ${skipped}.` : '';
+    say(
+      `warning: --init skips ${skipped}, which is not a .sql or .sql.gz file.${name.endsWith('.sh') ? ' Run a script with --setup.' : advice}`,
+    );
   }
   const sql = top.filter((name) => sqlName.test(name));
   const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));

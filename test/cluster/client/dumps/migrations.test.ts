@@ -137,6 +137,7 @@ test('a folder that may not load as its tool would gets a warning', () => {
   expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/);
   expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
   expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
+  expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ give --init \S+\/migrations\.$/);
   const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
   expect(list(project, 'src/main/resources/db').said).toMatch(
     /warning: .*V2__B\.java looks like a migration in code/,
@@ -196,6 +197,10 @@ test('the down part of another tool runs with a warning, and a mark in the data 
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
     announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
+  for (const line of ['-- Down', '# --- !Downs', '-- //@UNDO', '/* == migration: down == */', '-- @down\r'])
+    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ announced: { length: 1 } });
+  for (const line of ['-- round the prices down', '--rollback drop table a;', '-- downloads'])
+    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ announced: [] });
   for (const text of [`${goose}a;\n-- migrate:down\nb;`, `${dbmate}a;\n-- migrate:down is not possible\nb;`])
     expect(await readDump('postgres', text)).toMatchObject({ texts: ['a', 'b'], announced: { length: 1 } });
   expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });

@@ -31,9 +31,9 @@ const markLines = {
   'sql-migrate': /^[ \t]*--[ \t]*\+migrate[ \t]+(\w+)(.*)/i,
 } as const;
 const upMark = /^[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)up\b/im;
-/** These also match the marks of node-pg-migrate, MyBatis, Play and tern. */
+/** Besides the marks above and that of tern, a comment that says little more than "down", as most other tools have one. */
 const anyDownMark =
-  /^[ \t]*(?:(?:--|# ---)[ \t]*(?:(?:\+goose +|\+migrate +|migrate:)down\b|down migration\b|\/\/ *@undo|!downs)|---- create above).*/im;
+  /^[ \t]*(?:--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|(?:--|#|\/\*)[^\w\n]*(?:\w+[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[^\w\n]+\w+)?[^\w\n]*$|---- create above.*)/im;
 /** The tools read lines, and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
 export const headBytes = 64 * 1024;
