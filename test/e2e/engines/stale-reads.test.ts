@@ -22,6 +22,7 @@ const schema = `
   create function built() returns int language plpgsql as $$ begin execute 'select ' || 1; return 1; end $$;
   create function gate() returns int language sql as 'select pg_advisory_xact_lock(8); select 1' set lock_timeout = 0;
   create materialized view frozen as table quiet; create materialized view sums as select sum(balance) from users;
+  create materialized view unfilled as table quiet with no data;
   create view over_sums as table sums; create sequence numbers;
   create materialized view stamp as select now() as at;
   create function find_stamp() returns text language plpgsql as
@@ -64,6 +65,7 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['select last_value from numbers'], 'unjudged', 'it reads a sequence, and a replica has other values of it'],
   [['set "app.user" = 1', "select 1 from users where id::text = current_setting('app.' || 'user', true) and balance < 100"], 'unjudged', 'it computes the name of a setting, so the leader may lack its value'],
   [["select pg_sequence_last_value('numbers')"], 'unjudged', 'it uses the function pg_sequence_last_value, which could change the leader'],
+  [['table unfilled'], 'failed', 'materialized view "unfilled" has not been populated'],
   [['table frozen']],
   [['select id, current_timestamp as "a, b", random() r from users where id = 2']],
   [['table hiding'], 'unjudged', 'it uses the function pg_stat_reset, which could change the leader'],
@@ -173,7 +175,9 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       // At the leader, this transaction would not see the writes either.
       await replica.query('begin isolation level repeatable read; table quiet');
       await leader.query(pay, [10]);
-      await leader.query("refresh materialized view sums; select nextval('numbers'), nextval('numbers')");
+      await leader.query(
+        "refresh materialized view sums; refresh materialized view unfilled; select nextval('numbers'), nextval('numbers')",
+      );
       await leader.query("select lo_put(7, 0, 'b')");
       await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
       await leader.query(

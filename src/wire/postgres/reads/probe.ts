@@ -51,8 +51,10 @@ interface OpenRead {
 }
 
 const reading = /^(?:select|with|values|table|\(|execute|declare|fetch|call)$/;
-/** A table, column, function, type, schema or right that the replica may not have yet. */
-const schemaErrors = /^(?:42P01|42703|42883|42704|3F000|42501)$/;
+/** A table, column, function, type, schema, key or right that the replica may not have yet, or has in an older form. */
+const schemaErrors = /^(?:42(?:P01|P10|P18|501|70[234]|725|80[349]|846|883)|3F000)$/;
+/** This function of the server refuses a materialized view before its first refresh. Its SQLSTATE has many other causes. */
+const unrefreshedRoutine = 'ExecOpenScanRelation';
 /** Old rows can cause these, as with `SELECT INTO STRICT` or a division by a count. */
 const dataErrors = /^(?:21|22|P0)/;
 const setsSearchPath =
@@ -239,7 +241,9 @@ export class PgReadProbe {
     const counts =
       errorCode === null
         ? 'QE'.includes(request.type)
-        : schemaErrors.test(errorCode) || (isLate && dataErrors.test(errorCode));
+        : schemaErrors.test(errorCode) ||
+          readPgField(request.error!, 'R') === unrefreshedRoutine ||
+          (isLate && dataErrors.test(errorCode));
     if (!counts) return null;
     read.hasRun = true;
     const name = namePgRead(statement, request, session);
