@@ -32,3 +32,27 @@ test.for(engines)(
     ]).toEqual([2, 2]);
   },
 );
+
+test.skipIf(!(await isEngineInstalled('mariadb')))(
+  'a leader that can lose commits at a kill gets no clean result when it starts again',
+  { timeout: 60_000 },
+  async () => {
+    const config = [
+      '--config',
+      'innodb_flush_log_at_trx_commit=0',
+      '--config',
+      'innodb_flush_log_at_timeout=600',
+    ];
+    const { ok, say } = await cluster('--engine', 'mariadb', '--nodes', '1', ...config);
+    await ok('load', 'set', '--ops', '10', '--rate', 'max');
+    await ok('put', 'x', '1');
+    expect((await say(['lost'])).exit).toBe(0);
+    await ok('kill', 'n1');
+    await ok('start', 'n1');
+    // InnoDB may have written its log for another reason.
+    const isKept = (await say(['get', 'x'])).stdout.startsWith('1');
+    expect((await say(['lost'])).exit).toBe(isKept ? 0 : 1);
+    await ok('down', '--keep');
+    expect((await say(['check', 'l1', '--as', 'lost-writes', '-c', 'c1'])).exit).toBe(2);
+  },
+);

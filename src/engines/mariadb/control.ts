@@ -260,12 +260,13 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 }
 
 /** `SHOW MASTER STATUS` waits for the commit that has its GTID and is not visible yet. */
-const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_master_enabled;
+const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_master_enabled,
+    @@innodb_flush_log_at_trx_commit;
   SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
 
 async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promise<ServerStatus> {
   const [variables, counters, channels] = await admin.probing().ask(probe);
-  const [stateText, current, isSemiSync] = variables!.rows[0]!;
+  const [stateText, current, isSemiSync, flushLevel] = variables!.rows[0]!;
   const counter = (name: string): unknown =>
     counters!.rows.find(([one]) => one === `Rpl_semi_sync_master_${name}`)?.[1];
   const [channel] = admin.toChannels(channels!);
@@ -294,6 +295,8 @@ async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promise<Serve
     hearsSource,
     copy: null,
     degraded: leads && Number(isSemiSync) === 1 && counter('status') === 'OFF',
+    // The binary log then has commits that InnoDB has only in its memory.
+    losesAtKill: Number(flushLevel) === 0,
     digest: null,
     keys: 0,
     suspects: source === null || hearsSource ? [] : [source],

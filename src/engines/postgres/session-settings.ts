@@ -45,3 +45,7 @@ export async function inPgSnapshot<T>(connection: PgConnection, read: () => Prom
     if (connection.isOpen) await connection.send('rollback');
   }
 }
+
+/** The column `unflushed`: a default of the server, of a role or of a database lets a commit end before it is in the WAL. */
+export const unflushedColumn = `(select reset_val = 'off' from pg_settings where name = 'synchronous_commit')
+  or exists (select from pg_db_role_setting, unnest(setconfig) one where one ~* '^synchronous_commit=(off|false|no|0)$') as unflushed`;

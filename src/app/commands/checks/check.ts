@@ -25,6 +25,7 @@ import { withCompletion, duration, flag, oneOf, optional, text, UsageError } fro
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { findHistoryFates } from '../../../modes/single-leader/lost/history-fates.ts';
+import { upheavals } from '../../../verify/checkers/write-fates.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
@@ -249,14 +250,14 @@ async function askCluster(
   }
 }
 
-/** A cluster that is down cannot say what a failover after the load has lost. A `reset` ends what the history can claim. */
+/** A cluster that is down cannot say what a failover or a restart after the load has lost. A `reset` ends what the history can claim. */
 function readKeptFates(dir: string, id: string): ToChecker['fates'] {
   const events = readRecordedEvents(dir, []);
   const end = events.findLastIndex((event) => event.name === 'load-stopped' && event.fields.id === id);
-  const next = events.slice(end + 1).find(({ name }) => name === 'promoted' || name === 'reset');
-  if (end === -1 || next?.name !== 'promoted') return undefined;
+  const next = events.slice(end + 1).find(({ name }) => upheavals.has(name) || name === 'reset');
+  if (end === -1 || next === undefined || next.name === 'reset') return undefined;
   const doubt =
-    'the leader changed after the load, and may lack its writes; check the history while its cluster is up';
+    'a node took over or started again after the load, and may lack its writes; check the history while its cluster is up';
   return { lost: [], undecided: [], doubt };
 }
 

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PgLine } from '../connection.ts';
+import { unflushedColumn } from '../session-settings.ts';
 import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
 import { ApplyErrors, type ApplyError } from './apply-errors.ts';
 
@@ -19,12 +20,13 @@ export interface LogicalState {
   readonly written: number;
   /** The commits that wait for subscribers. */
   readonly pending: number;
+  readonly losesAtKill: boolean;
   readonly subscriptions: readonly SubscriptionState[];
   /** Null before PostgreSQL 18. */
   readonly conflicts: Readonly<Record<string, number>> | null;
 }
 
-type StateRow = Record<'standby' | 'lsn' | 'newest' | 'pending' | 'subscriptions', string>;
+type StateRow = Record<'standby' | 'lsn' | 'newest' | 'pending' | 'unflushed' | 'subscriptions', string>;
 
 interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', string> {
   readonly isHeard: boolean;
@@ -33,6 +35,7 @@ interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', s
 
 const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
   (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
+  ${unflushedColumn},
   (select coalesce(json_agg(one order by name), '[]') from (
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
       exists (select from pg_stat_subscription where subid = s.oid and received_lsn is not null) as "isHeard",
@@ -68,6 +71,7 @@ export class LogicalProbe {
     return {
       written: parseLsn(row!.lsn),
       pending: Number(row!.pending),
+      losesAtKill: row!.unflushed === 't',
       subscriptions: rows.map((one) => this.#describe(one, errors?.get(one.oid))),
       conflicts: countConflicts(rows),
     };

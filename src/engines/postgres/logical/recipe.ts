@@ -26,7 +26,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
   ...server.common,
   skip: () => server.skip(null),
   async status() {
-    const { written, pending, keys, subscriptions } = await server.read();
+    const { written, pending, losesAtKill, keys, subscriptions } = await server.read();
     const asPublisher = { node: null, applied: written, isHeard: false, halt: null };
     const { node: source, applied, isHeard, halt } = subscriptions[0] ?? asPublisher;
     return {
@@ -48,6 +48,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       pending,
       copy: null,
       degraded: false,
+      losesAtKill,
       digest: null,
     };
   },

@@ -3,7 +3,7 @@ import type { ServerStatus } from '../../../replication/single-leader/servers/st
 import type { LogPoint } from '../../../replication/log-point.ts';
 import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
-import { withoutRoleLimits } from '../session-settings.ts';
+import { unflushedColumn, withoutRoleLimits } from '../session-settings.ts';
 import {
   endsInsideRecord,
   flushWal,
@@ -26,6 +26,7 @@ interface ProbeRow extends PgPointRow {
   readonly pending: string;
   readonly starved: string;
   readonly paused: string;
+  readonly unflushed: string;
 }
 
 /** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
@@ -67,6 +68,7 @@ export class PhysicalProbe {
       pending: Number(row.pending),
       copy: null,
       degraded: false,
+      losesAtKill: row.unflushed === 't',
       stopped: null,
       digest: null,
       isPaused: row.paused === 't',
@@ -88,6 +90,7 @@ export class PhysicalProbe {
       (select coalesce(status, 'streaming') from pg_stat_wal_receiver) as receiver,
       (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
       ${conninfo} as conninfo,
+      ${unflushedColumn},
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
       ${selectPgPoint(facts).replace('select', '')}`);
     return row!;

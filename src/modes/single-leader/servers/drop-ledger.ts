@@ -166,7 +166,9 @@ export class DropLedger {
   #noteRewrite({ lineage }: ServersLook, leader: LiveServer): void {
     if (this.#isRewritten || !lineage.some(({ isRewritten }) => isRewritten)) return;
     this.#isRewritten = true;
-    const tail = createUnknownTail(`${leader.id} leads with a new disk, and the old disks are gone`);
+    const tail = createUnknownTail(
+      `${leader.id} leads on with a disk that is new, or may have lost commits at a kill`,
+    );
     this.#save({ event: this.#world.events.last, from: null, to: null, acknowledged: 'perhaps', ...tail });
   }
 

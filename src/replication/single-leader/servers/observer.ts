@@ -15,6 +15,7 @@ interface Remembered {
   readonly lineage: Lineage;
   readonly uncertain: readonly string[];
   readonly failovers: FailoversView;
+  readonly forgetful?: NodeId | null;
 }
 
 /** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
@@ -32,6 +33,9 @@ export class ServerObserver implements Observer<ServerStatus> {
   #uncertain: readonly string[] = [];
   #samples: readonly LogSample[] = [];
   #lastLeader: NodeId | null = null;
+  /** The last leader, if it has `losesAtKill`; and the same once it has been killed, until a leader answers. */
+  #atRisk: NodeId | null = null;
+  #forgetful: NodeId | null = null;
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #heard = new Map<DiskId, ServerStatus>();
@@ -45,9 +49,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       lineage: this.#lineage,
       uncertain: this.#uncertain,
       failovers: this.#failovers.view,
+      forgetful: this.#forgetful,
     }),
     load: (dumped: unknown): void => {
-      const { lineage, uncertain, failovers } = dumped as Remembered;
+      const { lineage, uncertain, failovers, forgetful = null } = dumped as Remembered;
+      this.#forgetful = forgetful;
       [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
     },
   };
@@ -64,7 +70,10 @@ export class ServerObserver implements Observer<ServerStatus> {
     const last = this.#lineage.at(-1)?.epoch;
     if (
       this.#hasLostMajority(answers) ||
-      answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
+      answered.some(
+        ({ id, status }) =>
+          status.leads && (id === this.#forgetful || (id === last?.node && diskOfNode(id) !== last.disk)),
+      )
     )
       this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
@@ -76,6 +85,8 @@ export class ServerObserver implements Observer<ServerStatus> {
     const hasGrown =
       end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
     this.#lastLeader = leader?.id ?? this.#lastLeader;
+    if (leader !== undefined)
+      [this.#atRisk, this.#forgetful] = [leader.status.losesAtKill === true ? leader.id : null, null];
     this.#isMoving =
       end === null ||
       hasGrown ||
@@ -86,6 +97,8 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
+    if ((event.name === 'killed' || event.name === 'exited') && event.node === this.#atRisk)
+      this.#forgetful = event.node;
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
@@ -96,6 +109,7 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   forget(): void {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
+    [this.#atRisk, this.#forgetful] = [null, null];
     this.#failovers.forget();
     this.#heard.clear();
     this.#caughtUp.clear();

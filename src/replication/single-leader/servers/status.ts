@@ -26,6 +26,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly copy: { readonly bytes: number; readonly totalBytes: number } | null;
   /** A leader acknowledges writes although fewer followers have them than `sync` asks for. */
   readonly degraded: boolean;
+  /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */
+  readonly losesAtKill?: boolean;
   /** The engine cannot turn this follower into a leader. */
   readonly cannotLead?: true;
   /** The server's own part of `stopped`, if it has halted at a transaction. */
