@@ -144,7 +144,8 @@ export async function digestPgTables(
 /** The server adds up a hash of each row. */
 function sumTables(connection: PgConnection): Promise<{ sums: string; keys: number }> {
   return inPgSnapshot(connection, async () => {
-    await connection.query("set local lock_timeout = '1s'; set local max_parallel_workers_per_gather = 0");
+    // This must give way long before `deadlock_timeout`, or a migration that locks two tables can be the victim.
+    await connection.query("set local lock_timeout = '20ms'; set local max_parallel_workers_per_gather = 0");
     let [sums, keys] = ['', 0];
     for (const { name, path, columns, key } of await listPgTables(connection)) {
       // Logical replication matches columns by name, so their order does not count.
