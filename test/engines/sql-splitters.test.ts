@@ -223,10 +223,13 @@ test.for(Object.entries(dialects))(
 
 test('a long line for Redis has the same words in pieces of any size', () => {
   const text = fc
-    .array(fc.constantFrom('abc', ' ', '\\x41', '\\x4', '\\n', '\\\\', '\\"', "\\'", '\\'), {
-      maxLength: 30,
-      size: 'max',
-    })
+    .array(
+      fc.constantFrom('abc', ' ', '\\x41', '\\x4', '\\\\'.repeat(9), '\\n', '\\\\', '\\"', "\\'", '\\'),
+      {
+        maxLength: 30,
+        size: 'max',
+      },
+    )
     .map((parts) => parts.join(''));
   const word = fc.tuple(fc.constantFrom('', 'a'), fc.constantFrom('', '"', "'"), text);
   fc.assert(

@@ -9,8 +9,15 @@ export interface LongLine {
   encode(): Iterable<string>;
 }
 
-/** A place inside a word, and outside an escape such as `\x41`. */
-const safeCut = /(?<=[^\\]{2}[^ \t\r"'\\])|(?<=[^ \t\r"'\\])(?=\\)/g;
+interface LinePiece {
+  readonly words: readonly string[] | null;
+  readonly bytes: number;
+  /** The text to put before the next piece. */
+  readonly next: string;
+}
+
+/** No escape is longer, so a valid line has a place for a cut among this many. */
+const mostCuts = 8;
 
 /** Moves past an array of bulk strings. Returns the first one, or null if the array is invalid or cut off. */
 export function skipRespCommand(cursor: DumpCursor): string | null {
@@ -67,19 +74,36 @@ function* listWordParts(
   pieceBytes: number,
 ): Generator<readonly string[] | null, void, void> {
   // The letter stands for the word so far, after the quote that is still open.
-  for (let [from, before, size] = [at, 'x ', pieceBytes]; from < end;) {
-    const window = file.read(from, Math.min(end, from + 2 * size));
-    safeCut.lastIndex = size;
-    const cut = from + window.length === end ? window.length : safeCut.exec(window)?.index;
-    size = cut === undefined ? 2 * size : pieceBytes;
-    if (cut === undefined) continue;
-    from += cut;
-    const text = before + window.slice(0, cut);
-    let [words, quote]: [readonly string[] | null, string] = [null, ''];
-    for (quote of from === end ? [''] : ['', '"', "'"])
-      if ((words = splitCliLine(text + quote)) !== null) break;
-    if (words === null) return yield null;
-    yield words.with(0, words[0]!.slice(1));
-    before = `${quote}x`;
+  for (let [from, before] = [at, 'x ']; from < end;) {
+    const window = file.read(from, Math.min(end, from + pieceBytes + mostCuts));
+    const piece: LinePiece | null =
+      from + window.length === end
+        ? { words: splitCliLine(before + window), bytes: window.length, next: '' }
+        : cutPiece(before, window);
+    yield piece?.words?.with(0, piece.words[0]!.slice(1)) ?? null;
+    if (piece === null) return;
+    [from, before] = [from + piece.bytes, piece.next];
   }
+}
+
+/** Cuts near the end of the window, but not inside an escape or right after a closing quote. Null if the line is invalid. */
+function cutPiece(before: string, window: string): LinePiece | null {
+  for (let bytes = window.length - 1; bytes >= window.length - mostCuts; bytes -= 1) {
+    const text = before + window.slice(0, bytes);
+    let backslashes = 0;
+    while (text.at(-1 - backslashes) === '\\') backslashes += 1;
+    const cutsEscape =
+      backslashes % 2 === 1 ||
+      (backslashes > 0 && window[bytes] === "'") ||
+      (/\\x.?$/.test(text.slice(-3)) && /[\da-f]/i.test(window[bytes]!));
+    for (const quote of cutsEscape ? [] : ['', '"', "'"]) {
+      // The letter stands for the rest of the word.
+      const words = splitCliLine(`${text}x${quote}`);
+      if (words === null) continue;
+      return quote === '' && /[ \t\r]/.test(text.at(-1)!)
+        ? { words: words.slice(0, -1), bytes, next: 'x ' }
+        : { words: words.with(-1, words.at(-1)!.slice(0, -1)), bytes, next: `${quote}x` };
+    }
+  }
+  return null;
 }
