@@ -35,6 +35,18 @@ export function readStatement({ text, whole }: DumpStatement): string {
   return whole?.file.read(whole.at, whole.end) ?? text;
 }
 
+/** Changes the last words of a statement. */
+export function editEnd<S extends DumpStatement>(statement: S, edit: (end: string) => string): S {
+  const { text, whole } = statement;
+  if (whole === undefined) return { ...statement, text: edit(text) };
+  const cut = whole.end - windowBytes;
+  const end = edit(whole.file.read(cut, whole.end));
+  const read = (from: number, to: number): string =>
+    whole.file.read(from, Math.min(to, cut)) + end.slice(Math.max(0, from - cut), Math.max(0, to - cut));
+  const length = cut + end.length;
+  return { ...statement, whole: { file: { length, read }, at: whole.at, end: length } };
+}
+
 /** `pattern` must match no more than a few words. */
 export function matchesStatement({ text, whole }: DumpStatement, pattern: RegExp): boolean {
   if (whole === undefined) return pattern.test(text);

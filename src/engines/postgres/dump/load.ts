@@ -6,7 +6,7 @@ import {
   describeSecondAttempt,
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/sentences.ts';
-import { matchesStatement, readStatement } from '../../../cluster/client/dumps/text.ts';
+import { editEnd, matchesStatement } from '../../../cluster/client/dumps/text.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
@@ -187,8 +187,7 @@ class PgDumpLoad {
       }
       if (/^(?:alter|drop|refresh|create (?:unique|materialized))\b/.test(outline)) await this.#awaitRows();
       if (/^create table \S+ (?:\([^()]*\) )?as\b/.test(outline)) {
-        const text = readStatement(first).replace(/\bwith\s+(?:no\s+)?data\s*$/i, '');
-        own = [{ at: first.at, outline, text: `${text}\nwith no data` }];
+        own = [editEnd(first, (end) => `${end.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data`)];
         this.#hasRowsUnderWay = true;
       }
     }
