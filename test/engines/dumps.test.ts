@@ -60,6 +60,7 @@ test.for([
   ['mariadb', 'create database if not exists app collate utf8mb4_bin'],
   ['mariadb', "set sql_mode = 'NO_BACKSLASH_ESCAPES'; select 'C:\\', 'D:\\new'"],
   ['mariadb', 'set names latin1; select 1'],
+  ['mariadb', "insert into t values ('x' collate utf8mb4_0900_ai_ci)"],
   ['replab', 'select 1; /* a */ pragma /* b */ foreign_keys = on'],
 ] as const)(
   'a file that a request of %s would change or refuse gets a session: %j',

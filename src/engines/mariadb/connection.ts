@@ -12,6 +12,8 @@ export interface MariaAnswer {
   readonly fields: readonly FieldPacket[];
   readonly rows: readonly (readonly unknown[])[];
   readonly changed: number;
+  /** The number of warnings. Only an answer without rows tells it. */
+  readonly warnings?: number;
 }
 
 export type MariaRecord = Readonly<Record<string, unknown>>;
@@ -145,7 +147,7 @@ function listAnswers(results: unknown, fields: unknown): readonly MariaAnswer[] 
   return ((areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[]).map((result, i) =>
     Array.isArray(result)
       ? { fields: allFields[i] ?? [], rows: result, changed: 0 }
-      : { fields: [], rows: [], changed: result.affectedRows },
+      : { fields: [], rows: [], changed: result.affectedRows, warnings: result.warningStatus },
   );
 }
 

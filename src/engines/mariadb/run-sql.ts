@@ -49,6 +49,7 @@ export async function runMariaSql(
     statements.push(
       ...answers.map((answer, k) => toStatementResult(answer, (joined[k] ?? joined[0]!).outline)),
     );
+    if (end < parts.length && answers.every((answer) => answer.warnings === 0)) continue;
     // A statement without a table keeps the warnings of the one before it, so the second query clears them.
     const [shown] = await connection.ask(
       `SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared${end === parts.length ? `;${liftLimit}` : ''}`,

@@ -43,7 +43,9 @@ export function needsMariaSession({ text, outline }: Readonly<Record<'text' | 'o
   return (
     setsOtherEncoding.test(outline) ||
     (/^create (?:database|schema) if not exists /.test(outline) && setsDatabaseOptions(outline)) ||
-    (/^(?:create|alter) /.test(outline) && text.includes('utf8mb4_0900_'))
+    (/^(?:create|alter|insert|replace|update|delete|set)\b/.test(outline) &&
+      text.includes('utf8mb4_0900_') &&
+      replaceMysqlCollations(text).text !== text)
   );
 }
 
