@@ -209,6 +209,7 @@ class Line {
         optionsFile,
         root: this.root(),
         timeoutMs: waitMs,
+        hasDefaultTimeout: timeoutMs === null,
         chance,
         last: this.host.last ?? null,
         bound: this.host.bound ?? false,

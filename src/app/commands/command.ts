@@ -119,6 +119,8 @@ export interface Context {
   readonly root: string;
   /** The global `--timeout` in ms. It limits every wait. */
   readonly timeoutMs: number;
+  /** The user has given no `--timeout`, so a request may also take the command's `waitMs`. */
+  readonly hasDefaultTimeout?: boolean;
   /** The source of random choices. It begins at `--seed`, or at a random seed. The result shows the choices. */
   readonly chance: Chance;
   /** The result of the previous command line in a lab. `expect` can use it as `last`. */

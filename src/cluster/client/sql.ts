@@ -1,7 +1,7 @@
 import type { ColumnValue, Row } from '../../replication/entry.ts';
 import { isKeyword } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
-import { splitStatements } from '../../replication/sql/statements.ts';
+import { mayWriteAtServer, skimStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -43,7 +43,7 @@ export function summarizeSql({ statements, warnings }: SqlResult): SqlAnswer {
 
 /** Checks the input of a user. Throws `usage`. */
 export function parseSqlText(sql: string, params: unknown): SqlText {
-  if (splitStatements(sql).length === 0) throw usageError('sql', 'The text contains no statement.');
+  if (skimStatements(sql).next().done === true) throw usageError('sql', 'The text contains no statement.');
   if (params === undefined) return { sql };
   if (Array.isArray(params) && params.every(isExactValue)) return { sql, params };
   throw usageError(
@@ -63,11 +63,11 @@ function isExactValue(value: unknown): value is ColumnValue {
  */
 export function onlyReadsAtServer(sql: string, grammar: SqlGrammar = sqliteGrammar): boolean {
   if (listWords(sql, grammar, 1)[0] === 'begin') return false;
-  return splitStatements(sql, grammar).every(
-    ({ tokens }) =>
-      isKeyword(tokens[0], 'show', 'describe', 'desc') ||
-      (isKeyword(tokens[0], 'select', 'values', 'with', 'explain', 'table', '(') &&
-        !tokens.some((token) => isKeyword(token, 'into', 'update', 'delete', 'share', 'nextval', 'setval'))),
+  return skimStatements(sql, grammar).every(
+    (statement) =>
+      isKeyword(statement.tokens[0], 'show', 'describe', 'desc') ||
+      (isKeyword(statement.tokens[0], 'select', 'values', 'with', 'explain', 'table', '(') &&
+        !mayWriteAtServer(statement)),
   );
 }
 

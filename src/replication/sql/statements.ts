@@ -9,6 +9,9 @@ export interface SqlStatement {
   readonly tokens: readonly SqlToken[];
 }
 
+const firstTokens = 4;
+const mayWrite = /^(?:into|update|delete|share|nextval|setval)$/i;
+
 /** The statements of a request. A request is one transaction, so BEGIN and COMMIT around all of it are left out. */
 export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): readonly SqlStatement[] {
   const statements: SqlStatement[] = [];
@@ -23,10 +26,39 @@ export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar
   return isWrapped ? statements.slice(1, -1) : statements;
 }
 
+/**
+ * Like `splitStatements`, for a text with millions of tokens. It gives one statement at a time, and keeps only its first
+ * tokens, and one of each keyword that can make a query write.
+ */
+export function* skimStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): Generator<SqlStatement> {
+  const list = function* (): Generator<SqlStatement> {
+    let tokens: SqlToken[] = [];
+    const visit = (lexer: SqlLexer): void => {
+      if (tokens.length >= firstTokens && (lexer.kind !== 'word' || !mayWrite.test(lexer.token))) return;
+      const token = readSqlToken(lexer);
+      if (tokens.length < firstTokens || !tokens.some((one) => isKeyword(one, token.text)))
+        tokens.push(token);
+    };
+    for (const { from, to } of listSpans(sql, grammar, { visit })) {
+      yield { text: sql.slice(from, to), tokens };
+      tokens = [];
+    }
+  };
+  const [first] = list();
+  const [count, last] = isOnly(first, 'begin')
+    ? list().reduce<readonly [number, SqlStatement?]>(([before], one) => [before + 1, one], [0])
+    : [0];
+  yield* isOnly(last, 'commit', 'end')
+    ? list()
+        .take(count - 1)
+        .drop(1)
+    : list();
+}
+
 /** Whether the request is a COMMIT and nothing else. */
 export function isLoneCommit(sql: string): boolean {
-  const [first, ...rest] = splitStatements(sql);
-  return isOnly(first, 'commit') && rest.length === 0;
+  const [first, second] = skimStatements(sql);
+  return isOnly(first, 'commit') && second === undefined;
 }
 
 function isOnly(statement: SqlStatement | undefined, ...verbs: readonly string[]): boolean {
@@ -47,11 +79,16 @@ export function writesRows({ tokens }: SqlStatement): boolean {
 
 /** Whether any node can answer the request. It may still be wrong; a node runs it without the right to write. */
 export function onlyReads(sql: string): boolean {
-  return splitStatements(sql).every(
+  return skimStatements(sql).every(
     (statement) =>
       isKeyword(statement.tokens[0], 'select', 'values', 'with', 'explain', 'pragma') &&
       !writesRows(statement),
   );
+}
+
+/** Whether a query for a real engine writes, locks rows, or draws a value of a sequence. */
+export function mayWriteAtServer({ tokens }: SqlStatement): boolean {
+  return tokens.some((token) => token.kind === 'word' && mayWrite.test(token.text));
 }
 
 export function countParameters({ tokens }: SqlStatement): number {

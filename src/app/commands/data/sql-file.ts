@@ -15,6 +15,7 @@ import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } from '../shared/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
+import { withSmallHeap } from '../shared/small-heap.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
 import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
 
@@ -45,7 +46,9 @@ export async function runSqlFile(
     const given = await spoolInput(context, spool, path);
     const sql = decodeRequest(given.text);
     const asked = sql === null ? null : input.parse(sql);
-    return await input.asUser((user) => runStored(context, user, { spool, given, asked }, input));
+    return await withSmallHeap(() =>
+      input.asUser((user) => runStored(context, user, { spool, given, asked }, input)),
+    );
   } finally {
     spool.close();
   }

@@ -9,12 +9,7 @@ import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
-import {
-  changesSchema,
-  onlyReads,
-  splitStatements,
-  abridgeSql,
-} from '../../../replication/sql/statements.ts';
+import { changesSchema, onlyReads, skimStatements, abridgeSql } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { asAppOption, writeAmongTraps } from '../shared/as-app.ts';
@@ -111,10 +106,12 @@ export const sqlCommand = defineCommand({
       return await asUser((user) => sendRequest(context, user, asked, given));
     }
     const { runSqlFile } = await import('./sql-file.ts');
+    const timeoutMs = context.timeoutMs + (context.hasDefaultTimeout === true ? allowTimeFor(given.file) : 0);
     return await runSqlFile(context, path, {
       parse,
       asUser,
-      send: (user, asked) => sendRequest(context, user, { ...asked, isNumbered: true }, given),
+      send: (user, asked) =>
+        sendRequest({ ...context, timeoutMs }, user, { ...asked, isNumbered: true }, given),
       requestOption: requestOptions.find((name) => given[name] !== null && given[name] !== false),
       at: given.at,
       region: given.region,
@@ -266,7 +263,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const { node, copies, lost } = done;
   const position = viewAnswerPosition(cluster, done.at);
   const of = keyRulesOf(cluster).replicas;
-  const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
+  const isSchemaOnly = skimStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
   const spread = `on ${copies} of ${count(of, 'node')}${changed}`;
   const json = {

@@ -31,7 +31,7 @@ import { messageOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
 import { nameInput, readInput } from './input.ts';
-import { withSmallHeap } from './small-heap.ts';
+import { checkSmallHeap, withSmallHeap } from './small-heap.ts';
 
 export interface DumpFile extends NamedText {
   readonly dump: Dump;
@@ -120,7 +120,11 @@ async function checkDump(
   file: NamedText,
   setting: DumpSetting,
 ): Promise<DumpFile> {
-  const checking = reader.check(file.text, setting);
+  const read: DumpText['read'] = (from, to) => {
+    checkSmallHeap();
+    return file.text.read(from, to);
+  };
+  const checking = reader.check({ length: file.text.length, read }, setting);
   let [statementCount, firstAt, lastAt, pausedAt] = [0, Infinity, 0, 0];
   let programAt: number | undefined;
   const dump = await withSmallHeap(async () => {

@@ -10,10 +10,7 @@ let isHeld = false;
  * the start of Node.js sets a lower end, so this stops the doubling while the work runs. That holds for the whole process.
  */
 export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
-  const timer = setInterval(() => {
-    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-    if ((young?.space_size ?? 0) >= mostYoungBytes) hold(true);
-  }, lookMs);
+  const timer = setInterval(checkSmallHeap, lookMs);
   running += 1;
   try {
     return await work();
@@ -22,6 +19,13 @@ export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
     running -= 1;
     if (running === 0) hold(false);
   }
+}
+
+/** For a long step of the work, in which no timer runs. */
+export function checkSmallHeap(): void {
+  if (running === 0 || isHeld) return;
+  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
+  if ((young?.space_size ?? 0) >= mostYoungBytes) hold(true);
 }
 
 /** V8 refuses cached bytecode while a flag differs, so a small file must change none. */

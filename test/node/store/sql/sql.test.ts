@@ -117,6 +117,8 @@ test.each([
   ["with a as (select 'update') select * from a", true],
   ['with a as (select 1) insert into t select * from a', false],
   ['select 1; drop table t', false],
+  ['begin transaction; select 1; commit', true],
+  ['begin; select 1', false],
 ])('%s only reads: %s', (sql, reads) => {
   expect(onlyReads(sql)).toBe(reads);
 });
