@@ -16,7 +16,7 @@ interface LinePiece {
   readonly next: string;
 }
 
-/** No escape is longer, so a valid line has a place for a cut among this many. */
+/** An escape has at most four characters, so a valid line can be cut at one of this many neighbouring places. */
 const mostCuts = 8;
 
 /** Moves past an array of bulk strings. Returns the first one, or null if the array is invalid or cut off. */
@@ -102,7 +102,7 @@ function cutPiece(before: string, window: string): LinePiece | null {
       if (words === null) continue;
       return quote === '' && /[ \t\r]/.test(text.at(-1)!)
         ? { words: words.slice(0, -1), bytes, next: 'x ' }
-        : { words: words.with(-1, words.at(-1)!.slice(0, -1)), bytes, next: `${quote}x` };
+        : { words: [...words.slice(0, -1), words.at(-1)!.slice(0, -1)], bytes, next: `${quote}x` };
     }
   }
   return null;

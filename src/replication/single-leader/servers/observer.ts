@@ -33,8 +33,9 @@ export class ServerObserver implements Observer<ServerStatus> {
   #uncertain: readonly string[] = [];
   #samples: readonly LogSample[] = [];
   #lastLeader: NodeId | null = null;
-  /** The last leader, if it has `losesAtKill`; and the same once it has been killed, until a leader answers. */
+  /** The last leader, if it has `losesAtKill`. */
   #atRisk: NodeId | null = null;
+  /** That leader, from its kill until any leader answers. */
   #forgetful: NodeId | null = null;
   #isMoving = false;
   /** The last answer of each disk. */
