@@ -140,8 +140,8 @@ async function checkDump(
     }
     return step.value;
   });
-  const mark = findDownMark(file.text);
-  if (mark !== null && firstAt < mark.at && mark.at < lastAt)
+  const mark = findDownMark(file.text, firstAt);
+  if (mark !== null && mark.at < lastAt)
     context.announce(
       escapeControls(
         `warning: ${file.source}, line ${findDumpLine(file.text, mark.at)}: \`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,

@@ -176,6 +176,7 @@ test.for([
   ['-- migrate:up\na\n-- migrate:down\n\\! x\n-- migrate:up transaction:false\nb\n-- migrate:down\ny', {}],
   [`${goose}a;\n  -- +goose Down\nx;\n\uFEFF${goose}b`, {}],
   ['-- migrate:down is not offered\na; b', {}],
+  [`${dbmate}a; b;\n-- migrate:down -- undo it\nx;`, {}],
   ['-- +migrate Up\na; b;\n-- +migrate Down\nx;', {}],
   ['a--> statement-breakpoint\nb', { hasBreakpoints: true }],
 ] as const)('only the up parts of a file run: %j', async ([text, rules]) => {
@@ -197,12 +198,23 @@ test('the down part of another tool runs with a warning, and a mark in the data 
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
     announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
-  for (const line of ['-- Down', '# --- !Downs', '-- //@UNDO', '/* == migration: down == */', '-- @down\r'])
-    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ announced: { length: 1 } });
-  for (const line of ['-- round the prices down', '--rollback drop table a;', '-- downloads'])
+  for (const line of [
+    '-- Down',
+    '-- Down migration: drop it',
+    '# --- !Downs',
+    '-- //@UNDO',
+    '/* == migration: down == */',
+    '-- @down\r',
+  ])
+    expect(await readDump('mariadb', `-- Rollback: below\na;\n${line}\nb;`)).toMatchObject({
+      announced: { length: 1 },
+    });
+  for (const line of ['-- scale down', '--rollback drop table a;', '-- downloads'])
     expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ announced: [] });
-  for (const text of [`${goose}a;\n-- migrate:down\nb;`, `${dbmate}a;\n-- migrate:down is not possible\nb;`])
-    expect(await readDump('postgres', text)).toMatchObject({ texts: ['a', 'b'], announced: { length: 1 } });
+  expect(await readDump('postgres', `${goose}a;\n-- migrate:down\nb;`)).toMatchObject({
+    texts: ['a', 'b'],
+    announced: { length: 1 },
+  });
   expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });
   const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
   expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], announced: [] });

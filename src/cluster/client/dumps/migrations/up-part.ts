@@ -26,14 +26,13 @@ const upLines = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
 /** The marks of each tool. The groups are the word of a mark, such as `up` or `down`, and the rest of its line. */
 const markLines = {
   goose: /^[ \t]*--[ \t]*\+goose[ \t]+(\w+)(.*)/i,
-  // With more than one word after it, dbmate takes the mark of a down part for a comment.
-  dbmate: /^--[ \t]*migrate:(up\b|down(?=\s*$|\s+\S+\s*$))(.*)/i,
+  dbmate: /^[ \t]*--[ \t]*migrate:(\w+)(.*)/i,
   'sql-migrate': /^[ \t]*--[ \t]*\+migrate[ \t]+(\w+)(.*)/i,
 } as const;
 const upMark = /^[ \t]*--[ \t]*(?:\+goose[ \t]+|\+migrate[ \t]+|migrate:)up\b/im;
-/** Besides the marks above and that of tern, a comment that says little more than "down", as most other tools have one. */
+/** Most tools mark a down part with a comment that says little more than "down". The last form is that of tern. */
 const anyDownMark =
-  /^[ \t]*(?:--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|(?:--|#|\/\*)[^\w\n]*(?:\w+[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[^\w\n]+\w+)?[^\w\n]*$|---- create above.*)/im;
+  /^[ \t]*(?:(?:--|#|\/\*)[^\w\n]*(?:(?:goose|migrat\w+)[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[ \t]+migration\b.*|[ \t]*[-:(].*|[^\w\n]*$)|--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|---- create above.*)/gim;
 /** The tools read lines, and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
 export const headBytes = 64 * 1024;
@@ -49,7 +48,7 @@ export async function keepUpPart(
   const before = head.slice(0, first?.index);
   // A mark further down may stand in a string or a comment.
   const isMarked = first !== null && leadingComments.exec(before)![0] === before;
-  const mark = isMarked ? Object.values(markLines).find((one) => one.test(first[0].trim())) : undefined;
+  const mark = isMarked ? Object.values(markLines).find((one) => one.test(first[0])) : undefined;
   if (!isMarked && rules.markedBy !== undefined)
     throw new DumpError(
       0,
@@ -105,8 +104,12 @@ function editLines(
   }
 }
 
-/** A mark that `keepUpPart` has not obeyed. It may also be an ordinary comment, or stand in a string. */
-export function findDownMark(text: DumpText): { readonly at: number; readonly line: string } | null {
+/** The first mark after `from` that `keepUpPart` has not obeyed. It may also be an ordinary comment, or stand in a string. */
+export function findDownMark(
+  text: DumpText,
+  from: number,
+): { readonly at: number; readonly line: string } | null {
+  anyDownMark.lastIndex = from;
   const found = anyDownMark.exec(text.read(0, 16 * headBytes));
   return found && { at: found.index, line: decodeDumpText(found[0]).trim().slice(0, 80) };
 }
