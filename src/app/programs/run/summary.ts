@@ -9,6 +9,7 @@ import {
   noAddressConnections,
   type AddressConnections,
 } from '../../../model/address.ts';
+import { hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findWriteStops, sumRanges, type WriteStop } from './write-stops.ts';
@@ -67,6 +68,7 @@ export async function summarizeRun(
     fromMs: toMs - (after.tMs - before.tMs),
     toMs,
   });
+  const isRewritten = hasSingleLeader(after) && after.branches?.some((one) => one.isRewritten) === true;
   const traps = listTrapOutcomes(before.faults, own);
   return {
     faults,
@@ -81,7 +83,7 @@ export async function summarizeRun(
     lateWritesMs,
     connections: countConnections(before, after),
     address: after.addressBehaviour ?? address,
-    dropped: hasNewLeader ? await findDrops(cluster, before.events) : null,
+    dropped: hasNewLeader || isRewritten ? await findDrops(cluster, before.events) : null,
     gaps,
   };
 }

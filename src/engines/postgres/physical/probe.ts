@@ -68,7 +68,7 @@ export class PhysicalProbe {
       pending: Number(row.pending),
       copy: null,
       degraded: false,
-      losesAtKill: row.unflushed === 't',
+      losesAtKill: leads && row.unflushed === 't',
       stopped: null,
       digest: null,
       isPaused: row.paused === 't',

@@ -15,7 +15,7 @@ interface Remembered {
   readonly lineage: Lineage;
   readonly uncertain: readonly string[];
   readonly failovers: FailoversView;
-  readonly forgetful?: NodeId | null;
+  readonly doubtful?: readonly DiskId[];
 }
 
 /** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
@@ -33,10 +33,10 @@ export class ServerObserver implements Observer<ServerStatus> {
   #uncertain: readonly string[] = [];
   #samples: readonly LogSample[] = [];
   #lastLeader: NodeId | null = null;
-  /** The last leader, if it has `losesAtKill`. */
-  #atRisk: NodeId | null = null;
-  /** That leader, from its kill until any leader answers. */
-  #forgetful: NodeId | null = null;
+  /** The disks of the nodes whose last answer had `losesAtKill`. */
+  readonly #atRisk = new Map<NodeId | null, DiskId>();
+  /** The disks that were at risk at a kill, and have not led since. They may lack writes whose offsets they have. */
+  #doubtful = new Set<DiskId>();
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #heard = new Map<DiskId, ServerStatus>();
@@ -50,11 +50,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       lineage: this.#lineage,
       uncertain: this.#uncertain,
       failovers: this.#failovers.view,
-      forgetful: this.#forgetful,
+      doubtful: [...this.#doubtful],
     }),
     load: (dumped: unknown): void => {
-      const { lineage, uncertain, failovers, forgetful = null } = dumped as Remembered;
-      this.#forgetful = forgetful;
+      const { lineage, uncertain, failovers, doubtful } = dumped as Remembered;
+      this.#doubtful = new Set(doubtful);
       [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
     },
   };
@@ -67,14 +67,19 @@ export class ServerObserver implements Observer<ServerStatus> {
   note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
-    for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
+    let leadsInDoubt = false;
+    for (const { id, disk, replicas } of answers) {
+      const status = replicas[0]!;
+      this.#heard.set(disk, status);
+      if (status.losesAtKill === true) this.#atRisk.set(id, disk);
+      else this.#atRisk.delete(id);
+      if (status.leads && this.#doubtful.delete(disk)) leadsInDoubt = true;
+    }
     const last = this.#lineage.at(-1)?.epoch;
     if (
       this.#hasLostMajority(answers) ||
-      answered.some(
-        ({ id, status }) =>
-          status.leads && (id === this.#forgetful || (id === last?.node && diskOfNode(id) !== last.disk)),
-      )
+      leadsInDoubt ||
+      answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
     )
       this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
@@ -86,8 +91,6 @@ export class ServerObserver implements Observer<ServerStatus> {
     const hasGrown =
       end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
     this.#lastLeader = leader?.id ?? this.#lastLeader;
-    if (leader !== undefined)
-      [this.#atRisk, this.#forgetful] = [leader.status.losesAtKill === true ? leader.id : null, null];
     this.#isMoving =
       end === null ||
       hasGrown ||
@@ -98,8 +101,8 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
-    if ((event.name === 'killed' || event.name === 'exited') && event.node === this.#atRisk)
-      this.#forgetful = event.node;
+    const disk = this.#atRisk.get(event.node);
+    if ((event.name === 'killed' || event.name === 'exited') && disk !== undefined) this.#doubtful.add(disk);
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
@@ -110,7 +113,8 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   forget(): void {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
-    [this.#atRisk, this.#forgetful] = [null, null];
+    this.#atRisk.clear();
+    this.#doubtful.clear();
     this.#failovers.forget();
     this.#heard.clear();
     this.#caughtUp.clear();
