@@ -34,7 +34,7 @@ test.for(engines)(
 );
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
-  'a leader that can lose commits at a kill gets no clean result when it starts again',
+  'a node that can lose commits at a kill gets no clean result when it leads',
   { timeout: 60_000 },
   async () => {
     const config = [
@@ -43,16 +43,29 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
       '--config',
       'innodb_flush_log_at_timeout=600',
     ];
-    const { ok, say } = await cluster('--engine', 'mariadb', '--nodes', '1', ...config);
+    const { ok, say } = await cluster('--engine', 'mariadb', '--nodes', '2', ...config);
     await ok('load', 'set', '--ops', '10', '--rate', 'max');
     await ok('put', 'x', '1');
-    expect((await say(['lost'])).exit).toBe(0);
+    await ok('wait', 'caught-up');
     await ok('kill', 'n1');
+    await ok('failover');
     await ok('start', 'n1');
+    await ok('wait', 'caught-up');
+    expect((await say(['lost'])).exit).toBe(0);
+    await ok('switchover', 'n1');
     // InnoDB may have written its log for another reason.
-    const isKept = (await say(['get', 'x'])).stdout.startsWith('1');
+    const isKept = (await say(['get', 'x', '--at', 'n1'])).stdout.startsWith('1');
     expect((await say(['lost'])).exit).toBe(isKept ? 0 : 1);
     await ok('down', '--keep');
     expect((await say(['check', 'l1', '--as', 'lost-writes', '-c', 'c1'])).exit).toBe(2);
   },
 );
+
+test('with kept data, a restart that has lost nothing leaves a load valid', async () => {
+  const { ok } = await cluster('--nodes', '2');
+  await ok('load', 'set', '--ops', '10', '--rate', 'max');
+  await ok('restart', 'n2');
+  await ok('wait', 'caught-up');
+  await ok('down', '--keep');
+  expect(await ok('check', 'l1', '--as', 'lost-writes', '-c', 'c1')).toContain('valid');
+});

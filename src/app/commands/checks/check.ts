@@ -25,12 +25,11 @@ import { withCompletion, duration, flag, oneOf, optional, text, UsageError } fro
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { findHistoryFates } from '../../../modes/single-leader/lost/history-fates.ts';
-import { upheavals } from '../../../verify/checkers/write-fates.ts';
+import { readKeptFates } from '../../../modes/single-leader/lost/kept-fates.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
 import { tryOr } from '../../../lib/try-or.ts';
-import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 
 export const verdictExits = {
   valid: exitCodes.ok,
@@ -248,17 +247,6 @@ async function askCluster(
     if (error instanceof ReplabError || error instanceof HistoryMistake) return null;
     throw error;
   }
-}
-
-/** A cluster that is down cannot say what a failover or a restart after the load has lost. A `reset` ends what the history can claim. */
-function readKeptFates(dir: string, id: string): ToChecker['fates'] {
-  const events = readRecordedEvents(dir, []);
-  const end = events.findLastIndex((event) => event.name === 'load-stopped' && event.fields.id === id);
-  const next = events.slice(end + 1).find(({ name }) => upheavals.has(name) || name === 'reset');
-  if (end === -1 || next === undefined || next.name === 'reset') return undefined;
-  const doubt =
-    'a node took over or started again after the load, and may lack its writes; check the history while its cluster is up';
-  return { lost: [], undecided: [], doubt };
 }
 
 /** The history of single commands records no changes of members, so its header may name nodes that were removed. */
