@@ -25,7 +25,7 @@ import { withCompletion, duration, flag, oneOf, optional, text, UsageError } fro
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { findHistoryFates } from '../../../modes/single-leader/lost/history-fates.ts';
-import { readKeptFates } from '../../../modes/single-leader/lost/kept-fates.ts';
+import { readKeptFates } from './kept-fates.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';

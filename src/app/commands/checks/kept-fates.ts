@@ -4,7 +4,7 @@ import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';
 import { upheavals } from '../../../verify/checkers/write-fates.ts';
 import type { WriteFates } from '../../../verify/history/operation.ts';
-import { hasSingleLeader } from '../client/view.ts';
+import { hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 
 /**
  * A cluster that is down cannot list what a failover or a restart after a load has lost. So such an event leaves a doubt,
