@@ -16,8 +16,7 @@ test.for([
   ['replab', 'BEGIN;\ncreate table t (a);', '2: the file ends inside a transaction'],
   ['redis', 'set a 1\n"module" load x', '2: module writes no data'],
   ['replab', 'insert into sqlite_sequence (seq, name) values (1, 2)', '1: the built-in nodes take rows'],
-  ['replab', 'select 1;\n/* note\nselect 2;', '2: the comment has no end'],
-  ['mariadb', 'select 1\n/* note; select 2', '2: the comment has no end'],
+  ['postgres', 'select 1;\n/* note\nselect 2;', '2: the comment has no end'],
   ['redis', 'set a "b', '1: a quote is not closed'],
   ['redis', '*2\r\n$3\r\ndel\r\n$9\r\na\r\n', '1: the command is not valid RESP'],
 ] as const)('%s refuses before it sends anything: %j', async ([engine, text, refusal]) => {
@@ -33,6 +32,24 @@ test.for([
   ['replab', "pragma  main.table_info(t); select '\\', [;]", 2],
 ] as const)('a file of plain SQL stays one request on %s: %j', async ([engine, text, length]) => {
   expect(await read(engine, text)).toMatchObject({ fitsRequest: true, statements: { length } });
+});
+
+test.for([
+  ['replab', 'select 1;\n/* note\nselect 2;'],
+  ['mariadb', 'select 1\n/* note; select 2'],
+] as const)('on %s, a comment without an end hides statements with a warning', async ([engine, text]) => {
+  expect(await read(engine, text)).toMatchObject({
+    texts: ['select 1'],
+    fitsRequest: true,
+    announced: ['warning: f, line 2: this comment has no end, so the rest of the file does not run.'],
+  });
+});
+
+test('comments have a limit of nesting, so that the memory has one', async () => {
+  await expect(read('postgres', `select 1;\n${'/*'.repeat(1_200_000)}`)).rejects.toMatchObject({
+    code: 'over-limit',
+    given: { detail: 'A comment has at most 1000000 levels of nesting' },
+  });
 });
 
 test('a dump may have gzip, UTF-16 and the line ends of Windows', async () => {

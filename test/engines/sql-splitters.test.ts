@@ -170,6 +170,22 @@ function asFile(text: string) {
 const longNasty = fc.array(nasty, { maxLength: 20 }).map((parts) => parts.join('text'));
 const pieceSize = fc.integer({ min: 1, max: 200 });
 
+test('the marks of a long comment may overlap, in each dialect', () => {
+  const marks = fc.array(fc.constantFrom('/*', '/*', '*/', '/', '*'), { minLength: 60, maxLength: 300 });
+  fc.assert(
+    fc.property(marks, pieceSize, (parts, size) => {
+      const text = `/* ${'/'.repeat(size)}${parts.join('')}${'*/ '.repeat(40)}`;
+      for (const { grammar } of Object.values(dialects)) {
+        const lexer = new SqlLexer(text, grammar.lexicon);
+        lexer.next();
+        const { end, isCut } = lexer;
+        expect(scanLongComment(asFile(text), 0, grammar.lexicon, size)).toEqual({ end, isCut });
+      }
+    }),
+    { numRuns: 500 },
+  );
+});
+
 test.for(Object.entries(dialects))(
   'a long statement or comment of %s has the same end in pieces of any size',
   ([, dialect]) => {

@@ -3,7 +3,6 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import {
   DumpError,
   DumpLimitError,
-  DumpLossError,
   type Dump,
   type DumpReader,
   type DumpSetting,
@@ -108,7 +107,6 @@ export async function readDump(
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file });
   } catch (error) {
-    mayBeRequest &&= !(error instanceof DumpLossError);
     return addUpPart({ refusal: locateDumpError(named, error), mayBeRequest });
   }
 }
@@ -140,13 +138,18 @@ async function checkDump(
     }
     return step.value;
   });
+  const warn = (at: number, words: string): void =>
+    context.announce(
+      escapeControls(`warning: ${file.source}, line ${findDumpLine(file.text, at)}: ${words}`),
+    );
   const mark = findDownMark(file.text, firstAt);
   if (mark !== null && mark.at < lastAt)
-    context.announce(
-      escapeControls(
-        `warning: ${file.source}, line ${findDumpLine(file.text, mark.at)}: \`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
-      ),
+    warn(
+      mark.at,
+      `\`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
     );
+  if (dump.openCommentAt !== undefined)
+    warn(dump.openCommentAt, 'this comment has no end, so the rest of the file does not run.');
   return { ...file, dump, statementCount, programAt };
 }
 

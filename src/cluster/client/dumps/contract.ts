@@ -52,6 +52,8 @@ export interface Dump {
   readonly fitsRequest: boolean;
   /** What `DumpSetting.config` is for a next file on the same connection. */
   readonly configAfter?: DumpSetting['config'];
+  /** See `DumpCursor.openCommentAt`. */
+  readonly openCommentAt?: number | undefined;
   /** A refused request may have used up values of sequences. */
   readonly drawsValues?: boolean;
   /** Whether `load` may succeed although a request was refused. `state` is the SQLSTATE, or empty. */
@@ -100,6 +102,3 @@ export class DumpError extends Error {
 
 /** A statement is too large. The message names the limit. */
 export class DumpLimitError extends DumpError {}
-
-/** A request may take the file, but would leave a part of it out in silence. */
-export class DumpLossError extends DumpError {}

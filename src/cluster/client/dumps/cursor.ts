@@ -6,9 +6,17 @@
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan } from '../../../lib/sql/split.ts';
-import { DumpError, DumpLossError, type DumpStatement, type DumpText } from './contract.ts';
+import { DumpError, type DumpStatement, type DumpText } from './contract.ts';
 import { scanLongComment, scanLongStatement } from './long-statement.ts';
 import { findInDump, windowBytes } from './text.ts';
+
+/** What an engine's splitter has learned from the statements so far. */
+export interface SplitState {
+  /** A statement can change how the server reads the later strings. */
+  grammar: SqlGrammar;
+  /** One request could not stand for the statements. */
+  needsSession: boolean;
+}
 
 /** Must not throw, because it may see only a part of what it looks for. */
 type Scan<T> = (window: string, from: number) => T;
@@ -22,12 +30,14 @@ const mostStatementBytes = 2 ** 20;
 
 export class DumpCursor {
   at = 0;
-  readonly #text: DumpText;
+  /** The index of a comment that hides statements, and that only the end of the file closes. SQLite and MariaDB allow that. */
+  openCommentAt: number | undefined;
+  readonly file: DumpText;
   #window = '';
   #offset = 0;
 
-  constructor(text: DumpText) {
-    this.#text = text;
+  constructor(file: DumpText) {
+    this.file = file;
   }
 
   /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
@@ -40,7 +50,7 @@ export class DumpCursor {
       const [window, from] = [this.#window, at - this.#offset];
       const found = scan(window, from);
       const isSure =
-        found.end + lookahead <= window.length || this.#offset + window.length >= this.#text.length;
+        found.end + lookahead <= window.length || this.#offset + window.length >= this.file.length;
       if (!isSure && found.end - from <= mostBytes) continue;
       this.at += found.end - from;
       return { at, text: window.slice(from, found.end), found };
@@ -63,20 +73,20 @@ export class DumpCursor {
   takeLine(): DumpStatement {
     const line = this.takeLinePart(windowBytes);
     if (line.text.length <= windowBytes) return line;
-    const end = findInDump(this.#text, '\n', this.at);
-    this.at = end === -1 ? this.#text.length : end;
-    return { ...line, whole: { file: this.#text, at: line.at, end: this.at } };
+    const end = findInDump(this.file, '\n', this.at);
+    this.at = end === -1 ? this.file.length : end;
+    return { ...line, whole: { file: this.file, at: line.at, end: this.at } };
   }
 
   /** False at the end of the file. */
   skipBlanks(): boolean {
     while (this.take(findBlankEnd).text.length > windowBytes);
-    return this.at < this.#text.length;
+    return this.at < this.file.length;
   }
 
   /** Moves to the next statement. False at the end of the file. */
   skipComments({ lexicon }: SqlGrammar): boolean {
-    const file = this.#text;
+    const { file } = this;
     while (this.skipBlanks()) {
       const first = new SqlLexer(this.peek(), lexicon);
       if (!first.next() || first.kind !== 'comment') return true;
@@ -88,17 +98,16 @@ export class DumpCursor {
       const { end, isCut } =
         text.length > windowBytes ? scanLongComment(file, at, lexicon) : { end: this.at, isCut: found.isCut };
       this.at = end;
-      // SQLite and the client of MariaDB let the end of the file close a comment, also one that hides statements.
+      if (isCut) throw new DumpError(at, 'the comment has no end');
       const isOpen = end === file.length && text.startsWith('/*') && file.read(end - 2, end) !== '*/';
-      if (isCut || (isOpen && findInDump(file, ';', at) !== -1))
-        throw new DumpLossError(at, 'the comment has no end');
+      if (isOpen && findInDump(file, ';', at) !== -1) this.openCommentAt = at;
     }
     return false;
   }
 
   /** Moves past the delimiter. `backslash` is an index in the file, or -1. */
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
-    const file = this.#text;
+    const { file } = this;
     const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
     const mostBytes = file.length > inputLimits.sql.bytes ? mostStatementBytes : Infinity;
     const { at, text, found } = this.take(scan, mostBytes);
@@ -117,10 +126,10 @@ export class DumpCursor {
   }
 
   #fill(bytes: number): void {
-    if (Math.min(this.at + bytes, this.#text.length) <= this.#offset + this.#window.length) return;
+    if (Math.min(this.at + bytes, this.file.length) <= this.#offset + this.#window.length) return;
     this.#window = '';
     this.#offset = this.at;
-    this.#window = this.#text.read(this.at, this.at + Math.max(bytes, windowBytes));
+    this.#window = this.file.read(this.at, this.at + Math.max(bytes, windowBytes));
   }
 }
 

@@ -2,13 +2,16 @@
  * Finds the end of a statement or a comment of hundreds of megabytes, such as one INSERT with all rows of a table. Each
  * piece of the file gets, in front of it, a short stand-in for the token that the piece before has cut.
  */
+import { describeDepth, type NestingLimit } from '../../../lib/input-limits.ts';
 import { SqlLexer, type SqlLexicon } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan, type StatementPart } from '../../../lib/sql/split.ts';
-import type { DumpText } from './contract.ts';
+import { DumpLimitError, type DumpText } from './contract.ts';
 import { windowBytes } from './text.ts';
 
 /** The last characters of a piece may mean something else together with the next ones. No keyword is longer. */
 const unsureChars = 32;
+/** The stand-in of a comment has an opener for each level. */
+const commentLimit: NestingLimit = { what: 'A comment', depth: 1_000_000 };
 
 /** Returns the index in `window` at which to go on, or undefined. `offset` turns an index near the end into one of the file. */
 type ScanPiece = (window: string, sure: number, offset: number) => number | undefined;
@@ -64,24 +67,25 @@ function scanInPieces(
     const sure = next < file.length ? window.length - unsureChars : Infinity;
     const rest = scan(window, sure, offset);
     if (rest === undefined) return;
-    carried = shortenToken(window.slice(rest), sure - rest, lexicon);
+    carried = shortenToken(window.slice(rest), sure - rest, lexicon, at);
   }
 }
 
-/** Drops the middle of the first token, before `sure`. The lexer ends the result at the same place. */
-function shortenToken(text: string, sure: number, lexicon: SqlLexicon): string {
+/** Drops the middle of the first token, before `sure`. The lexer ends the result at the same place. An error gets `errorAt`. */
+function shortenToken(text: string, sure: number, lexicon: SqlLexicon, errorAt: number): string {
   const { kind, end } = readFirstToken(text, lexicon);
   const opener = (kind === 'string' ? /^(?:\$[^$]*\$|[eE]?.)/ : /^(?:\/\*M?!|\/\*|--|[^])/).exec(text)![0];
   const quote = /['"`]$/.exec(opener)?.[0];
-  // Such a pair is an escape, a doubled quote, or a mark of a comment.
+  const wanted = Math.min(sure, end - opener.length);
+  const nests = opener === '/*' && readFirstToken('/* /* */', lexicon).isCut;
+  const [start, nested] = nests ? followNesting(text, wanted) : [wanted, 0];
+  // The cut must not part an escape or a doubled quote.
   const cutsPair = (at: number): boolean =>
-    quote === undefined
-      ? /^(?:\/\*|\*\/)/.test(text.slice(at - 1, at + 1))
-      : readFirstToken(text.slice(0, at) + quote, lexicon).isCut;
-  let from = Math.min(sure, end - opener.length);
+    quote !== undefined && readFirstToken(text.slice(0, at) + quote, lexicon).isCut;
+  let from = start;
   while (from > opener.length && cutsPair(from)) from -= 1;
   if (from <= opener.length + unsureChars) return text;
-  const nested = opener === '/*' ? countOpenComments(text.slice(opener.length, from)) : 0;
+  if (nested >= commentLimit.depth) throw new DumpLimitError(errorAt, describeDepth(commentLimit));
   const filler = kind === 'space' || kind === 'comment' ? ' ' : '0';
   return opener + filler + '/* '.repeat(nested) + text.slice(from);
 }
@@ -92,6 +96,12 @@ function readFirstToken(text: string, lexicon: SqlLexicon): SqlLexer {
   return lexer;
 }
 
-function countOpenComments(text: string): number {
-  return (text.match(/\/\*|\*\//g) ?? []).reduce((depth, mark) => depth + (mark === '/*' ? 1 : -1), 0);
+/** The last index up to `wanted` that parts no mark of the comment, and the number of inner comments that are open there. */
+function followNesting(comment: string, wanted: number): readonly [at: number, open: number] {
+  let open = -1;
+  for (const { 0: mark, index } of comment.matchAll(/\/\*|\*\//g)) {
+    if (index + mark.length > wanted) return [Math.min(index, wanted), open];
+    open += mark === '/*' ? 1 : -1;
+  }
+  return [wanted, open];
 }

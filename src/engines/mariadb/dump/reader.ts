@@ -1,10 +1,5 @@
-import {
-  DumpError,
-  type DumpReader,
-  type DumpStatement,
-  type DumpText,
-} from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
+import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/client/dumps/contract.ts';
+import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { measureStatement } from '../../../cluster/client/dumps/text.ts';
 import { findMariaGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mariadb.ts';
@@ -22,51 +17,47 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
   binaryStart: /^(?:-- (?:MariaDB|MySQL) dump|\/\*M?!\d|SET NAMES)/im,
   load: loadMariaDumps,
   *check(text, { config, resetsSession = false }) {
-    const sqlMode = config['sql_mode'] ?? '';
-    let [count, controls, first, last, needsSession, isAdapted] = [0, 0, '', '', false, false];
+    const firstGrammar = findMariaGrammar(config['sql_mode'] ?? '');
+    const [cursor, state] = [new DumpCursor(text), { grammar: firstGrammar, needsSession: false }];
+    let [count, controls, first, last, isAdapted] = [0, 0, '', '', false];
     let longest = { at: 0, bytes: 0 };
-    const firstGrammar = findMariaGrammar(sqlMode);
-    let grammar = firstGrammar;
-    for (const statement of splitMariaDump(text, sqlMode, () => (needsSession = true))) {
+    for (const statement of splitMariaDump(cursor, state)) {
       [count, last] = [count + 1, statement.outline];
       if (count === 1) first = last;
       if (controlsMariaTransaction(statement)) controls += 1;
       isAdapted ||= needsMariaAdaptation(last);
-      needsSession ||= needsMariaSession(statement);
+      state.needsSession ||= needsMariaSession(statement);
       const bytes = measureStatement(statement);
       if (bytes > longest.bytes) longest = { at: statement.at, bytes };
-      grammar = followSqlMode(statement.text, grammar, firstGrammar);
       yield statement;
     }
     const isWrapped = mariaBegin.test(first) && last === 'commit';
     return {
-      listStatements: () => splitMariaDump(text, sqlMode),
+      listStatements: () =>
+        splitMariaDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }),
+      openCommentAt: cursor.openCommentAt,
       isWrapped,
       resetsSession,
       longest,
-      configAfter: { ...config, sql_mode: findSqlMode(grammar) },
+      configAfter: { ...config, sql_mode: findSqlMode(state.grammar) },
       commitsAtEnd: controls === 0,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
-      fitsRequest: !needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
+      fitsRequest: !state.needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
       mayLoadAfter: () => isAdapted,
     };
   },
 };
 
 /** Splits a script as the mariadb client does, but also knows the end of a body without `DELIMITER`. */
-function* splitMariaDump(
-  file: DumpText,
-  sqlMode: string,
-  onSessionNeeded?: () => void,
-): Generator<MariaDumpStatement> {
-  const first = findMariaGrammar(sqlMode);
-  let [delimiter, grammar] = [';', first];
+function* splitMariaDump(cursor: DumpCursor, state: SplitState): Generator<MariaDumpStatement> {
+  const [{ file }, first] = [cursor, state.grammar];
+  let delimiter = ';';
   const describe = ({ at, text }: DumpStatement): MariaDumpStatement => ({
     at,
     text,
-    outline: outlineMariaStatement(text, grammar),
+    outline: outlineMariaStatement(text, state.grammar),
   });
-  for (const cursor = new DumpCursor(file); cursor.skipComments(grammar);) {
+  while (cursor.skipComments(state.grammar)) {
     const { at } = cursor;
     const [line, newDelimiter, refused] =
       (commandStart.test(cursor.peek()) && lineCommand.exec(file.read(at, at + 1000).split('\n', 1)[0]!)) ||
@@ -76,15 +67,15 @@ function* splitMariaDump(
       if (newDelimiter === undefined) yield describe({ at, text: line });
       else if (newDelimiter.includes('\\')) throw new DumpError(at, 'a delimiter cannot contain a backslash');
       else delimiter = newDelimiter.replace(/^(['"`])(.+)\1$/, '$2');
-      onSessionNeeded?.();
+      state.needsSession = true;
       cursor.takeLine();
       continue;
     }
-    const { text, whole, backslash } = cursor.takeStatement(grammar, delimiter);
+    const { text, whole, backslash } = cursor.takeStatement(state.grammar, delimiter);
     if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
     if (text !== '') yield { ...describe({ at, text }), whole };
     // The check of a request knows only one meaning of a backslash.
-    if (grammar !== first && text.includes('\\')) onSessionNeeded?.();
-    grammar = followSqlMode(text, grammar, first);
+    if (state.grammar !== first && text.includes('\\')) state.needsSession = true;
+    state.grammar = followSqlMode(text, state.grammar, first);
   }
 }

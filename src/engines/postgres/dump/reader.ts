@@ -4,7 +4,7 @@ import { findPgGrammar, pgGrammar } from '../../../lib/sql/postgres.ts';
 import { adaptPgStatement } from './adapt.ts';
 import { unpackPgArchive } from './archive.ts';
 import { loadPgDumps, type PgDump } from './load.ts';
-import { followPgStrings, pgOffValue, splitPgDump } from './split.ts';
+import { pgOffValue, splitPgDump } from './split.ts';
 import { needsEarlierCommit, PgTransactionSurvey } from './transactions.ts';
 
 /** Rails removes the comments of pg_dump, but keeps its settings. */
@@ -21,41 +21,37 @@ export const pgDumpReader: DumpReader<PgDump> = {
   load: loadPgDumps,
   *check(text, { config, asTransaction, resetsSession = false }) {
     const isDump = dumpMark.test(text.read(0, 8192));
-    const hasEscapes = pgOffValue.test(config['standard_conforming_strings'] ?? '');
-    const survey = new PgTransactionSurvey();
-    const first = findPgGrammar(hasEscapes);
-    let [needsSession, connects, grammar] = [false, false, first];
-    for (const statement of splitPgDump(text, hasEscapes, () => (needsSession = true))) {
+    const grammar = findPgGrammar(pgOffValue.test(config['standard_conforming_strings'] ?? ''));
+    const [survey, state] = [new PgTransactionSurvey(), { grammar, needsSession: false }];
+    let connects = false;
+    for (const statement of splitPgDump(text, state)) {
       const { outline, rows, database } = statement;
       survey.add(statement);
       connects ||= database !== undefined;
-      grammar = followPgStrings(outline, grammar, first);
-      // The server reads all strings of a request before it runs a SET.
-      needsSession ||=
+      state.needsSession ||=
         rows !== undefined ||
         setsOtherEncoding.test(outline) ||
-        grammar !== first ||
         adaptPgStatement(statement, '')?.warning !== undefined;
       yield statement;
     }
     const mayWrap = survey.allowsOne && !isDump && !connects;
     const wish = survey.needsOne ? 'needed' : asTransaction ? 'wanted' : 'allowed';
     return {
-      listStatements: () => splitPgDump(text, hasEscapes),
+      listStatements: () => splitPgDump(text, { grammar, needsSession: false }),
       isDump,
       resetsSession,
-      configAfter: { ...config, standard_conforming_strings: grammar === pgGrammar ? 'on' : 'off' },
+      configAfter: { ...config, standard_conforming_strings: state.grammar === pgGrammar ? 'on' : 'off' },
       isWrapped: survey.isWrapped,
       transaction: mayWrap ? wish : 'never',
       drawsValues: survey.drawsValues && !isDump,
       doubt: describeMissingEnd(text, title, `${title.exec(text.read(0, 300))?.[0]} complete`),
-      fitsRequest: survey.fitsRequest && !needsSession,
-      mayLoadAfter: (state, detail) =>
+      fitsRequest: survey.fitsRequest && !state.needsSession,
+      mayLoadAfter: (sqlState, detail) =>
         isDump ||
-        state === readOnlyState ||
-        (survey.allowsOne && needsEarlierCommit.includes(state)) ||
-        (state === '42704' && detail.startsWith('role ')) ||
-        (survey.count === 1 && state === '42P04'),
+        sqlState === readOnlyState ||
+        (survey.allowsOne && needsEarlierCommit.includes(sqlState)) ||
+        (sqlState === '42704' && detail.startsWith('role ')) ||
+        (survey.count === 1 && sqlState === '42P04'),
     };
   },
 };

@@ -4,7 +4,7 @@ import {
   type DumpText,
   type DumpRange,
 } from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
+import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
 import { refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { decodeDumpText, findInDump, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { findPgGrammar } from '../../../lib/sql/postgres.ts';
@@ -28,18 +28,15 @@ const withoutEffect =
 export const pgOffValue = /^'?(?:off|false|no|0)\b/i;
 const setsPgStrings = /^set (?:session |local )?standard_conforming_strings ?(?:=|to) ?/;
 
-/** Splits a script as psql does. `onCommand` learns of each command of psql, also of one that has no effect. */
-export function* splitPgDump(
-  file: DumpText,
-  hasEscapes: boolean,
-  onCommand?: () => void,
-): Generator<PgDumpStatement> {
-  let grammar = findPgGrammar(hasEscapes);
-  for (const cursor = new DumpCursor(file); cursor.skipComments(grammar);) {
+/** Splits a script as psql does. */
+export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDumpStatement> {
+  const first = state.grammar;
+  for (const cursor = new DumpCursor(file); cursor.skipComments(state.grammar);) {
+    const { grammar } = state;
     if (cursor.peek().startsWith('\\')) {
       const { at, text } = cursor.takeLine();
       const line = decodeDumpText(text).trim();
-      onCommand?.();
+      state.needsSession = true;
       if (!withoutEffect.test(line)) yield readCommand(line, at);
       continue;
     }
@@ -63,12 +60,14 @@ export function* splitPgDump(
         copiesOut: source.startsWith('to '),
         startsProgram: source.endsWith(' program'),
       };
-    grammar = followPgStrings(outline, grammar, findPgGrammar(hasEscapes));
+    state.grammar = followPgStrings(outline, grammar, first);
+    // The server reads all strings of a request before it runs a SET.
+    state.needsSession ||= state.grammar !== first;
   }
 }
 
 /** The grammar after a statement. */
-export function followPgStrings(outline: string, now: SqlGrammar, first: SqlGrammar): SqlGrammar {
+function followPgStrings(outline: string, now: SqlGrammar, first: SqlGrammar): SqlGrammar {
   if (setsPgStrings.test(outline)) return findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
   return /^reset (?:all|standard_conforming_strings)$/.test(outline) ? first : now;
 }

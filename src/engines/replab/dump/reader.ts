@@ -3,7 +3,6 @@ import {
   DumpLimitError,
   type DumpReader,
   type DumpStatement,
-  type DumpText,
 } from '../../../cluster/client/dumps/contract.ts';
 import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
 import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
@@ -31,7 +30,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
     const warnings = new Set<string>();
     let [count, others, first, last, lastAt] = [0, 0, '', '', 0];
     let [isOfNode, isOpen, readsWriteCounters, clearsSequences] = [false, false, false, false];
-    for (const statement of splitSqliteDump(text)) {
+    const cursor = new DumpCursor(text);
+    for (const statement of splitSqliteDump(cursor)) {
       const { kind, outline } = statement;
       [count, last, lastAt] = [count + 1, outline, statement.at];
       if (count === 1) first = outline;
@@ -51,7 +51,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
     if (isOpen) throw refuseOpenTransaction(lastAt);
     const isWrapped = beginning.test(first) && ending.test(last);
     return {
-      listStatements: () => splitSqliteDump(text, isOfNode),
+      listStatements: () => splitSqliteDump(new DumpCursor(text), isOfNode),
+      openCommentAt: cursor.openCommentAt,
       isWrapped,
       readsWriteCounters,
       clearsSequences,
@@ -62,8 +63,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
   },
 };
 
-function* splitSqliteDump(file: DumpText, isOfNode = false): Generator<SqliteDumpStatement> {
-  for (const cursor = new DumpCursor(file); cursor.skipComments(sqliteGrammar);) {
+function* splitSqliteDump(cursor: DumpCursor, isOfNode = false): Generator<SqliteDumpStatement> {
+  while (cursor.skipComments(sqliteGrammar)) {
     const command = /^[.\\][a-z!]+/i.exec(cursor.peek())?.[0];
     if (command !== undefined)
       throw refuseClientCommand(cursor.at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
