@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/client/dumps/contract.ts';
 import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
 import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText, findRest } from '../../../cluster/client/dumps/text.ts';
+import { decodeDumpText, findRest, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
@@ -164,9 +164,13 @@ class MariaDumpLoad {
       return text === '' ? 0 : await this.#connection.execute(text, findRest(original, this.#target));
     } catch (error) {
       const isCollation = error instanceof MariaError && error.errno === errors.unknownCollation;
+      if (!isCollation || error.answered > 0) throw error;
       const replaced = replaceMysqlCollations(text);
-      if (!isCollation || error.answered > 0 || replaced.text === text) throw error;
-      return await this.#send(replaced, original);
+      if (replaced.text !== text) return await this.#send(replaced, original);
+      if (original.whole === undefined) throw error;
+      // The name stands late in a long statement. Only then must the memory hold all of one.
+      const whole = replaceMysqlCollations(text + readStatement(original).slice(original.text.length));
+      return await this.#send(whole, { at: original.at, text: whole.text });
     }
   }
 }
