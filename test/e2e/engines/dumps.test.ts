@@ -2,10 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { InitReport } from '../../../src/app/commands/clusters/make-baseline.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { tempDir } from '../../support/until.ts';
-import { cluster } from '../replab.ts';
+import { cluster, shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
 const slow = { timeout: 180_000 };
@@ -136,7 +137,8 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     // With its command, the first statement fills one packet exactly, so an empty one must follow.
     const fill = (bytes: number): string => `set @a = concat(@a, length('${';'.repeat(bytes - 32)}'));`;
     const long = `set @a = '';${fill(2 ** 24 - 1)}${fill(2 ** 24 + 99)}create table sizes as select @a`;
-    await ok('sql', '--file', save(long));
+    const collates = `;do '${'x'.repeat(2 ** 20)}' collate utf8mb4_0900_bin`;
+    await ok('sql', '--file', save(long + collates));
     expect(await ok('sql', 'select * from sizes')).toContain(`${2 ** 24 - 33}${2 ** 24 + 67}`);
   },
 );
@@ -186,6 +188,22 @@ test(
     await ok('sql', 'select * from pets');
   },
 );
+
+test('numbered scripts that need the order of their names get it, with a warning', slow, async () => {
+  const { say } = shell();
+  const start = async (last: string) => {
+    const files = { '1_a.sql': 'create table t (a)', '10_b.sql': 'create table u (a)', '2_c.sql': last };
+    const root = saveFolder(
+      Object.fromEntries(Object.entries(files).map(([name, text]) => [`migrations/${name}`, text])),
+    );
+    return await say(['up', '--nodes', '1', '--init', join(root, 'migrations'), '--json']);
+  };
+  expect(await start('drop table v')).toMatchObject({ exit: 8 });
+  const { init } = JSON.parse((await start('alter table u add b')).stdout) as { init: InitReport };
+  expect(init.folders).toMatchObject([{ applied: ['10_b.sql', '1_a.sql', '2_c.sql'] }]);
+  expect(init.messages.at(-1)).toMatch(/order of their names.*2_c\.sql, line 1: no such table: u/);
+  expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
+});
 
 /** Each file works only in one transaction, or only in several. */
 const transactionFiles = {

@@ -7,11 +7,10 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
-import type { DumpFile } from '../shared/dump-file.ts';
 import { Spool } from '../../../cluster/client/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
-import { loadInitFiles, readInitFile } from './init-file.ts';
-import { listInitFiles, type FolderReport, type InitFiles } from './init-folder.ts';
+import type { FolderReport } from './init-folder.ts';
+import { loadInitPaths, readInitPath, type InitPath } from './init-paths.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
@@ -59,7 +58,7 @@ export async function planBaseline(
     return { report: null, make, close() {} };
   }
   const spool = new Spool();
-  const sessions: { readonly files: readonly DumpFile[]; readonly layout: InitFiles['layout'] }[] = [];
+  const paths: InitPath[] = [];
   const [folders, messages]: [FolderReport[], string[]] = [[], []];
   // Many files of a folder can have the same warning.
   const announce = (message: string): void => {
@@ -68,22 +67,8 @@ export async function planBaseline(
     context.announce(message);
   };
   try {
-    for (const given of init) {
-      const {
-        sessions: listed,
-        layout,
-        report,
-      } = listInitFiles({ announce }, given, kind.engine.database === null);
-      if (report !== undefined) folders.push(report);
-      for (const session of listed) {
-        const files: DumpFile[] = [];
-        for (const file of session) {
-          const setting = { kind, config: files.at(-1)?.dump.configAfter ?? config, layout };
-          files.push(await readInitFile({ ...context, announce }, spool, file, setting));
-        }
-        sessions.push({ files, layout });
-      }
-    }
+    for (const path of init)
+      paths.push(await readInitPath({ ...context, announce }, spool, path, { kind, config }));
   } catch (error) {
     spool.close();
     throw error;
@@ -92,11 +77,11 @@ export async function planBaseline(
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
-      for (const { files, layout } of sessions)
-        await loadInitFiles({ ...own, announce }, cluster, files, layout);
+      for (const { report } of await loadInitPaths({ ...own, announce }, cluster, paths))
+        if (report !== undefined) folders.push(report);
       spool.close();
       // The command may read from a follower.
-      if (sessions.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
+      if (paths.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
       if (setup !== null) await runSetupCommand(own, cluster, setup, env);
       await awaitAllNodes(own, cluster);
       if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
