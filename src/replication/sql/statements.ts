@@ -14,13 +14,7 @@ const mayWrite = /^(?:into|update|delete|share|nextval|setval)$/i;
 
 /** The statements of a request. A request is one transaction, so BEGIN and COMMIT around all of it are left out. */
 export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): readonly SqlStatement[] {
-  const statements: SqlStatement[] = [];
-  let tokens: SqlToken[] = [];
-  const visit = (lexer: SqlLexer): void => void tokens.push(readSqlToken(lexer));
-  for (const { from, to } of listSpans(sql, grammar, { visit })) {
-    statements.push({ text: sql.slice(from, to), tokens });
-    tokens = [];
-  }
+  const statements = [...listStatements(sql, grammar, () => true)];
   const [first, last] = [statements[0], statements.at(-1)];
   const isWrapped = isOnly(first, 'begin') && isOnly(last, 'commit', 'end');
   return isWrapped ? statements.slice(1, -1) : statements;
@@ -31,19 +25,7 @@ export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar
  * tokens, and one of each keyword that can make a query write.
  */
 export function* skimStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): Generator<SqlStatement> {
-  const list = function* (): Generator<SqlStatement> {
-    let tokens: SqlToken[] = [];
-    const visit = (lexer: SqlLexer): void => {
-      if (tokens.length >= firstTokens && (lexer.kind !== 'word' || !mayWrite.test(lexer.token))) return;
-      const token = readSqlToken(lexer);
-      if (tokens.length < firstTokens || !tokens.some((one) => isKeyword(one, token.text)))
-        tokens.push(token);
-    };
-    for (const { from, to } of listSpans(sql, grammar, { visit })) {
-      yield { text: sql.slice(from, to), tokens };
-      tokens = [];
-    }
-  };
+  const list = (): Generator<SqlStatement> => listStatements(sql, grammar, isTelling);
   const [first] = list();
   const [count, last] = isOnly(first, 'begin')
     ? list().reduce<readonly [number, SqlStatement?]>(([before], one) => [before + 1, one], [0])
@@ -53,6 +35,27 @@ export function* skimStatements(sql: string, grammar: SqlGrammar = sqliteGrammar
         .take(count - 1)
         .drop(1)
     : list();
+}
+
+function isTelling(lexer: SqlLexer, kept: readonly SqlToken[]): boolean {
+  if (kept.length < firstTokens) return true;
+  if (lexer.kind !== 'word' || !mayWrite.test(lexer.token)) return false;
+  return !kept.some((one) => isKeyword(one, lexer.token.toLowerCase()));
+}
+
+function* listStatements(
+  sql: string,
+  grammar: SqlGrammar,
+  keepsToken: (lexer: SqlLexer, kept: readonly SqlToken[]) => boolean,
+): Generator<SqlStatement> {
+  let tokens: SqlToken[] = [];
+  const visit = (lexer: SqlLexer): void => {
+    if (keepsToken(lexer, tokens)) tokens.push(readSqlToken(lexer));
+  };
+  for (const { from, to } of listSpans(sql, grammar, { visit })) {
+    yield { text: sql.slice(from, to), tokens };
+    tokens = [];
+  }
 }
 
 /** Whether the request is a COMMIT and nothing else. */
