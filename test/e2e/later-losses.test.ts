@@ -61,6 +61,21 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
   },
 );
 
+test.skipIf(!(await isEngineInstalled('postgres')))(
+  'a kill of PostgreSQL leaves the losses open only under synchronous_commit = off',
+  { timeout: 60_000 },
+  async () => {
+    const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
+    const exits = [];
+    for (const value of ['local', 'off']) {
+      await ok('sql', `alter database postgres set synchronous_commit = ${value}`);
+      for (const command of [['status'], ['kill', 'n1'], ['start', 'n1']]) await ok(...command);
+      exits.push((await say(['lost'])).exit);
+    }
+    expect(exits).toEqual([0, 2]);
+  },
+);
+
 test('with kept data, a restart that has lost nothing leaves a load valid', async () => {
   const { ok } = await cluster('--nodes', '2');
   await ok('load', 'set', '--ops', '10', '--rate', 'max');

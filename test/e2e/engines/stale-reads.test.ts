@@ -23,7 +23,7 @@ const schema = `
   create function gate() returns int language sql as 'select pg_advisory_xact_lock(8); select 1' set lock_timeout = 0;
   create materialized view frozen as table quiet; create materialized view sums as select sum(balance) from users;
   create materialized view unfilled as table quiet with no data;
-  create view over_sums as table sums; create sequence numbers;
+  create view over_sums as table sums; create sequence numbers; create table keyless (id int, note text);
   create materialized view stamp as select now() as at;
   create function find_stamp() returns text language plpgsql as
     'declare t text; begin select at into t from stamp; perform 1 / 0; exception when others then return t; end';
@@ -66,6 +66,7 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['set "app.user" = 1', "select 1 from users where id::text = current_setting('app.' || 'user', true) and balance < 100"], 'unjudged', 'it computes the name of a setting, so the leader may lack its value'],
   [["select pg_sequence_last_value('numbers')"], 'unjudged', 'it uses the function pg_sequence_last_value, which could change the leader'],
   [['table unfilled'], 'failed', 'materialized view "unfilled" has not been populated'],
+  [['select id, note from keyless group by id'], 'failed', 'column "keyless.note" must appear in the GROUP BY clause or be used in an aggregate function'],
   [['table frozen']],
   [['select id, current_timestamp as "a, b", random() r from users where id = 2']],
   [['table hiding'], 'unjudged', 'it uses the function pg_stat_reset, which could change the leader'],
@@ -183,7 +184,9 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
       await leader.query(
         'insert into notes values (1); insert into other.users values (3, 0); delete from other.users where id = 3',
       );
-      await leader.query('insert into users values (3, 0); create table added ()');
+      await leader.query(
+        'insert into users values (3, 0); create table added (); alter table keyless add primary key (id)',
+      );
       await leader.query('delete from users where id = 3');
       await replica.query('select balance as before from users; commit');
 

@@ -104,6 +104,31 @@ test('only a handover keeps the number of lost writes at 0', () => {
   expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: 0 });
 });
 
+test.for([
+  [true, 'killed', null],
+  [true, 'exited', null],
+  [true, 'paused', 0],
+  [false, 'killed', 0],
+] as const)(
+  'with losesAtKill %s, a follower that was %s counts when it leads',
+  ([losesAtKill, name, lost]) => {
+    const before = observe();
+    before.look(leader, { ...follower, losesAtKill });
+    before.observer.noteEvent({ tMs: 0, node: 'n2', name, fields: {} });
+    expect(before.look(leader, follower).cluster['lost']).toMatchObject({ acknowledged: 0 });
+    // The doubt outlasts `down --keep`.
+    const { observer, look } = observe();
+    observer.memory.load(JSON.parse(JSON.stringify(before.observer.memory.dump())));
+    const both = [
+      { ...successor, leads: false, source: 'n2' },
+      { ...successor, losesAtKill },
+    ];
+    look(...both);
+    observer.noteEvent({ tMs: 0, node: 'n2', name: 'promoted', fields: { epoch: '2@n2', handover: true } });
+    expect(look(...both).cluster['lost']).toMatchObject({ acknowledged: lost });
+  },
+);
+
 test('a deposed leader is outdated while its successor does not answer', () => {
   const { look } = observe();
   look(leader, successor);
