@@ -21,6 +21,8 @@ export const inputLimits = {
   /** A longer text does not fit in one string. */
   history: { what: 'A history', bytes: 511 * mib, depth: 200 },
   dump: { what: 'An unpacked dump', bytes: 511 * mib },
+  /** The scan of a long comment keeps an opener for each level. */
+  comment: { what: 'A comment in a dump', depth: 1_000_000 },
   document: { what: 'A document of JSON', bytes: 256 * mib, depth: 200 },
   token: { what: 'A token', bytes: mib, depth: 200 },
   answers: { what: 'A file of answers', bytes: mib, depth: 200 },

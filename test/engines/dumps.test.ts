@@ -26,6 +26,7 @@ test.for([
 test.for([
   ['postgres', "begin; select e'\\';', $a$;$$;$a$, a$b$ /* /* ; */ ; */; commit", 3],
   ['postgres', 'vacuum', 1],
+  ['postgres', "select e'a' -- b\n  '\\';'; select e'a' '\\'", 2],
   ['replab', 'select 1; /* this hides no statement', 1],
   ['mariadb', "use information_schema; select '\\';', 1--1 # ;\n, \\N", 2],
   ['mariadb', 'create procedure p() begin select 1; commit; end', 1],
@@ -36,19 +37,19 @@ test.for([
 
 test.for([
   ['replab', 'select 1;\n/* note\nselect 2;'],
-  ['mariadb', 'select 1\n/* note; select 2'],
+  ['mariadb', 'select 1\n/* note select 2'],
 ] as const)('on %s, a comment without an end hides statements with a warning', async ([engine, text]) => {
   expect(await read(engine, text)).toMatchObject({
     texts: ['select 1'],
     fitsRequest: true,
-    announced: ['warning: f, line 2: this comment has no end, so the rest of the file does not run.'],
+    doubts: ['f, line 2: this comment has no end, so it hides the rest of the file.'],
   });
 });
 
 test('comments have a limit of nesting, so that the memory has one', async () => {
   await expect(read('postgres', `select 1;\n${'/*'.repeat(1_200_000)}`)).rejects.toMatchObject({
     code: 'over-limit',
-    given: { detail: 'A comment has at most 1000000 levels of nesting' },
+    given: { detail: 'A comment in a dump has at most 1000000 levels of nesting' },
   });
 });
 

@@ -8,7 +8,7 @@ export interface ReadDump {
   readonly statements: readonly DumpStatement[];
   readonly texts: readonly string[];
   readonly fitsRequest: boolean;
-  readonly announced: readonly string[];
+  readonly doubts: readonly string[];
 }
 
 /** Reads a file as `--init` does in a lab. A text is the refusal of a line. */
@@ -20,13 +20,8 @@ export async function readDump(
   const reader = await findEngine(engine)!.dumps!.loadReader();
   const { signal } = new AbortController();
   const spool = new Spool();
-  const announced: string[] = [];
   const text = await spool.store('f', (write) => Promise.resolve(write(Buffer.from(bytes))));
-  const context = {
-    signal,
-    announce: (sentence: string) => void announced.push(sentence),
-    startsPrograms: false,
-  };
+  const context = { signal, startsPrograms: false };
   try {
     const read = await readFile(
       context,
@@ -37,7 +32,12 @@ export async function readDump(
     );
     if ('refusal' in read) return `${read.refusal.line}: ${read.refusal.detail}`;
     const statements = [...read.file.dump.listStatements()];
-    return { ...read.file.dump, statements, texts: statements.map((one) => one.text.trim()), announced };
+    return {
+      ...read.file.dump,
+      statements,
+      texts: statements.map((one) => one.text.trim()),
+      doubts: read.file.warnings,
+    };
   } finally {
     spool.close();
   }

@@ -16,7 +16,7 @@ function definePgGrammar(hasEscapes: boolean): SqlGrammar {
       ['space', /[ \t-\r]+/y],
       ['comment', /--[^\n\r]*/y],
       ['comment', /\/\*/y, findNestedEnd],
-      ['string', /[eE]'/y, findEscapedEnd],
+      ['string', /[eE]'/y, findContinuedEnd],
       ['string', /'/y, hasEscapes ? findEscapedEnd : findQuoteEnd],
       ['string', /\$(?:[A-Za-z_\x80-\uFFFF][\w\x80-\uFFFF]*)?\$/y, findAfter],
       ['name', /"/y, findQuoteEnd],
@@ -26,6 +26,18 @@ function definePgGrammar(hasEscapes: boolean): SqlGrammar {
     ]),
     watchBody: (first) => (first === 'create' ? new PgBodyWatch() : null),
   };
+}
+
+/** A string goes on in the next one, if only a line break, spaces and `--` comments stand between them. */
+const continuation = /[ \t\f\v]*(?:--[^\n\r]*)?[\n\r](?:[ \t-\r]|--[^\n\r]*[\n\r]){0,999}'/y;
+
+/** The later parts of `E'…'` have no E, but keep its escapes. */
+function findContinuedEnd(text: string, from: number): number {
+  for (let at = from; ; at = continuation.lastIndex) {
+    const end = findEscapedEnd(text, at, "'");
+    continuation.lastIndex = end;
+    if (end === -1 || !continuation.test(text)) return end;
+  }
 }
 
 const beforeRoutine = new Set(['create', 'or', 'replace']);

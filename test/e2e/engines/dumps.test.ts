@@ -198,10 +198,13 @@ test('numbered scripts that need the order of their names get it, with a warning
     );
     return await say(['up', '--nodes', '1', '--init', join(root, 'migrations'), '--json']);
   };
-  expect(await start('drop table v')).toMatchObject({ exit: 8 });
+  expect(await start('drop table u;\ndrop table v')).toMatchObject({
+    exit: 8,
+    stdout: expect.stringMatching(/line 1: no such table: u.*order of the names.*line 2: no such table: v/s),
+  });
   const { init } = JSON.parse((await start('alter table u add b')).stdout) as { init: InitReport };
   expect(init.folders).toMatchObject([{ applied: ['10_b.sql', '1_a.sql', '2_c.sql'] }]);
-  expect(init.messages.at(-1)).toMatch(/order of their names.*2_c\.sql, line 1: no such table: u/);
+  expect(init.messages.at(-1)).toMatch(/order of their names.*2_c\.sql, line 1: no such table: u\.$/);
   expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
 });
 
@@ -218,6 +221,8 @@ const transactionFiles = {
   'g.sql': "set standard_conforming_strings = off; insert into notes (note) values ('it\\'s;')",
   'i.sql':
     'prepare p as select 1; set local jit = off; insert into children values (1); alter table children add b int',
+  'j.sql':
+    "select set_config('standard_conforming_strings', 'off', false); insert into notes (note) values ('\\x41')",
   'h.sql': 'grant select on notes to reader',
 };
 
@@ -247,7 +252,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       (select count(*) from children) as children, (select count(*) from other.notes) as other,
       (select count(distinct at) from moved.times) as times, 'É' ilike 'é' as folds, (select kept from public.settings) as kept`;
     const expected = {
-      rows: [{ notes: "1 2sad 3do 4it's;", children: 3, other: 0, times: 1, folds: 'true', kept: 'yes' }],
+      rows: [{ notes: "1 2sad 3do 4it's; 5A", children: 3, other: 0, times: 1, folds: 'true', kept: 'yes' }],
     };
     expect(await json('sql', state, '--read', 'n2')).toMatchObject(expected);
     await ok(
@@ -294,6 +299,10 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     );
     expect(await json('sql', 'select group_concat(n order by code) from codes')).toMatchObject({
       value: '8,8,2',
+    });
+    expect(await json('sql', '--file', save('select 1 /* open;\ndrop table codes;'))).toMatchObject({
+      value: 1,
+      warnings: [expect.stringContaining('line 1: this comment has no end')],
     });
     const rows =
       "lock tables codes write;\ninsert into codes values ('d', 1);\ninsert into codes values ('d', 2);";

@@ -41,6 +41,7 @@ export async function readInitFile(
   const read = await readDump(context, spool, reader, given, { config, asTransaction, ...rules });
   if ('refusal' in read)
     throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal, read.mayBeRequest));
+  for (const warning of read.file.warnings) context.announce(escapeControls(`warning: ${warning}`));
   if (read.file.statementCount === 0)
     context.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
   return read.file;

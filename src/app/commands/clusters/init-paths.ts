@@ -2,7 +2,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
 import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { hasErrorCode, summarizeError } from '../../../cluster/control/errors/errors.ts';
+import { describeError, hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Context } from '../command.ts';
@@ -52,29 +52,35 @@ export async function loadInitPaths(
   try {
     return await load(paths);
   } catch (error) {
-    const byName = paths.map(sortGuessByName);
-    const sorted = byName.filter((path, i) => path !== paths[i]);
-    if (!hasErrorCode(error, 'init-failed') || sorted.length === 0) throw error;
+    const doubtful = paths.filter(({ layout }) => layout?.mayGoByName === true);
+    if (!hasErrorCode(error, 'init-failed') || doubtful.length === 0) throw error;
     await cluster.request('reset', { empty: true }, { signal: context.signal });
-    await load(byName).catch((later: unknown) => {
-      throw hasErrorCode(later, 'init-failed') ? error : later;
-    });
-    for (const { report } of sorted)
+    const loaded = await load(paths.map((path) => (doubtful.includes(path) ? sortByName(path) : path))).catch(
+      (later: unknown) =>
+        Promise.reject(hasErrorCode(later, 'init-failed') ? joinFailures(error, later) : later),
+    );
+    for (const { report } of doubtful)
       context.announce(
         escapeControls(
-          `warning: replab has reset the cluster, and has applied the files of ${report!.path} in the order of their names, which sqlx would not do. The order of their numbers failed: ${summarizeError(error)}`,
+          `warning: replab has reset the cluster, and has applied the files of ${report!.path} in the order of their names, which sqlx would not do. The order of their numbers failed at ${describeError(error).what}`,
         ),
       );
-    return byName;
+    return loaded;
   }
 }
 
-/** Returns `path` itself if the order stays. Each file of a guess has its own connection. */
-function sortGuessByName(path: InitPath): InitPath {
-  const { layout, report, sessions } = path;
-  if (layout?.isGuess !== true || report === undefined) return path;
-  const applied = report.applied.toSorted();
-  if (applied.every((name, i) => name === report.applied[i])) return path;
-  const sorted = applied.map((name) => sessions[report.applied.indexOf(name)]!);
-  return { layout, report: { ...report, applied }, sessions: sorted };
+/** Each file of such a folder has its own connection. */
+function sortByName({ report, sessions, ...rest }: InitPath): InitPath {
+  return {
+    ...rest,
+    report: { ...report!, applied: report!.applied.toSorted() },
+    sessions: sessions.toSorted(([a], [b]) => (a!.source < b!.source ? -1 : 1)),
+  };
+}
+
+function joinFailures(byNumber: ReplabError<'init-failed'>, byName: ReplabError): ReplabError {
+  const [first, second] = [describeError(byNumber).what, describeError(byName).what];
+  if (first === second) return byNumber;
+  const advice = `That is in the order of the numbers. In the order of the names, the load fails at ${second} Correct the line for the order that you mean.`;
+  return new ReplabError('init-failed', { ...byNumber.given, advice });
 }

@@ -1,12 +1,14 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { isDown, placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
 import { DumpError, type DumpText } from '../../../cluster/client/dumps/contract.ts';
+import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
 import { Spool } from '../../../cluster/client/dumps/spool.ts';
 import type { NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { summarizeSql } from '../../../cluster/client/sql.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { guardAttached } from '../../../cluster/servers/attached/guard.ts';
 import { findEngine } from '../../../engines/engines.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
@@ -17,7 +19,6 @@ import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } f
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { withSmallHeap } from '../shared/small-heap.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
-import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
 
 /** The parts of the command `sql` that a file needs too. */
 export interface SqlFileInput {
@@ -82,12 +83,20 @@ async function runStored(
   }
   const setting = { config: cluster.spec.config ?? {}, asTransaction: false };
   const read = await readDump(context, spool, await dumps.loadReader(), given, setting);
-  if (read.upPart !== undefined && asked !== null) {
-    const upPart = decodeRequest(read.upPart);
-    asked = upPart === null ? null : input.parse(upPart);
+  const part = 'file' in read ? (cutOpenComment(read.file) ?? read.upPart) : read.upPart;
+  if (part !== undefined && asked !== null) {
+    const sql = decodeRequest(part);
+    asked = sql === null ? null : input.parse(sql);
   }
-  if ('file' in read)
-    return await runChecked(context, user, read.file, read.file.dump.fitsRequest ? asked : null, input);
+  if ('file' in read) {
+    const { dump, warnings } = read.file;
+    for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
+    const result = await runChecked(context, user, read.file, dump.fitsRequest ? asked : null, input);
+    if (warnings.length === 0) return result;
+    const { warnings: later = [] } = result.json as { readonly warnings?: readonly string[] };
+    const json = { ...result.json, warnings: [...warnings, ...later] };
+    return { ...result, json };
+  }
   const refusal = new ReplabError('sql-error', { ...read.refusal });
   if (!read.mayBeRequest || asked === null) throw refusal;
   return await input
@@ -95,6 +104,13 @@ async function runStored(
     .catch((other: unknown) =>
       Promise.reject(hasErrorCode(other, 'sql-error', 'sql-not-allowed') ? refusal : other),
     );
+}
+
+/** The client of MariaDB drops a comment without an end, but its server refuses one. */
+function cutOpenComment({ text, dump: { openCommentAt: length } }: DumpFile): DumpText | undefined {
+  return length === undefined
+    ? undefined
+    : { length, read: (from, to) => text.read(from, Math.min(to, length)) };
 }
 
 async function runChecked(

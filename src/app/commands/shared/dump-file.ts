@@ -23,7 +23,6 @@ import { describeInvisible } from '../../../cluster/client/sql-script.ts';
 import { ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { findEngine } from '../../../engines/engines.ts';
-import { escapeControls } from '../../../lib/controls.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { messageOf } from '../../../lib/text.ts';
@@ -37,6 +36,8 @@ export interface DumpFile extends NamedText {
   readonly statementCount: number;
   /** The index of the first statement that tells the server to start a program. */
   readonly programAt: number | undefined;
+  /** Sentences about lines that may not do what their author meant. */
+  readonly warnings: readonly string[];
 }
 
 export interface DumpRoute {
@@ -84,7 +85,7 @@ type ReadDump = { readonly upPart?: DumpText } & (
 
 /** Unpacks a file and passes over all of it, so that a refusal comes before anything is sent. */
 export async function readDump(
-  context: Pick<Context, 'signal' | 'announce' | 'startsPrograms'>,
+  context: Pick<Context, 'signal' | 'startsPrograms'>,
   spool: Spool,
   reader: DumpReader,
   given: NamedText,
@@ -113,7 +114,7 @@ export async function readDump(
 
 /** Throws DumpError. */
 async function checkDump(
-  context: Pick<Context, 'signal' | 'announce'>,
+  context: Pick<Context, 'signal'>,
   reader: DumpReader,
   file: NamedText,
   setting: DumpSetting,
@@ -138,10 +139,9 @@ async function checkDump(
     }
     return step.value;
   });
+  const warnings: string[] = [];
   const warn = (at: number, words: string): void =>
-    context.announce(
-      escapeControls(`warning: ${file.source}, line ${findDumpLine(file.text, at)}: ${words}`),
-    );
+    void warnings.push(`${file.source}, line ${findDumpLine(file.text, at)}: ${words}`);
   const mark = findDownMark(file.text, firstAt);
   if (mark !== null && mark.at < lastAt)
     warn(
@@ -149,8 +149,8 @@ async function checkDump(
       `\`${mark.line}\` may begin the down part of a migration, and replab runs that too. To avoid it, run the tool of this file with --setup.`,
     );
   if (dump.openCommentAt !== undefined)
-    warn(dump.openCommentAt, 'this comment has no end, so the rest of the file does not run.');
-  return { ...file, dump, statementCount, programAt };
+    warn(dump.openCommentAt, 'this comment has no end, so it hides the rest of the file.');
+  return { ...file, dump, statementCount, programAt, warnings };
 }
 
 /** The facts for an error about a line. It throws any other error again, and `over-limit` for a statement that is too large. */

@@ -30,7 +30,7 @@ const mostStatementBytes = 2 ** 20;
 
 export class DumpCursor {
   at = 0;
-  /** The index of a comment that hides statements, and that only the end of the file closes. SQLite and MariaDB allow that. */
+  /** The index of a comment that only the end of the file closes. SQLite and MariaDB allow that. */
   openCommentAt: number | undefined;
   readonly file: DumpText;
   #window = '';
@@ -99,8 +99,8 @@ export class DumpCursor {
         text.length > windowBytes ? scanLongComment(file, at, lexicon) : { end: this.at, isCut: found.isCut };
       this.at = end;
       if (isCut) throw new DumpError(at, 'the comment has no end');
-      const isOpen = end === file.length && text.startsWith('/*') && file.read(end - 2, end) !== '*/';
-      if (isOpen && findInDump(file, ';', at) !== -1) this.openCommentAt = at;
+      if (end === file.length && text.startsWith('/*') && file.read(end - 2, end) !== '*/')
+        this.openCommentAt = at;
     }
     return false;
   }

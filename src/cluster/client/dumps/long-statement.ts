@@ -2,7 +2,7 @@
  * Finds the end of a statement or a comment of hundreds of megabytes, such as one INSERT with all rows of a table. Each
  * piece of the file gets, in front of it, a short stand-in for the token that the piece before has cut.
  */
-import { describeDepth, type NestingLimit } from '../../../lib/input-limits.ts';
+import { describeDepth, inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer, type SqlLexicon } from '../../../lib/sql/lexer.ts';
 import { scanStatement, type SqlGrammar, type SqlSpan, type StatementPart } from '../../../lib/sql/split.ts';
 import { DumpLimitError, type DumpText } from './contract.ts';
@@ -10,8 +10,6 @@ import { windowBytes } from './text.ts';
 
 /** The last characters of a piece may mean something else together with the next ones. No keyword is longer. */
 const unsureChars = 32;
-/** The stand-in of a comment has an opener for each level. */
-const commentLimit: NestingLimit = { what: 'A comment', depth: 1_000_000 };
 
 /** Returns the index in `window` at which to go on, or undefined. `offset` turns an index near the end into one of the file. */
 type ScanPiece = (window: string, sure: number, offset: number) => number | undefined;
@@ -85,7 +83,8 @@ function shortenToken(text: string, sure: number, lexicon: SqlLexicon, errorAt: 
   let from = start;
   while (from > opener.length && cutsPair(from)) from -= 1;
   if (from <= opener.length + unsureChars) return text;
-  if (nested >= commentLimit.depth) throw new DumpLimitError(errorAt, describeDepth(commentLimit));
+  if (nested >= inputLimits.comment.depth)
+    throw new DumpLimitError(errorAt, describeDepth(inputLimits.comment));
   const filler = kind === 'space' || kind === 'comment' ? ' ' : '0';
   return opener + filler + '/* '.repeat(nested) + text.slice(from);
 }

@@ -26,7 +26,8 @@ const commandName = /^\\(?:[a-z]+\+?|[^])?/i;
 const withoutEffect =
   /^\\(?:(?:un)?restrict|q?echo|timing|pset|x|encoding SQL_ASCII|set\s+(?:ON_ERROR_STOP|ECHO|QUIET|VERBOSITY))(?:\s[^`\\]*)?$/;
 export const pgOffValue = /^'?(?:off|false|no|0)\b/i;
-const setsPgStrings = /^set (?:session |local )?standard_conforming_strings ?(?:=|to) ?/;
+const setsPgStrings =
+  /^(?:set (?:session |local )?standard_conforming_strings ?(?:=|to)|select (?:pg_catalog\.)?set_config ?\( ?'standard_conforming_strings' ?,) ?/;
 
 /** Splits a script as psql does. */
 export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDumpStatement> {

@@ -15,13 +15,19 @@ function list(files: Files, inner = '') {
     writeFileSync(join(root, name), text);
   }
   const said: string[] = [];
-  const { sessions, report } = listInitFiles(
+  const { sessions, report, layout } = listInitFiles(
     { announce: (sentence) => void said.push(sentence) },
     join(root, inner),
     false,
   );
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
-  return { order: order.replaceAll(`${root}/`, ''), said: said.join('\n'), files: sessions.flat(), report };
+  return {
+    order: order.replaceAll(`${root}/`, ''),
+    said: said.join('\n'),
+    files: sessions.flat(),
+    report,
+    layout,
+  };
 }
 
 const goose = '-- +goose Up\n';
@@ -110,8 +116,9 @@ test.for<readonly [string, Files]>([
   ['migrations/postgres', []],
   ['db', [['Cargo.toml', '[dependencies]\nsqlx = "0.8"']]],
 ])('with a sign of sqlx, the numbers overrule the names: %s', ([folder, more]) => {
-  const { report } = list([`${folder}/10_b.sql`, `${folder}/2_cool_down.sql`, ...more], folder);
+  const { report, layout } = list([`${folder}/10_b.sql`, `${folder}/2_cool_down.sql`, ...more], folder);
   expect(report).toMatchObject({ tool: 'sqlx', applied: ['2_cool_down.sql', '10_b.sql'] });
+  expect(layout!.mayGoByName).toBe(more.length === 0);
 });
 
 test.for<readonly [Files, string]>([
@@ -182,7 +189,7 @@ test.for([
 ] as const)('only the up parts of a file run: %j', async ([text, rules]) => {
   const texts = ['a', 'b'];
   for (const engine of ['replab', 'postgres', 'mariadb'])
-    expect(await readDump(engine, text, rules)).toMatchObject({ texts, announced: [] });
+    expect(await readDump(engine, text, rules)).toMatchObject({ texts, doubts: [] });
 });
 
 test.for([
@@ -196,7 +203,7 @@ test.for([
 
 test('the down part of another tool runs with a warning, and a mark in the data stays data', async () => {
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
-    announced: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
+    doubts: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
   for (const line of [
     '-- Down',
@@ -207,15 +214,15 @@ test('the down part of another tool runs with a warning, and a mark in the data 
     '-- @down\r',
   ])
     expect(await readDump('mariadb', `-- Rollback: below\na;\n${line}\nb;`)).toMatchObject({
-      announced: { length: 1 },
+      doubts: { length: 1 },
     });
   for (const line of ['-- scale down', '--rollback drop table a;', '-- downloads'])
-    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ announced: [] });
+    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ doubts: [] });
   expect(await readDump('postgres', `${goose}a;\n-- migrate:down\nb;`)).toMatchObject({
     texts: ['a', 'b'],
-    announced: { length: 1 },
+    doubts: { length: 1 },
   });
   expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });
   const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
-  expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], announced: [] });
+  expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], doubts: [] });
 });

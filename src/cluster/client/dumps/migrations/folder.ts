@@ -24,6 +24,8 @@ export interface MigrationLayout {
   readonly unused?: RegExp;
   /** The folder may also be one of plain scripts. */
   readonly isGuess?: true;
+  /** As plain scripts, the files would have another order, and only the name of the folder speaks against that. */
+  readonly mayGoByName?: boolean;
   readonly warnings?: readonly string[];
 }
 

@@ -130,19 +130,16 @@ const findSqlx: FindLayout = (folder, top) => {
   const sql = top.filter((name) => sqlName.test(name));
   if (sql.length === 0 || !isAllNumbered(top)) return null;
   const steps = sortByNumber(folder, 'sqlx', sql);
-  if (steps.some(({ name }, i) => name !== sql[i]) && !hasSignOfSqlx(folder)) return null;
+  const hasCargo = /^[^#\n]*\bsqlx\b/m.test(readHead(join(resolve(folder), '../Cargo.toml')));
+  const mayGoByName = !hasCargo && steps.some(({ name }, i) => name !== sql[i]);
+  if (mayGoByName && !isNamedForSqlx(resolve(folder))) return null;
   const sessions = steps.map(({ name }) => [{ name }]);
-  return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true };
+  return { tool: 'sqlx', table: '_sqlx_migrations', names: top, sessions, isGuess: true, mayGoByName };
 };
 
 /** sqlx calls its folder `migrations`, and a project may have one in it for each database. */
-function hasSignOfSqlx(folder: string): boolean {
-  const path = resolve(folder);
-  return (
-    /migrat|sqlx/i.test(basename(path)) ||
-    /^migrations$/i.test(basename(dirname(path))) ||
-    /^[^#\n]*\bsqlx\b/m.test(readHead(join(path, '../Cargo.toml')))
-  );
+function isNamedForSqlx(path: string): boolean {
+  return /migrat|sqlx/i.test(basename(path)) || /^migrations$/i.test(basename(dirname(path)));
 }
 
 /** The layouts with the clearest signs come first. The last one takes numbered scripts. */
