@@ -16,6 +16,8 @@ export interface Observer<S extends ReplicaStatus = ReplicaStatus> {
   note(answers: readonly ProbeAnswer<S>[]): void;
   /** Takes each event of the cluster, because some states begin and end between two rounds. */
   noteEvent?(event: SeenEvent): void;
+  /** At `down`, which has no events for single nodes: this one has ended without a kill. */
+  noteOrderlyEnd?(node: NodeId): void;
   /** The knowledge that the next supervisor of a kept cluster needs, as data for JSON. */
   readonly memory?: { dump(): unknown; load(dumped: unknown): void };
   /** True if replicas change, or lack data that others have. The next round then comes sooner. */

@@ -69,10 +69,12 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     const exits = [];
     for (const value of ['local', 'off']) {
       await ok('sql', `alter database postgres set synchronous_commit = ${value}`);
-      for (const command of [['status'], ['kill', 'n1'], ['start', 'n1']]) await ok(...command);
-      exits.push((await say(['lost'])).exit);
+      for (const commands of ['down --keep, up -c c1', 'kill n1, start n1']) {
+        for (const command of ['status', ...commands.split(', ')]) await ok(...command.split(' '));
+        exits.push((await say(['lost'])).exit);
+      }
     }
-    expect(exits).toEqual([0, 2]);
+    expect(exits).toEqual([0, 0, 0, 2]);
   },
 );
 

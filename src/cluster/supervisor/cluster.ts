@@ -54,6 +54,8 @@ export interface RunningCluster {
   readonly addresses: ClusterAddresses;
   readonly loads: Loads;
   readonly recorder: ClusterRecorder;
+  /** Saves the observer's memory for the next supervisor. */
+  saveObserved(): void;
   /** The time since `up`. */
   nowMs(): number;
 }
@@ -105,7 +107,7 @@ export async function createCluster(
   const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
-  keepObserverMemory({ dir, record, observer, sampler, events });
+  const saveObserved = keepObserverMemory({ dir, record, observer, sampler, events });
   const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
   const regions = regionNames(spec.regions);
   const faults = new FaultControl({ ...world, pacer, kind, engine, regions, nodes, nowMs });
@@ -123,6 +125,7 @@ export async function createCluster(
     addresses: await new ClusterAddresses(proxy, parts).open(address),
     loads,
     recorder,
+    saveObserved,
     nowMs,
   };
   return cluster;

@@ -103,6 +103,8 @@ export async function takeDown(
   progress(`ending ${nodes.length} nodes`);
   const loads = await cluster.loads.close(orderlyMs);
   const ended = await Promise.all(nodes.map((node) => node.end(orderlyMs)));
+  for (const { id, state } of nodes) if (state === 'stopped') cluster.observer.noteOrderlyEnd?.(id);
+  cluster.saveObserved();
   await Promise.all([faultsEnded, changesEnded]);
   await proxy.close();
   await reaper.close();

@@ -20,11 +20,11 @@ const saveEveryMs = 1000;
 
 /**
  * Gives the observer the memory that it had under the previous supervisor, and saves it from now on. Without that,
- * `down --keep` would hide every loss whose entries are on no disk any more.
+ * `down --keep` would hide every loss whose entries are on no disk any more. Returns a function that saves it at once.
  */
-export function keepObserverMemory({ dir, record, observer, sampler, events }: Dependencies): void {
+export function keepObserverMemory({ dir, record, observer, sampler, events }: Dependencies): () => void {
   const { memory } = observer;
-  if (memory === undefined) return;
+  if (memory === undefined) return () => {};
   const path = paths.observed(dir);
   const earlier = readSaved(path);
   if (earlier !== null && earlier.life === record.now.life) memory.load(earlier.facts);
@@ -47,6 +47,7 @@ export function keepObserverMemory({ dir, record, observer, sampler, events }: D
   events.subscribe(({ name }) => {
     if (name === 'down') save(Number.POSITIVE_INFINITY);
   });
+  return () => save(Number.POSITIVE_INFINITY);
 }
 
 /** The format of the file if a newer replab has written it, and else null. */

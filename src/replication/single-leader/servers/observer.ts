@@ -4,6 +4,7 @@ import type { SeenEvent } from '../../events/event.ts';
 import { epochView } from '../../position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
+import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
 import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
@@ -15,7 +16,7 @@ interface Remembered {
   readonly lineage: Lineage;
   readonly uncertain: readonly string[];
   readonly failovers: FailoversView;
-  readonly doubtful?: readonly DiskId[];
+  readonly killDoubts?: DumpedKillDoubts;
 }
 
 /** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
@@ -33,10 +34,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   #uncertain: readonly string[] = [];
   #samples: readonly LogSample[] = [];
   #lastLeader: NodeId | null = null;
-  /** The disks of the nodes whose last answer had `losesAtKill`. */
-  readonly #atRisk = new Map<NodeId | null, DiskId>();
-  /** The disks that were at risk at a kill, and have not led since. They may lack writes whose offsets they have. */
-  #doubtful = new Set<DiskId>();
+  #killDoubts = new KillDoubts();
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #heard = new Map<DiskId, ServerStatus>();
@@ -50,11 +48,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       lineage: this.#lineage,
       uncertain: this.#uncertain,
       failovers: this.#failovers.view,
-      doubtful: [...this.#doubtful],
+      killDoubts: this.#killDoubts.dump(),
     }),
     load: (dumped: unknown): void => {
-      const { lineage, uncertain, failovers, doubtful } = dumped as Remembered;
-      this.#doubtful = new Set(doubtful);
+      const { lineage, uncertain, failovers, killDoubts } = dumped as Remembered;
+      this.#killDoubts = new KillDoubts(killDoubts);
       [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
     },
   };
@@ -67,18 +65,12 @@ export class ServerObserver implements Observer<ServerStatus> {
   note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
-    let leadsInDoubt = false;
-    for (const { id, disk, replicas } of answers) {
-      const status = replicas[0]!;
-      this.#heard.set(disk, status);
-      if (status.losesAtKill === true) this.#atRisk.set(id, disk);
-      else this.#atRisk.delete(id);
-      if (status.leads && this.#doubtful.delete(disk)) leadsInDoubt = true;
-    }
+    for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
+    const inDoubt = answered.map(({ id, status }) => this.#killDoubts.noteAnswer(id, status));
     const last = this.#lineage.at(-1)?.epoch;
     if (
       this.#hasLostMajority(answers) ||
-      leadsInDoubt ||
+      inDoubt.includes(true) ||
       answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
     )
       this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
@@ -101,10 +93,13 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
-    const disk = this.#atRisk.get(event.node);
-    if ((event.name === 'killed' || event.name === 'exited') && disk !== undefined) this.#doubtful.add(disk);
+    this.#killDoubts.noteEvent(event);
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
+  }
+
+  noteOrderlyEnd(node: NodeId): void {
+    this.#killDoubts.noteOrderlyEnd(node);
   }
 
   isMoving(): boolean {
@@ -113,8 +108,7 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   forget(): void {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
-    this.#atRisk.clear();
-    this.#doubtful.clear();
+    this.#killDoubts = new KillDoubts();
     this.#failovers.forget();
     this.#heard.clear();
     this.#caughtUp.clear();

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { SeenEvent } from '../../../../src/replication/events/event.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import { epochView } from '../../../../src/replication/position-view.ts';
 import { judgeContainment, type Lineage } from '../../../../src/replication/single-leader/servers/lineage.ts';
@@ -104,30 +105,32 @@ test('only a handover keeps the number of lost writes at 0', () => {
   expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: 0 });
 });
 
-test.for([
+test.for<readonly [boolean, string, number | null]>([
   [true, 'killed', null],
   [true, 'exited', null],
-  [true, 'paused', 0],
+  [true, 'stopped:SIGKILL', null],
+  [true, 'stopped', 0],
+  [true, 'killed stopped', null],
+  [true, 'killed wiped stopped', 0],
+  [true, 'disk-saved stopped', 0],
+  [true, 'disk-saved stopped disk-restored', null],
+  [true, 'stopped disk-saved disk-restored', 0],
+  // The supervisor has died.
+  [true, 'paused', null],
   [false, 'killed', 0],
-] as const)(
-  'with losesAtKill %s, a follower that was %s counts when it leads',
-  ([losesAtKill, name, lost]) => {
-    const before = observe();
-    before.look(leader, { ...follower, losesAtKill });
-    before.observer.noteEvent({ tMs: 0, node: 'n2', name, fields: {} });
-    expect(before.look(leader, follower).cluster['lost']).toMatchObject({ acknowledged: 0 });
-    // The doubt outlasts `down --keep`.
-    const { observer, look } = observe();
-    observer.memory.load(JSON.parse(JSON.stringify(before.observer.memory.dump())));
-    const both = [
-      { ...successor, leads: false, source: 'n2' },
-      { ...successor, losesAtKill },
-    ];
-    look(...both);
-    observer.noteEvent({ tMs: 0, node: 'n2', name: 'promoted', fields: { epoch: '2@n2', handover: true } });
-    expect(look(...both).cluster['lost']).toMatchObject({ acknowledged: lost });
-  },
-);
+])('with losesAtKill %s, a follower leads after the events %s', ([losesAtKill, events, lost]) => {
+  const before = observe();
+  before.look(leader, { ...follower, losesAtKill });
+  for (const [name, signal = null] of events.split(' ').map((one) => one.split(':')))
+    before.observer.noteEvent({ tMs: 0, node: 'n2', name, fields: { signal } } as SeenEvent);
+  expect(before.look(leader, null).cluster['lost']).toMatchObject({ acknowledged: 0 });
+  const { observer, look } = observe();
+  observer.memory.load(JSON.parse(JSON.stringify(before.observer.memory.dump())));
+  const both = [{ ...successor, leads: false, source: 'n2' }, successor];
+  look(...both);
+  observer.noteEvent({ tMs: 0, node: 'n2', name: 'promoted', fields: { epoch: '2@n2', handover: true } });
+  expect(look(...both).cluster['lost']).toMatchObject({ acknowledged: lost });
+});
 
 test('a deposed leader is outdated while its successor does not answer', () => {
   const { look } = observe();

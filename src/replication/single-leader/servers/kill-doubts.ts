@@ -1,0 +1,59 @@
+import type { NodeId } from '../../node-id.ts';
+import type { SeenEvent } from '../../events/event.ts';
+
+/** What outlasts the supervisor. */
+export interface DumpedKillDoubts {
+  readonly doubtful: readonly NodeId[];
+  readonly withDoubtfulCopy: readonly NodeId[];
+}
+
+/**
+ * Follows the servers that have `losesAtKill`. Unless such a server has ended in order, its disk may lack writes whose
+ * offsets it has. So may a copy of that disk.
+ */
+export class KillDoubts {
+  /** The nodes whose last answer had `losesAtKill`, and that have not ended in order since. */
+  readonly #atRisk = new Set<NodeId>();
+  /** The nodes whose disks may lack writes, and that have not led since. */
+  readonly #doubtful: Set<NodeId>;
+  readonly #withDoubtfulCopy: Set<NodeId>;
+
+  constructor(dumped?: DumpedKillDoubts) {
+    this.#doubtful = new Set(dumped?.doubtful);
+    this.#withDoubtfulCopy = new Set(dumped?.withDoubtfulCopy);
+  }
+
+  /** If the supervisor dies, the servers at risk die with it. */
+  dump(): DumpedKillDoubts {
+    return {
+      doubtful: [...this.#doubtful.union(this.#atRisk)],
+      withDoubtfulCopy: [...this.#withDoubtfulCopy],
+    };
+  }
+
+  /** True if the node has begun to lead from a doubtful disk. */
+  noteAnswer(
+    node: NodeId,
+    { leads, losesAtKill }: { readonly leads: boolean; readonly losesAtKill?: boolean },
+  ): boolean {
+    if (losesAtKill === true) this.#atRisk.add(node);
+    else this.#atRisk.delete(node);
+    return leads && this.#doubtful.delete(node);
+  }
+
+  noteEvent(event: SeenEvent): void {
+    const { node, name } = event;
+    if (node === null) return;
+    const isAtRisk = this.#atRisk.has(node);
+    if (event.name === 'stopped' && event.fields.signal !== 'SIGKILL') this.noteOrderlyEnd(node);
+    else if (isAtRisk && ['killed', 'exited', 'stopped'].includes(name)) this.#doubtful.add(node);
+    else if (name === 'disk-saved' && (isAtRisk || this.#doubtful.has(node)))
+      this.#withDoubtfulCopy.add(node);
+    else if (name === 'disk-restored' && this.#withDoubtfulCopy.has(node)) this.#doubtful.add(node);
+    else if (name === 'wiped') this.#doubtful.delete(node);
+  }
+
+  noteOrderlyEnd(node: NodeId): void {
+    this.#atRisk.delete(node);
+  }
+}
