@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
+import { killIdentity, waitGone } from '../../src/cluster/control/process-identity.ts';
+import { readObserverMemory } from '../../src/cluster/supervisor/observer-file.ts';
+import { hasDoubtfulLeader } from '../../src/replication/single-leader/servers/observer.ts';
+import { until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
+import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 import { cluster } from './replab.ts';
 
 const engines = (await isEngineInstalled('redis')) ? ['replab', 'redis'] : ['replab'];
@@ -75,6 +80,27 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
       }
     }
     expect(exits).toEqual([0, 0, 0, 2]);
+  },
+);
+
+test.skipIf(!(await isEngineInstalled('postgres'))).for([
+  ['on', 0],
+  ['off', 2],
+] as const)(
+  'after the death of the supervisor under synchronous_commit = %s, check exits with %s',
+  { timeout: 60_000 },
+  async ([value, exit]) => {
+    const { env, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
+    await ok('sql', `alter database postgres set synchronous_commit = ${value}`);
+    await ok('load', 'set', '--ops', '10', '--rate', 'max');
+    await until(
+      'the saved risk',
+      () => value === 'on' || hasDoubtfulLeader(readObserverMemory(clusterDirIn(env, 'c1'))),
+    );
+    const record = recordIn(env, 'c1');
+    killIdentity(record.supervisor, 'SIGKILL');
+    expect(await waitGone([record.supervisor, ...identitiesIn(record)], 20_000)).toEqual([]);
+    expect((await say(['check', 'l1', '--as', 'lost-writes', '-c', 'c1'])).exit).toBe(exit);
   },
 );
 

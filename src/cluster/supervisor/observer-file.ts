@@ -50,6 +50,11 @@ export function keepObserverMemory({ dir, record, observer, sampler, events }: D
   return () => save(Number.POSITIVE_INFINITY);
 }
 
+/** What the observer of a cluster has saved last. */
+export function readObserverMemory(dir: string): unknown {
+  return readSaved(paths.observed(dir))?.facts;
+}
+
 /** The format of the file if a newer replab has written it, and else null. */
 export function findNewerObserverFormat(dir: string): string | null {
   const found = readSaved(paths.observed(dir))?.schema;

@@ -2,6 +2,8 @@ import { snapshotJournal } from '../../../cluster/control/recording-facts.ts';
 import { findJournals } from '../../../cluster/recording/files.ts';
 import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';
+import { readObserverMemory } from '../../../cluster/supervisor/observer-file.ts';
+import { hasDoubtfulLeader } from '../../../replication/single-leader/servers/observer.ts';
 import { upheavals } from '../../../verify/checkers/write-fates.ts';
 import type { WriteFates } from '../../../verify/history/operation.ts';
 import { hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
@@ -15,6 +17,8 @@ export function readKeptFates(dir: string, load: string): WriteFates | undefined
   const end = events.findLast((event) => event.name === 'load-stopped' && event.fields.id === load)?.seq;
   if (end === undefined) return undefined;
   const reset = events.find(({ seq, name }) => seq > end && name === 'reset')?.seq ?? Infinity;
+  if (reset === Infinity && hasDoubtfulLeader(readObserverMemory(dir)))
+    return leaveOpen('the leader was killed under a setting that can lose commits');
   const later = events.filter(({ seq, name }) => seq > end && seq < reset && upheavals.has(name));
   if (later.length === 0) return undefined;
   const snapshots = readRecordedSnapshots(findJournals(dir).get(snapshotJournal) ?? [], []);
@@ -25,7 +29,9 @@ export function readKeptFates(dir: string, load: string): WriteFates | undefined
     .findLast((one) => one.events >= later.at(-1)!.seq && one.events < Math.min(reset, down));
   if (isOtherMode ? !later.some(({ name }) => name === 'promoted') : last?.lost.acknowledged === 0)
     return undefined;
-  const doubt =
-    'a node took over or started again after the load, and may lack its writes; check the history while its cluster is up';
-  return { lost: [], undecided: [], doubt };
+  return leaveOpen('a node took over or started again after the load, and may lack its writes');
+}
+
+function leaveOpen(why: string): WriteFates {
+  return { lost: [], undecided: [], doubt: `${why}; check the history while its cluster is up` };
 }

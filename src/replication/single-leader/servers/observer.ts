@@ -19,6 +19,12 @@ interface Remembered {
   readonly killDoubts?: DumpedKillDoubts;
 }
 
+/** Whether the last leader may have lost commits when its cluster ended. `dumped` is the memory of any observer. */
+export function hasDoubtfulLeader(dumped: unknown): boolean {
+  const { lineage, killDoubts } = (dumped ?? {}) as Partial<Remembered>;
+  return killDoubts?.doubtful.some((node) => node === lineage?.at(-1)?.epoch.node) === true;
+}
+
 /** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
 const maxSamples = 4096;
 
