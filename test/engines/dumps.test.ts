@@ -42,7 +42,7 @@ test.for([
   expect(await read(engine, text)).toMatchObject({
     texts: ['select 1'],
     fitsRequest: true,
-    doubts: ['f, line 2: this comment has no end, so it hides the rest of the file.'],
+    fileWarnings: ['f, line 2: this comment has no end, so it hides the rest of the file.'],
   });
 });
 

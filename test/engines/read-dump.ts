@@ -8,7 +8,7 @@ export interface ReadDump {
   readonly statements: readonly DumpStatement[];
   readonly texts: readonly string[];
   readonly fitsRequest: boolean;
-  readonly doubts: readonly string[];
+  readonly fileWarnings: readonly string[];
 }
 
 /** Reads a file as `--init` does in a lab. A text is the refusal of a line. */
@@ -36,7 +36,7 @@ export async function readDump(
       ...read.file.dump,
       statements,
       texts: statements.map((one) => one.text.trim()),
-      doubts: read.file.warnings,
+      fileWarnings: read.file.warnings,
     };
   } finally {
     spool.close();

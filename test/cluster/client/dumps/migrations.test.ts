@@ -189,7 +189,7 @@ test.for([
 ] as const)('only the up parts of a file run: %j', async ([text, rules]) => {
   const texts = ['a', 'b'];
   for (const engine of ['replab', 'postgres', 'mariadb'])
-    expect(await readDump(engine, text, rules)).toMatchObject({ texts, doubts: [] });
+    expect(await readDump(engine, text, rules)).toMatchObject({ texts, fileWarnings: [] });
 });
 
 test.for([
@@ -203,7 +203,7 @@ test.for([
 
 test('the down part of another tool runs with a warning, and a mark in the data stays data', async () => {
   expect(await readDump('postgres', '-- Up Migration\na;\n-- Down Migration\nb;')).toMatchObject({
-    doubts: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
+    fileWarnings: [expect.stringContaining('line 3: `-- Down Migration` may begin the down part')],
   });
   for (const line of [
     '-- Down',
@@ -214,15 +214,15 @@ test('the down part of another tool runs with a warning, and a mark in the data 
     '-- @down\r',
   ])
     expect(await readDump('mariadb', `-- Rollback: below\na;\n${line}\nb;`)).toMatchObject({
-      doubts: { length: 1 },
+      fileWarnings: { length: 1 },
     });
   for (const line of ['-- scale down', '--rollback drop table a;', '-- downloads'])
-    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ doubts: [] });
+    expect(await readDump('mariadb', `a;\n${line}\nb;`)).toMatchObject({ fileWarnings: [] });
   expect(await readDump('postgres', `${goose}a;\n-- migrate:down\nb;`)).toMatchObject({
     texts: ['a', 'b'],
-    doubts: { length: 1 },
+    fileWarnings: { length: 1 },
   });
   expect(await readDump('mariadb', `/*\n${dbmate}-- migrate:down\n*/ a`)).toMatchObject({ texts: ['a'] });
   const insert = `insert into files values ('\n${dbmate}a\n-- migrate:down\nb')`;
-  expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], doubts: [] });
+  expect(await readDump('postgres', insert)).toMatchObject({ texts: [insert], fileWarnings: [] });
 });

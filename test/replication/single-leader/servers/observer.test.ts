@@ -106,18 +106,17 @@ test('only a handover keeps the number of lost writes at 0', () => {
 });
 
 test.for<readonly [boolean, string, number | null]>([
-  [true, 'killed', null],
-  [true, 'exited', null],
-  [true, 'stopped:SIGKILL', null],
   [true, 'stopped', 0],
   [true, 'killed stopped', null],
+  [true, 'exited stopped', null],
+  [true, 'stopped:SIGKILL stopped', null],
   [true, 'killed wiped stopped', 0],
   [true, 'disk-saved stopped', 0],
   [true, 'disk-saved stopped disk-restored', null],
   [true, 'stopped disk-saved disk-restored', 0],
   // The supervisor has died.
   [true, 'paused', null],
-  [false, 'killed', 0],
+  [false, 'killed stopped', 0],
 ])('with losesAtKill %s, a follower leads after the events %s', ([losesAtKill, events, lost]) => {
   const before = observe();
   before.look(leader, { ...follower, losesAtKill });
