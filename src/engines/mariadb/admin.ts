@@ -7,10 +7,10 @@ import {
   nameColumns,
   type MariaAnswer,
   type MariaRecord,
-} from './connection.ts';
+} from '../mysql-family/connection.ts';
 import { readSilenceSeconds } from './options.ts';
-import { quoteMariaName, quoteMariaText } from './sql-text.ts';
-import { sumMariaTables } from './tables.ts';
+import { quoteMariaName, quoteMariaText } from '../mysql-family/sql-text.ts';
+import { sumMariaTables } from '../mysql-family/tables.ts';
 import { MariaPace } from './pace.ts';
 
 /** One connection of a server to a source, from `SHOW ALL SLAVES STATUS`. */

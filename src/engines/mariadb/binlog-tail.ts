@@ -6,8 +6,8 @@ import type { ServerNode } from '../../cluster/servers/server.ts';
 import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import { describeUnreadable, eventTypes, listBinlogEvents, readPlainBytes } from './binlog-file.ts';
-import { BinlogRowReader, type BinlogTables } from './binlog-rows.ts';
-import { listLiteralEscapes } from './binlog-values.ts';
+import { BinlogRowReader, type BinlogTables } from '../mysql-family/binlog-rows.ts';
+import { listLiteralEscapes } from '../mysql-family/binlog-values.ts';
 import type { Gtid } from './gtid.ts';
 
 const knownVersions = /^(?:10|11)\./;

@@ -1,5 +1,5 @@
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
-import type { MariaConnection } from './connection.ts';
+import type { MariaConnection } from '../mysql-family/connection.ts';
 import { formatGtids, parseGtids } from './gtid.ts';
 
 /** Events that belong to a file, or only end a transaction. */

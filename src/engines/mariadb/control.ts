@@ -12,7 +12,7 @@ import { copyMariaData, inspectSourceLog } from './copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaLeaderRows } from './setting-table.ts';
-import { readBinlogTables } from './binlog-rows.ts';
+import { readBinlogTables } from '../mysql-family/binlog-rows.ts';
 import { readBinlogTail } from './binlog-tail.ts';
 
 export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {

@@ -5,10 +5,10 @@ import { createInterface } from 'node:readline';
 import { pollUntil } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { MariaConnection, mariaAdmin, mariaOwnSession } from './connection.ts';
+import { MariaConnection, mariaAdmin, mariaOwnSession } from '../mysql-family/connection.ts';
 import { cutGtidState, formatGtids, parseGtids, type Gtid } from './gtid.ts';
-import { grantTables, listOwnDatabases } from './accounts.ts';
-import { quoteMariaName } from './sql-text.ts';
+import { grantTables, listOwnDatabases } from '../mysql-family/accounts.ts';
+import { quoteMariaName } from '../mysql-family/sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
 
 export interface SourceLog {

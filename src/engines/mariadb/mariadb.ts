@@ -14,7 +14,7 @@ import { binlogOption, mariaFilters } from './options.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import { mariaGrammar } from '../../lib/sql/mariadb.ts';
+import { mariaGrammar } from '../../lib/sql/mysql.ts';
 
 const syncOption: OptionSpec = {
   ...pickLeaderOptions('sync')[0]!,
@@ -122,10 +122,10 @@ export const mariadbEngine = defineServerEngine({
   find: findMariadb,
   dumps: {
     what: 'SQL, or a dump of mariadb-dump',
-    loadReader: async () => (await import('./dump/reader.ts')).mariaDumpReader,
+    loadReader: async () => (await import('../mysql-family/dump/reader.ts')).mariaDumpReader,
   },
   loadSettingTable: async () => (await import('./setting-table.ts')).mariaSettingTable,
-  loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
+  loadDriver: async () => (await import('../mysql-family/driver.ts')).openMariaDriver,
 });
 
 async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {

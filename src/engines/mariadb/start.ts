@@ -4,8 +4,8 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { installData } from '../../cluster/servers/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
-import { listLoginStatements } from './accounts.ts';
-import { createMariaKeyTable } from './tables.ts';
+import { listLoginStatements } from '../mysql-family/accounts.ts';
+import { createMariaKeyTable } from '../mysql-family/tables.ts';
 import {
   readNodeConfig,
   resolveRows,

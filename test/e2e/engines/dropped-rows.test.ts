@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Endpoint } from '../../../src/cluster/control/attachment.ts';
-import { MariaConnection } from '../../../src/engines/mariadb/connection.ts';
+import { MariaConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';

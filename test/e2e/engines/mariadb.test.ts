@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import { keepAdminConnection, mariaAdmin, MariaConnection } from '../../../src/engines/mariadb/connection.ts';
+import {
+  keepAdminConnection,
+  mariaAdmin,
+  MariaConnection,
+} from '../../../src/engines/mysql-family/connection.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
 import { connectionEndings } from '../../../src/cluster/servers/unanswered.ts';

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ServerNode } from '../../../src/cluster/servers/server.ts';
 import { describeFilter } from '../../../src/cluster/servers/setting-table.ts';
-import { BinlogRowReader } from '../../../src/engines/mariadb/binlog-rows.ts';
+import { BinlogRowReader } from '../../../src/engines/mysql-family/binlog-rows.ts';
 import { readBinlogTail } from '../../../src/engines/mariadb/binlog-tail.ts';
-import { readBinlogValue } from '../../../src/engines/mariadb/binlog-values.ts';
+import { readBinlogValue } from '../../../src/engines/mysql-family/binlog-values.ts';
 import { readBinlog } from '../../../src/engines/mariadb/binlog.ts';
-import type { MariaConnection } from '../../../src/engines/mariadb/connection.ts';
+import type { MariaConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { mariaFilters } from '../../../src/engines/mariadb/options.ts';
 
 function buildEvent(type: number, body = Buffer.alloc(0)): Buffer {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { containsGtid, cutGtidState, formatGtids, parseGtids } from '../../../src/engines/mariadb/gtid.ts';
-import { splitMariaStatements } from '../../../src/engines/mariadb/sql-text.ts';
+import { splitMariaStatements } from '../../../src/engines/mysql-family/sql-text.ts';
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 
 function split(sql: string, ...params: readonly ColumnValue[]): readonly string[] | string {

@@ -2,7 +2,7 @@ import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster
 import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { measureStatement } from '../../../cluster/client/dumps/text.ts';
-import { findMariaGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mariadb.ts';
+import { findMariaGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mysql.ts';
 import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
 import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';
 import { loadMariaDumps, type MariaDump, type MariaDumpStatement } from './load.ts';

@@ -17,9 +17,9 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import { readBinlog } from './binlog.ts';
+import { readBinlog } from '../mariadb/binlog.ts';
 import { MariaConnection, MariaError } from './connection.ts';
-import { findLastGtid } from './gtid.ts';
+import { findLastGtid } from '../mariadb/gtid.ts';
 import { readMariaKeys, writeMariaKeys } from './keys.ts';
 import { runMariaSql } from './run-sql.ts';
 import { liftMariaRowLimit, listMariaTables, readMariaData } from './tables.ts';

@@ -1,7 +1,7 @@
 import type { DroppedRow } from '../../model/dropped-rows.ts';
-import type { MariaAdmin } from './admin.ts';
+import type { MariaAdmin } from '../mariadb/admin.ts';
 import { readBinlogValue, type BinlogColumn } from './binlog-values.ts';
-import { parseGtids, type Gtid } from './gtid.ts';
+import { parseGtids, type Gtid } from '../mariadb/gtid.ts';
 
 /** The columns by `database.table`. The binary log has only their numbers. */
 export type BinlogTables = ReadonlyMap<string, readonly BinlogColumn[]>;

@@ -1,4 +1,4 @@
-import { findMariaGrammar, followSqlMode } from '../../lib/sql/mariadb.ts';
+import { findMariaGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
 import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 

@@ -1,6 +1,6 @@
 /** The ways in which a dump of another server has to change to fit a cluster of replab. */
 import { mariaLogins } from '../accounts.ts';
-import { mariaGrammar } from '../../../lib/sql/mariadb.ts';
+import { mariaGrammar } from '../../../lib/sql/mysql.ts';
 import { blankComments, replaceTokens } from '../../../lib/sql/split.ts';
 
 export interface MariaAdaptation {
