@@ -1,10 +1,10 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { scanLongComment, scanLongStatement } from '../../src/cluster/client/dumps/long-statement.ts';
-import { splitMariaStatements } from '../../src/engines/mysql-family/sql-text.ts';
+import { splitMysqlStatements } from '../../src/engines/mysql-family/sql-text.ts';
 import { parsePgTransaction } from '../../src/engines/postgres/sql-text.ts';
 import { measureLongLine } from '../../src/engines/redis/long-command.ts';
-import { mariaGrammar } from '../../src/lib/sql/mysql.ts';
+import { mysqlGrammar } from '../../src/lib/sql/mysql.ts';
 import { pgGrammar } from '../../src/lib/sql/postgres.ts';
 import { SqlLexer } from '../../src/lib/sql/lexer.ts';
 import { listWords, scanStatement } from '../../src/lib/sql/split.ts';
@@ -56,7 +56,7 @@ const dialects = {
     ],
   },
   mariadb: {
-    grammar: mariaGrammar,
+    grammar: mysqlGrammar,
     comments: ['-- @\n', '# @\n', '/* @ */'],
     strings: [escape("'"), escape('"')],
     names: [quote('`')],
@@ -74,7 +74,7 @@ const dialects = {
       'if ( a ) then select S ; end if',
     ],
     splitters: [
-      (sql: string) => (splitMariaStatements(sql, []) as readonly { text: string }[]).map(({ text }) => text),
+      (sql: string) => (splitMysqlStatements(sql, []) as readonly { text: string }[]).map(({ text }) => text),
     ],
   },
 };

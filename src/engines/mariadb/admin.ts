@@ -3,14 +3,14 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import {
   keepAdminConnection,
-  mariaAdmin,
+  mysqlAdmin,
   nameColumns,
-  type MariaAnswer,
-  type MariaRecord,
+  type MysqlAnswer,
+  type MysqlRecord,
 } from '../mysql-family/connection.ts';
 import { readSilenceSeconds } from './options.ts';
-import { quoteMariaName, quoteMariaText } from '../mysql-family/sql-text.ts';
-import { sumMariaTables } from '../mysql-family/tables.ts';
+import { quoteMysqlName, quoteMysqlText } from '../mysql-family/sql-text.ts';
+import { sumMysqlTables } from '../mysql-family/tables.ts';
 import { MariaPace } from './pace.ts';
 
 /** One connection of a server to a source, from `SHOW ALL SLAVES STATUS`. */
@@ -51,7 +51,7 @@ export class MariaAdmin {
     this.#summing = keepAdminConnection(node.endpoint);
   }
 
-  toChannels(answer: MariaAnswer): readonly MariaChannel[] {
+  toChannels(answer: MysqlAnswer): readonly MariaChannel[] {
     return nameColumns(answer).map((row) => ({
       name: String(row['Connection_name']),
       source: this.#node.findNode(String(row['Master_Host']), Number(row['Master_Port'])),
@@ -79,7 +79,7 @@ export class MariaAdmin {
   async startChannel(name: string, source: NodeId): Promise<void> {
     const { peers, options } = this.#node.readSetting();
     await this.ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
-      MASTER_USER = '${mariaAdmin}', MASTER_PASSWORD = ${quoteMariaText(this.#node.endpoint.password ?? '')},
+      MASTER_USER = '${mysqlAdmin}', MASTER_PASSWORD = ${quoteMysqlText(this.#node.endpoint.password ?? '')},
       MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5},
       MASTER_DELAY = ${this.pace.delaySeconds};
       START SLAVE '${name}' ${this.pace.isPaused ? 'IO_THREAD' : ''}`);
@@ -97,14 +97,14 @@ export class MariaAdmin {
 
   async closeClients(): Promise<void> {
     const users = await this.acting().readRows(`SELECT DISTINCT user FROM information_schema.processlist
-      WHERE user NOT IN ('${mariaAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);
-    for (const [user] of users) await this.ask(`KILL CONNECTION USER ${quoteMariaName(String(user))}`);
+      WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);
+    for (const [user] of users) await this.ask(`KILL CONNECTION USER ${quoteMysqlName(String(user))}`);
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {
     // A transaction has its GTID before it is visible. This statement waits for the commit that is being logged.
     await this.#summing().ask('SHOW MASTER STATUS');
-    const { text, keys } = await sumMariaTables(this.#summing());
+    const { text, keys } = await sumMysqlTables(this.#summing());
     return { value: createHash('sha256').update(text).digest('hex').slice(0, 12), keys };
   }
 
@@ -113,7 +113,7 @@ export class MariaAdmin {
   }
 }
 
-function readHalt(row: MariaRecord): string | null {
+function readHalt(row: MysqlRecord): string | null {
   if (row['Slave_SQL_Running'] !== 'No' || Number(row['Last_SQL_Errno']) === 0) return null;
   return String(row['Last_SQL_Error'])
     .replace(/; (?:Error_code: \d+; )?handler error.*/s, '')

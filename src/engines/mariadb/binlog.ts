@@ -1,5 +1,5 @@
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
-import type { MariaConnection } from '../mysql-family/connection.ts';
+import type { MysqlConnection } from '../mysql-family/connection.ts';
 import { formatGtids, parseGtids } from './gtid.ts';
 
 /** Events that belong to a file, or only end a transaction. */
@@ -8,7 +8,7 @@ const eventsPerPage = 5000;
 
 /** One record for each transaction in the binary log. MariaDB can list events only from the start of a file. */
 export async function readBinlog(
-  connection: MariaConnection,
+  connection: MysqlConnection,
   { after, limit }: LogRange,
 ): Promise<readonly EngineLogRecord[]> {
   let records: readonly EngineLogRecord[] = [];
@@ -21,7 +21,7 @@ export async function readBinlog(
     : records.filter(({ offset }) => offset > after).slice(0, limit);
 }
 
-async function readFile(connection: MariaConnection, file: string): Promise<readonly EngineLogRecord[]> {
+async function readFile(connection: MysqlConnection, file: string): Promise<readonly EngineLogRecord[]> {
   const transactions: {
     readonly head: string;
     readonly events: (readonly [type: string, info: string])[];

@@ -5,10 +5,10 @@ import { createInterface } from 'node:readline';
 import { pollUntil } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { MariaConnection, mariaAdmin, mariaOwnSession } from '../mysql-family/connection.ts';
+import { MysqlConnection, mysqlAdmin, mariaOwnSession } from '../mysql-family/connection.ts';
 import { cutGtidState, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { grantTables, listOwnDatabases } from '../mysql-family/accounts.ts';
-import { quoteMariaName } from '../mysql-family/sql-text.ts';
+import { quoteMysqlName } from '../mysql-family/sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
 
 export interface SourceLog {
@@ -24,10 +24,10 @@ const askMs = 10_000;
 async function askSource<T>(
   node: ServerNode,
   source: NodeId,
-  ask: (connection: MariaConnection) => Promise<T>,
+  ask: (connection: MysqlConnection) => Promise<T>,
 ): Promise<T> {
   const port = node.readSetting().peers[source]!;
-  const connection = new MariaConnection({ ...node.endpoint, port, user: mariaAdmin, database: null });
+  const connection = new MysqlConnection({ ...node.endpoint, port, user: mysqlAdmin, database: null });
   const timer = setTimeout(() => connection.close(new Error(`${source} does not answer`)), askMs);
   try {
     return await ask(connection);
@@ -95,7 +95,7 @@ async function dumpSource(
 }
 
 /** Replaces the data and the binary log of a server by a dump of `source`, which it takes through the link. */
-export async function copyMariaData(node: ServerNode, source: NodeId, admin: MariaConnection): Promise<void> {
+export async function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConnection): Promise<void> {
   const began = performance.now();
   await pollUntil(() => node.reaches(source), { pauseMs: 100, signal: node.signal });
   const { programs } = node.installation;
@@ -103,7 +103,7 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
   const lines = [
     '[client]',
     'host=127.0.0.1',
-    `user=${mariaAdmin}`,
+    `user=${mysqlAdmin}`,
     `password=${node.endpoint.password}`,
     'max-allowed-packet=64M',
   ];
@@ -115,7 +115,7 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
   await writeFile(locateIncompleteMark(node), '');
   for (const name of await listOwnDatabases(admin))
     await admin.ask(
-      `SET STATEMENT sql_log_bin = 0, foreign_key_checks = 0 FOR DROP DATABASE ${quoteMariaName(name)}`,
+      `SET STATEMENT sql_log_bin = 0, foreign_key_checks = 0 FOR DROP DATABASE ${quoteMysqlName(name)}`,
     );
   for (const file of [accounts, dump])
     await node.run([

@@ -14,7 +14,7 @@ import { binlogOption, mariaFilters } from './options.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import { mariaGrammar } from '../../lib/sql/mysql.ts';
+import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 
 const syncOption: OptionSpec = {
   ...pickLeaderOptions('sync')[0]!,
@@ -104,7 +104,7 @@ export const mariadbEngine = defineServerEngine({
   },
   isLoginRefusal: ({ errno }) => errno === 1045,
   sql: {
-    grammar: mariaGrammar,
+    grammar: mysqlGrammar,
     listTables: `select if(table_schema = database(), table_name, concat(table_schema, '.', table_name)) as name
       from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
       and left(table_name, 7) <> 'replab_' order by 1`,

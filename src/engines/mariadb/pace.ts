@@ -1,7 +1,7 @@
 import { pollUntil } from '../../cluster/control/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 import type { MariaAdmin, MariaChannel } from './admin.ts';
-import { quoteMariaText } from '../mysql-family/sql-text.ts';
+import { quoteMysqlText } from '../mysql-family/sql-text.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
@@ -73,7 +73,7 @@ export class MariaPace {
     const staysLate = seconds > 0 && (this.delaySeconds > 0 || this.isPaused);
     if (this.#keepsRelayLog && (!staysLate || !isHeard)) {
       await admin.ask(`CHANGE MASTER '${name}' TO MASTER_DELAY = 0, MASTER_USE_GTID = no,
-        RELAY_LOG_FILE = ${quoteMariaText(relay.file)}, RELAY_LOG_POS = ${relay.position}; START SLAVE '${name}' SQL_THREAD`);
+        RELAY_LOG_FILE = ${quoteMysqlText(relay.file)}, RELAY_LOG_POS = ${relay.position}; START SLAVE '${name}' SQL_THREAD`);
       const isBehind = (one: MariaChannel): boolean =>
         one.name === name && one.isApplying && !one.relay.isApplied;
       await pollUntil(async () => !(await admin.listChannels()).some(isBehind), { pauseMs: 10 });

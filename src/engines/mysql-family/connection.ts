@@ -6,9 +6,9 @@ import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 import { prepareLongQuery } from './long-query.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
-export const mariaAdmin = 'replab_admin';
+export const mysqlAdmin = 'replab_admin';
 
-export interface MariaAnswer {
+export interface MysqlAnswer {
   readonly fields: readonly FieldPacket[];
   readonly rows: readonly (readonly unknown[])[];
   readonly changed: number;
@@ -16,11 +16,11 @@ export interface MariaAnswer {
   readonly warnings?: number;
 }
 
-export type MariaRecord = Readonly<Record<string, unknown>>;
+export type MysqlRecord = Readonly<Record<string, unknown>>;
 
 /** The server has refused a statement, and the connection is still open. */
-export class MariaError extends Error {
-  override name = 'MariaError';
+export class MysqlError extends Error {
+  override name = 'MysqlError';
   readonly errno: number;
   /** The number of answers that the request had got before. */
   readonly answered: number;
@@ -36,7 +36,7 @@ export class MariaError extends Error {
 const endingErrors = new Set([1053, 1153, 1927]);
 
 /** One connection. It connects at once, and runs requests in order. */
-export class MariaConnection {
+export class MysqlConnection {
   readonly #socket: Socket;
   readonly #client: Connection;
   readonly #waiting = new Set<(error: Error) => void>();
@@ -75,7 +75,7 @@ export class MariaConnection {
   }
 
   /** Runs statements, and returns one answer for each. It ends at the first one that fails. */
-  ask(sql: string): Promise<readonly MariaAnswer[]> {
+  ask(sql: string): Promise<readonly MysqlAnswer[]> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
@@ -91,15 +91,15 @@ export class MariaConnection {
   }
 
   /** Runs one query, gives each row to `take`, and keeps none. It resolves only after the last row. */
-  stream(sql: string, take: (row: readonly unknown[], fields: MariaAnswer['fields']) => void): Promise<void> {
+  stream(sql: string, take: (row: readonly unknown[], fields: MysqlAnswer['fields']) => void): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
-      let fields: MariaAnswer['fields'] = [];
+      let fields: MysqlAnswer['fields'] = [];
       let answered = 0;
       this.#client
         .query(sql)
-        .on('fields', (all: unknown) => ([fields, answered] = [all as MariaAnswer['fields'], answered + 1]))
+        .on('fields', (all: unknown) => ([fields, answered] = [all as MysqlAnswer['fields'], answered + 1]))
         .on('result', (row: unknown) => take(row as readonly unknown[], fields))
         .on('error', (error) => this.#fail(error, reject, answered))
         .on('end', () => {
@@ -123,11 +123,11 @@ export class MariaConnection {
     if (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
       return this.close(error);
     this.#waiting.delete(reject);
-    reject(new MariaError(error.errno ?? 0, error.message, answered));
+    reject(new MysqlError(error.errno ?? 0, error.message, answered));
   }
 
   /** The rows of the last statement. */
-  async readRows(sql: string): Promise<MariaAnswer['rows']> {
+  async readRows(sql: string): Promise<MysqlAnswer['rows']> {
     return (await this.ask(sql)).at(-1)!.rows;
   }
 
@@ -141,7 +141,7 @@ export class MariaConnection {
 }
 
 /** mysql2 wraps the results in lists only if there are several. */
-function listAnswers(results: unknown, fields: unknown): readonly MariaAnswer[] {
+function listAnswers(results: unknown, fields: unknown): readonly MysqlAnswer[] {
   const areSeveral = Array.isArray(fields) && (fields[0] === undefined || Array.isArray(fields[0]));
   const allFields = (areSeveral ? fields : [fields]) as readonly (FieldPacket[] | undefined)[];
   return ((areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[]).map((result, i) =>
@@ -151,7 +151,7 @@ function listAnswers(results: unknown, fields: unknown): readonly MariaAnswer[] 
   );
 }
 
-export function nameColumns({ fields, rows }: MariaAnswer): readonly MariaRecord[] {
+export function nameColumns({ fields, rows }: MysqlAnswer): readonly MysqlRecord[] {
   return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
 }
 
@@ -160,11 +160,11 @@ export const mariaOwnSession =
   "SET autocommit = 1, sql_mode = '', max_statement_time = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1";
 
 /** Returns a function that gives an open connection of the admin, and connects again when the last one has ended. */
-export function keepAdminConnection(endpoint: Endpoint): { (): MariaConnection; close(): void } {
-  let connection: MariaConnection | null = null;
-  const get = (): MariaConnection => {
+export function keepAdminConnection(endpoint: Endpoint): { (): MysqlConnection; close(): void } {
+  let connection: MysqlConnection | null = null;
+  const get = (): MysqlConnection => {
     if (connection?.isOpen !== true) {
-      connection = new MariaConnection({ ...endpoint, user: mariaAdmin, database: null });
+      connection = new MysqlConnection({ ...endpoint, user: mysqlAdmin, database: null });
       // If the connection fails, the request of the caller says so.
       connection.ask(mariaOwnSession).catch(() => {});
     }

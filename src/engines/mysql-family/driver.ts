@@ -18,11 +18,11 @@ import type {
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
 import { readBinlog } from '../mariadb/binlog.ts';
-import { MariaConnection, MariaError } from './connection.ts';
+import { MysqlConnection, MysqlError } from './connection.ts';
 import { findLastGtid } from '../mariadb/gtid.ts';
-import { readMariaKeys, writeMariaKeys } from './keys.ts';
-import { runMariaSql } from './run-sql.ts';
-import { liftMariaRowLimit, listMariaTables, readMariaData } from './tables.ts';
+import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
+import { runMysqlSql } from './run-sql.ts';
+import { liftMysqlRowLimit, listMysqlTables, readMysqlData } from './tables.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -41,10 +41,10 @@ const showSemiSync = ['no_tx', 'status'].map(
 
 export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   signal.throwIfAborted();
-  const connection = new MariaConnection(endpoint);
-  const setUp = `${liftMariaRowLimit}, autocommit = 1; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
+  const connection = new MysqlConnection(endpoint);
+  const setUp = `${liftMysqlRowLimit}, autocommit = 1; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
   const found = await finishOpening(connection, signal, () => connection.readRows(setUp));
-  return new MariaDriver(connection, found.length > 0);
+  return new MysqlDriver(connection, found.length > 0);
 };
 
 /** A server that has its own domain takes writes before that domain has a transaction. */
@@ -59,20 +59,20 @@ function refuse({ code, detail }: Refused): DriverOutcome {
 }
 
 function toRefusal(error: unknown): Refused {
-  if (!(error instanceof MariaError)) throw error;
+  if (!(error instanceof MysqlError)) throw error;
   const isReadOnly = error.errno === errors.readOnly && /read.only/.test(error.message);
   return isReadOnly
     ? { ok: false, code: 'not-leader' }
     : { ok: false, code: 'sql-error', detail: error.message };
 }
 
-class MariaDriver implements Driver {
-  readonly #connection: MariaConnection;
+class MysqlDriver implements Driver {
+  readonly #connection: MysqlConnection;
   readonly #hasSnapshotIsolation: boolean;
   /** The deadline of the operation that runs. */
   #sqlEndMs = Infinity;
 
-  constructor(connection: MariaConnection, hasSnapshotIsolation: boolean) {
+  constructor(connection: MysqlConnection, hasSnapshotIsolation: boolean) {
     this.#hasSnapshotIsolation = hasSnapshotIsolation;
     this.#connection = connection;
   }
@@ -94,7 +94,7 @@ class MariaDriver implements Driver {
 
   async readContents(): Promise<EngineContents> {
     const { point } = await this.locate();
-    return { point, ...(await readMariaData(this.#connection)) };
+    return { point, ...(await readMysqlData(this.#connection)) };
   }
 
   readLog(range: LogRange): ReturnType<Driver['readLog']> {
@@ -120,11 +120,11 @@ class MariaDriver implements Driver {
   }
 
   async #answer(op: ReadOp): Promise<Effect> {
-    if (readsState(op)) return { ok: true, result: await readMariaKeys(this.#connection, op) };
-    if (op.kind === 'tables') return { ok: true, result: await listMariaTables(this.#connection) };
+    if (readsState(op)) return { ok: true, result: await readMysqlKeys(this.#connection, op) };
+    if (op.kind === 'tables') return { ok: true, result: await listMysqlTables(this.#connection) };
     if (op.kind !== 'query') return { ok: false, code: 'unsupported' };
     await this.#connection.ask('START TRANSACTION READ ONLY');
-    return runMariaSql(this.#connection, op, this.#sqlEndMs);
+    return runMysqlSql(this.#connection, op, this.#sqlEndMs);
   }
 
   /** The server has no limit for the wait of one commit, so the driver ends the wait. */
@@ -176,15 +176,15 @@ class MariaDriver implements Driver {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const effect = await (op.kind === 'sql'
-          ? runMariaSql(this.#connection, op, this.#sqlEndMs)
-          : writeMariaKeys(this.#connection, op));
+          ? runMysqlSql(this.#connection, op, this.#sqlEndMs)
+          : writeMysqlKeys(this.#connection, op));
         if (!effect.ok) return effect;
         if (op.kind === 'sql' && op.holdMs !== undefined)
           await this.#connection.ask(`DO SLEEP(${op.holdMs / 1000})`);
         await this.#connection.ask('COMMIT');
         return effect;
       } catch (error) {
-        const errno = error instanceof MariaError ? error.errno : null;
+        const errno = error instanceof MysqlError ? error.errno : null;
         // The transaction may be in the binary log already, so this is no refusal.
         if (errno === errors.duringCommit) this.close();
         const hasLostRace = errno === errors.deadlock || errno === errors.duplicateKey;

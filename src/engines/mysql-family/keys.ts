@@ -2,27 +2,27 @@ import { answerRead, pageOf, type Pair } from '../../replication/read-answer.ts'
 import { namedKeys, type KeyWriteOp, type Result, type StateReadOp } from '../../replication/request.ts';
 import type { OrRefused } from '../../replication/sql/tables.ts';
 import { planWrite } from '../../replication/write-plan.ts';
-import type { MariaConnection } from './connection.ts';
-import { quoteMariaText } from './sql-text.ts';
-import { mariaKeyTable, maxMariaKeyChars } from './tables.ts';
+import type { MysqlConnection } from './connection.ts';
+import { quoteMysqlText } from './sql-text.ts';
+import { mysqlKeyTable, maxMysqlKeyChars } from './tables.ts';
 
-const selectPairs = `SELECT \`key\`, value FROM ${mariaKeyTable}`;
+const selectPairs = `SELECT \`key\`, value FROM ${mysqlKeyTable}`;
 
 function selectKeys(keys: readonly string[]): string {
-  return `${selectPairs} WHERE \`key\` IN (${keys.map((key) => quoteMariaText(key)).join(', ') || 'NULL'})`;
+  return `${selectPairs} WHERE \`key\` IN (${keys.map((key) => quoteMysqlText(key)).join(', ') || 'NULL'})`;
 }
 
-async function readPairs(connection: MariaConnection, sql: string): Promise<readonly Pair[]> {
+async function readPairs(connection: MysqlConnection, sql: string): Promise<readonly Pair[]> {
   return (await connection.readRows(sql)) as readonly Pair[];
 }
 
-export async function readMariaKeys(connection: MariaConnection, op: StateReadOp): Promise<Result> {
+export async function readMysqlKeys(connection: MysqlConnection, op: StateReadOp): Promise<Result> {
   if (op.kind === 'size') {
-    const [row] = await connection.readRows(`SELECT COUNT(*) FROM ${mariaKeyTable}`);
+    const [row] = await connection.readRows(`SELECT COUNT(*) FROM ${mysqlKeyTable}`);
     return { kind: 'count', count: Number(row![0]) };
   }
   if (op.kind === 'scan') {
-    const where = op.after === null ? '' : `WHERE \`key\` > ${quoteMariaText(op.after)}`;
+    const where = op.after === null ? '' : `WHERE \`key\` > ${quoteMysqlText(op.after)}`;
     const sql = `${selectPairs} ${where} ORDER BY 1 LIMIT ${Math.max(op.limit, 1) + 1}`;
     return pageOf(await readPairs(connection, sql), op.limit);
   }
@@ -35,15 +35,15 @@ export async function readMariaKeys(connection: MariaConnection, op: StateReadOp
 }
 
 /** Changes keys in the open transaction. The built-in nodes decide the effect with the same function. */
-export async function writeMariaKeys(
-  connection: MariaConnection,
+export async function writeMysqlKeys(
+  connection: MysqlConnection,
   op: KeyWriteOp,
 ): Promise<OrRefused<{ readonly result: Result }>> {
-  if ('key' in op && Array.from(op.key).length > maxMariaKeyChars)
+  if ('key' in op && Array.from(op.key).length > maxMysqlKeyChars)
     return {
       ok: false,
       code: 'too-large',
-      detail: `a key in MariaDB has at most ${maxMariaKeyChars} characters`,
+      detail: `a key in MariaDB has at most ${maxMysqlKeyChars} characters`,
     };
   const select = selectKeys(namedKeys(op)!);
   // A lock on a missing key locks the gap around it, and clients that then insert into that gap deadlock again and
@@ -58,8 +58,8 @@ export async function writeMariaKeys(
   const orUpdate = isNew ? '' : ' ON DUPLICATE KEY UPDATE value = VALUES(value)';
   const statements = plan.assignments.map(({ key, value }) =>
     value === null
-      ? `DELETE FROM ${mariaKeyTable} WHERE \`key\` = ${quoteMariaText(key)}`
-      : `INSERT INTO ${mariaKeyTable} VALUES (${quoteMariaText(key)}, ${quoteMariaText(value)})${orUpdate}`,
+      ? `DELETE FROM ${mysqlKeyTable} WHERE \`key\` = ${quoteMysqlText(key)}`
+      : `INSERT INTO ${mysqlKeyTable} VALUES (${quoteMysqlText(key)}, ${quoteMysqlText(value)})${orUpdate}`,
   );
   if (statements.length > 0) await connection.ask(statements.join(';'));
   return { ok: true, result: plan.result };

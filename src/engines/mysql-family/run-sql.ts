@@ -1,8 +1,8 @@
 import { maxResult } from '../../replication/limits.ts';
 import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
-import { MariaError, type MariaAnswer, type MariaConnection } from './connection.ts';
-import { controlsMariaTransaction, splitMariaStatements } from './sql-text.ts';
-import { convertMariaRows } from './tables.ts';
+import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
+import { controlsMysqlTransaction, splitMysqlStatements } from './sql-text.ts';
+import { convertMysqlRows } from './tables.ts';
 
 const liftLimit = 'SET max_statement_time = DEFAULT';
 /** The highest value that the variable takes. */
@@ -17,8 +17,8 @@ function limitUntil(endMs: number): string {
 }
 
 /** Runs the statements of a request in the open transaction, and collects the warnings of each. */
-export async function runMariaSql(
-  connection: MariaConnection,
+export async function runMysqlSql(
+  connection: MysqlConnection,
   { sql, params = [], isNumbered }: SqlText,
   endMs: number,
 ): Promise<OrRefused<{ readonly result: SqlResult }>> {
@@ -26,9 +26,9 @@ export async function runMariaSql(
     (one) => typeof one === 'string' && (one.includes('\\') || one.includes('\0')),
   );
   const mode = hasBackslash ? String(await connection.readRows('SELECT @@sql_mode LIMIT 1')) : '';
-  const parts = splitMariaStatements(sql, params, mode);
+  const parts = splitMysqlStatements(sql, params, mode);
   if (typeof parts === 'string') return { ok: false, code: 'sql-error', detail: parts };
-  if (parts.some(controlsMariaTransaction)) {
+  if (parts.some(controlsMysqlTransaction)) {
     const detail = 'a request is one transaction, so it cannot begin or end others, or lock tables';
     return { ok: false, code: 'sql-not-allowed', detail };
   }
@@ -42,7 +42,7 @@ export async function runMariaSql(
       .ask(`${limitUntil(endMs)};${joined.map(({ text }) => text).join('\n;')}`)
       .catch(async (error: unknown) => {
         await connection.ask(liftLimit);
-        if (isNumbered && error instanceof MariaError)
+        if (isNumbered && error instanceof MysqlError)
           error.message += ` (statement ${Math.min(end, i + Math.max(1, error.answered))})`;
         throw error;
       });
@@ -59,7 +59,7 @@ export async function runMariaSql(
   return { ok: true, result: { kind: 'sql', statements, warnings: [...warnings] } };
 }
 
-function toStatementResult(answer: MariaAnswer, outline: string): StatementResult {
+function toStatementResult(answer: MysqlAnswer, outline: string): StatementResult {
   let [count, chars] = [0, 0];
   for (const row of answer.rows) {
     chars += row.join().length;
@@ -72,7 +72,7 @@ function toStatementResult(answer: MariaAnswer, outline: string): StatementResul
     : 0;
   return {
     columns: answer.fields.map(({ name }) => name),
-    rows: convertMariaRows({ ...answer, rows: answer.rows.slice(0, count) }),
+    rows: convertMysqlRows({ ...answer, rows: answer.rows.slice(0, count) }),
     more: count < answer.rows.length,
     changed,
   };

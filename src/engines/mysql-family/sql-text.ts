@@ -1,4 +1,4 @@
-import { findMariaGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
+import { findMysqlGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
 import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 
@@ -6,67 +6,67 @@ import type { ColumnValue } from '../../replication/entry.ts';
 export type Backslash = 'escapes' | 'plain' | 'unknown';
 
 /** Hex is right under each `sql_mode`, but only in an expression, and not after SEPARATOR or COMMENT. */
-export function quoteMariaText(text: string, backslash: Backslash = 'unknown'): string {
+export function quoteMysqlText(text: string, backslash: Backslash = 'unknown'): string {
   const escaped = backslash === 'plain' ? text : text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0');
   if (backslash === 'unknown' && escaped !== text) return `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`;
   return `'${escaped.replaceAll("'", "''")}'`;
 }
 
-export function quoteMariaName(name: string): string {
+export function quoteMysqlName(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }
 
 /** Parameters become literals, so that a statement in the binary log shows them. */
-function quoteMariaValue(value: ColumnValue, backslash: Backslash): string {
-  if (typeof value === 'string') return quoteMariaText(value, backslash);
+function quoteMysqlValue(value: ColumnValue, backslash: Backslash): string {
+  if (typeof value === 'string') return quoteMysqlText(value, backslash);
   if (value === null || typeof value === 'number') return String(value);
   if ('integer' in value) return String(BigInt(value.integer));
   if ('real' in value) return Number(value.real).toExponential();
   return `x'${Buffer.from(value.blob, 'base64').toString('hex')}'`;
 }
 
-export interface MariaStatement {
+export interface MysqlStatement {
   readonly text: string;
-  /** See `outlineMariaStatement`. */
+  /** See `outlineMysqlStatement`. */
   readonly outline: string;
 }
 
 /** The start of a statement in one spelling, and without quotes. A dump has many inserts, whose rest does not matter. */
-export function outlineMariaStatement(text: string, grammar: SqlGrammar): string {
+export function outlineMysqlStatement(text: string, grammar: SqlGrammar): string {
   return /^insert\b/i.test(text) ? 'insert' : outlineSql(text, grammar, 1000).replaceAll(/['"]/g, '');
 }
 
 /** The outline of a BEGIN that a request may have around its statements. */
-export const mariaBegin = /^(?:begin|start\s+transaction)$/;
+export const mysqlBegin = /^(?:begin|start\s+transaction)$/;
 
 /** Splits a request, and puts in the parameters. Returns a sentence if the number of parameters is wrong. */
-export function splitMariaStatements(
+export function splitMysqlStatements(
   sql: string,
   params: readonly ColumnValue[],
   sqlMode = '',
-): readonly MariaStatement[] | string {
-  const statements: MariaStatement[] = [];
-  const first = findMariaGrammar(sqlMode);
+): readonly MysqlStatement[] | string {
+  const statements: MysqlStatement[] = [];
+  const first = findMysqlGrammar(sqlMode);
   let quoting: Backslash = sqlMode.includes('NO_BACKSLASH_ESCAPES') ? 'plain' : 'escapes';
   let marks = 0;
   const fill = (token: string): string | undefined =>
-    token === '?' ? quoteMariaValue(params[marks++] ?? null, quoting) : undefined;
+    token === '?' ? quoteMysqlValue(params[marks++] ?? null, quoting) : undefined;
   for (let at = 0, grammar = first; at < sql.length;) {
     const { from, to, end } = scanStatement(sql, at, grammar);
     const text = replaceTokens(sql.slice(at, end), grammar, fill).trim();
-    const outline = outlineMariaStatement(sql.slice(from, to), grammar);
+    const outline = outlineMysqlStatement(sql.slice(from, to), grammar);
     if (from < to) statements.push({ text, outline });
     if (/sql_mode/i.test(text) && /\bset\b|^(?:prepare|execute)\b/.test(outline)) quoting = 'unknown';
     [at, grammar] = [end + 1, followSqlMode(text, grammar, first)];
   }
   if (marks !== params.length)
     return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
-  const isWrapped = mariaBegin.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';
+  const isWrapped = mysqlBegin.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';
   return isWrapped ? statements.slice(1, -1) : statements;
 }
 
 /** Whether the statement would begin or end a transaction, or keep locks after the request. */
-export function controlsMariaTransaction({ outline }: Pick<MariaStatement, 'outline'>): boolean {
+export function controlsMysqlTransaction({ outline }: Pick<MysqlStatement, 'outline'>): boolean {
   return /^(?:begin(?!\s+not\b)|start\s+transaction|commit|rollback(?!\s+(?:work\s+)?to\b)|xa|lock)\b/.test(
     outline,
   );

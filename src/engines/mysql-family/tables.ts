@@ -5,17 +5,17 @@ import type { TableDefinition, TableShape, TablesResult } from '../../replicatio
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';
 import { PagePacker } from '../../cluster/servers/page-packer.ts';
-import type { MariaAnswer, MariaConnection } from './connection.ts';
+import type { MysqlAnswer, MysqlConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
-import { quoteMariaName, quoteMariaText } from './sql-text.ts';
+import { quoteMysqlName, quoteMysqlText } from './sql-text.ts';
 
 /** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
-export const maxMariaKeyChars = 768;
+export const maxMysqlKeyChars = 768;
 
-export const mariaKeyTable = 'replab.replab_kv';
+export const mysqlKeyTable = 'replab.replab_kv';
 
 /** This collation orders by code point, and does not ignore spaces at the end. */
-export const createMariaKeyTable = `CREATE TABLE IF NOT EXISTS ${mariaKeyTable} (\`key\` VARCHAR(${maxMariaKeyChars}) PRIMARY KEY, value LONGTEXT NOT NULL) COLLATE utf8mb4_nopad_bin`;
+export const createMariaKeyTable = `CREATE TABLE IF NOT EXISTS ${mysqlKeyTable} (\`key\` VARCHAR(${maxMysqlKeyChars}) PRIMARY KEY, value LONGTEXT NOT NULL) COLLATE utf8mb4_nopad_bin`;
 
 /** The numbers of column types in the protocol: the integers and decimals, and the floating-point numbers. */
 const exactTypes = new Set([0, 1, 2, 3, 8, 9, 13, 246]);
@@ -32,11 +32,11 @@ function toColumnValue(value: unknown, type: number): ColumnValue {
   return isInteger ? scalarValueOf(BigInt(text)) : text;
 }
 
-export function convertMariaRows({ fields, rows }: MariaAnswer): readonly (readonly ColumnValue[])[] {
+export function convertMysqlRows({ fields, rows }: MysqlAnswer): readonly (readonly ColumnValue[])[] {
   return rows.map((row) => convertRow(row, fields));
 }
 
-function convertRow(row: readonly unknown[], fields: MariaAnswer['fields']): readonly ColumnValue[] {
+function convertRow(row: readonly unknown[], fields: MysqlAnswer['fields']): readonly ColumnValue[] {
   return row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1));
 }
 
@@ -79,12 +79,12 @@ const definitionQueries = (database: string): string => `
     GROUP BY BINARY k.table_name, k.constraint_name`;
 
 async function listDefinitions(
-  connection: MariaConnection,
+  connection: MysqlConnection,
   database: string,
   tables: readonly TableShape[],
 ): Promise<readonly TableDefinition[]> {
   const names = new Set(['replab_kv', ...tables.map(({ name }) => name)]);
-  return (await connection.ask(definitionQueries(quoteMariaText(database))))
+  return (await connection.ask(definitionQueries(quoteMysqlText(database))))
     .flatMap(({ rows }) => rows)
     .map(([table, column, text]) => ({
       table: String(table),
@@ -95,25 +95,25 @@ async function listDefinitions(
     .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
 }
 
-async function listShapes(connection: MariaConnection, database: string): Promise<readonly TableShape[]> {
-  const [tables, columns, keys] = await connection.ask(shapeQueries(quoteMariaText(database)));
-  const pick = ({ rows }: MariaAnswer, table: unknown): readonly string[] =>
+async function listShapes(connection: MysqlConnection, database: string): Promise<readonly TableShape[]> {
+  const [tables, columns, keys] = await connection.ask(shapeQueries(quoteMysqlText(database)));
+  const pick = ({ rows }: MysqlAnswer, table: unknown): readonly string[] =>
     rows.filter(([name]) => name === table).map(([, column]) => String(column));
   return tables!.rows
-    .filter(([name]) => `${database}.${String(name)}` !== mariaKeyTable)
+    .filter(([name]) => `${database}.${String(name)}` !== mysqlKeyTable)
     .map(([name]) => ({ name: String(name), columns: pick(columns!, name), key: pick(keys!, name) }));
 }
 
-async function listObjects(connection: MariaConnection, database: string): Promise<readonly string[]> {
-  return (await connection.readRows(objectQuery(quoteMariaText(database)))).map(([text]) => String(text));
+async function listObjects(connection: MysqlConnection, database: string): Promise<readonly string[]> {
+  return (await connection.readRows(objectQuery(quoteMysqlText(database)))).map(([text]) => String(text));
 }
 
-async function findHomeDatabase(connection: MariaConnection): Promise<string> {
+async function findHomeDatabase(connection: MysqlConnection): Promise<string> {
   return String(await connection.readRows("SELECT IFNULL(DATABASE(), 'replab')"));
 }
 
 /** Those of the connection's database. */
-export async function listMariaTables(connection: MariaConnection): Promise<TablesResult> {
+export async function listMysqlTables(connection: MysqlConnection): Promise<TablesResult> {
   const home = await findHomeDatabase(connection);
   return {
     kind: 'tables',
@@ -127,27 +127,27 @@ export async function listMariaTables(connection: MariaConnection): Promise<Tabl
  * driver drops the kind and the SRID of a geometry.
  */
 async function selectExactly(
-  connection: MariaConnection,
+  connection: MysqlConnection,
   database: string,
 ): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
   const casts = await connection.readRows(
     `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
-      WHERE table_schema = ${quoteMariaText(database)} AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
+      WHERE table_schema = ${quoteMysqlText(database)} AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
   );
   return ({ name, columns }) =>
     columns.map((column) => {
       const cast = casts.find(([table, inexact]) => table === name && inexact === column);
       return cast === undefined
-        ? quoteMariaName(column)
-        : `CAST(${quoteMariaName(column)} AS ${String(cast[2])})`;
+        ? quoteMysqlName(column)
+        : `CAST(${quoteMysqlName(column)} AS ${String(cast[2])})`;
     });
 }
 
 /** Without this, a global setting could cut off the result of any query of a connection. */
-export const liftMariaRowLimit = 'SET sql_select_limit = 18446744073709551615';
+export const liftMysqlRowLimit = 'SET sql_select_limit = 18446744073709551615';
 
 /** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
-const pinSettings = `${liftMariaRowLimit}, max_statement_time = 0, sql_mode = '';
+const pinSettings = `${liftMysqlRowLimit}, max_statement_time = 0, sql_mode = '';
   SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
   SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
     system_versioning_asof = DEFAULT, completion_type = 'NO_CHAIN', lock_wait_timeout = 86400,
@@ -155,7 +155,7 @@ const pinSettings = `${liftMariaRowLimit}, max_statement_time = 0, sql_mode = ''
   SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
 
 /** The settings stay, so the connection must not run the statements of users afterwards. */
-async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>): Promise<T> {
+async function inSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>): Promise<T> {
   await connection.ask(`${pinSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
   try {
     return await read();
@@ -164,7 +164,7 @@ async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>
   }
 }
 
-interface MariaSchema {
+interface MysqlSchema {
   /** `path` and `values` are for a query. */
   readonly tables: (TableShape & { readonly path: string; readonly values: readonly string[] })[];
   readonly objects: string[];
@@ -172,9 +172,9 @@ interface MariaSchema {
 }
 
 /** All databases and accounts of users. A name outside the connection's database begins with that of its own. */
-async function readSchema(connection: MariaConnection): Promise<MariaSchema> {
+async function readSchema(connection: MysqlConnection): Promise<MysqlSchema> {
   const home = await findHomeDatabase(connection);
-  const all: MariaSchema = {
+  const all: MysqlSchema = {
     tables: [],
     objects: [...(await describeOwnAccounts(connection))],
     definitions: [],
@@ -184,7 +184,7 @@ async function readSchema(connection: MariaConnection): Promise<MariaSchema> {
     const shapes = await listShapes(connection, database);
     const select = await selectExactly(connection, database);
     for (const shape of shapes) {
-      const path = `${quoteMariaName(database)}.${quoteMariaName(shape.name)}`;
+      const path = `${quoteMysqlName(database)}.${quoteMysqlName(shape.name)}`;
       all.tables.push({ ...shape, name: prefix + shape.name, path, values: select(shape) });
     }
     if (database !== home) all.objects.push(`database ${database}`);
@@ -196,30 +196,30 @@ async function readSchema(connection: MariaConnection): Promise<MariaSchema> {
   return all;
 }
 
-export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'point'>> {
+export function readMysqlData(connection: MysqlConnection): Promise<Omit<EngineContents, 'point'>> {
   return inSnapshot(connection, async () => {
     const schema = await readSchema(connection);
     const tables = [];
     for (const { path, values, ...shape } of schema.tables)
       tables.push({ ...shape, rows: await walkRows(connection, `SELECT ${values.join(', ')} FROM ${path}`) });
-    const pairs = await walkRows(connection, `SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
+    const pairs = await walkRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
     return { ...schema, pairs: pairs as EngineContents['pairs'], tables };
   });
 }
 
-async function walkRows(connection: MariaConnection, query: string): Promise<Paged<readonly ColumnValue[]>> {
+async function walkRows(connection: MysqlConnection, query: string): Promise<Paged<readonly ColumnValue[]>> {
   const packer = new PagePacker<readonly ColumnValue[]>();
   await connection.stream(query, (row, fields) => packer.add(convertRow(row, fields)));
   return packer.finish();
 }
 
 /** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */
-export function sumMariaTables(
-  connection: MariaConnection,
+export function sumMysqlTables(
+  connection: MysqlConnection,
 ): Promise<{ readonly text: string; readonly keys: number }> {
   return inSnapshot(connection, async () => {
     const schema = await readSchema(connection);
-    const queries = [{ path: mariaKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
+    const queries = [{ path: mysqlKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
       ({ path, values }) => {
         const hashes = values.map((value) => `IFNULL(MD5(${value}), '-')`).join(', ');
         const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;

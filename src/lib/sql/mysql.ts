@@ -1,19 +1,19 @@
 import { findCommentEnd, findEscapedEnd, findQuoteEnd, SqlLexicon } from './lexer.ts';
 import { listWords, type SqlBodyWatch, type SqlGrammar } from './split.ts';
 
-export const mariaGrammar: SqlGrammar = defineMariaGrammar(`'"`);
-const withAnsiQuotes = defineMariaGrammar("'");
-const withoutEscapes = defineMariaGrammar('');
+export const mysqlGrammar: SqlGrammar = defineMysqlGrammar(`'"`);
+const withAnsiQuotes = defineMysqlGrammar("'");
+const withoutEscapes = defineMysqlGrammar('');
 
 /** The grammar under a value of `sql_mode`. */
-export function findMariaGrammar(sqlMode: string): SqlGrammar {
+export function findMysqlGrammar(sqlMode: string): SqlGrammar {
   if (/NO_BACKSLASH_ESCAPES/i.test(sqlMode)) return withoutEscapes;
-  return /ANSI|DB2|MAXDB|MSSQL|ORACLE|POSTGRESQL/i.test(sqlMode) ? withAnsiQuotes : mariaGrammar;
+  return /ANSI|DB2|MAXDB|MSSQL|ORACLE|POSTGRESQL/i.test(sqlMode) ? withAnsiQuotes : mysqlGrammar;
 }
 
 /** A value of `sql_mode` with this grammar. */
 export function findSqlMode(grammar: SqlGrammar): string {
-  return ['', 'ANSI_QUOTES', 'NO_BACKSLASH_ESCAPES'].find((mode) => findMariaGrammar(mode) === grammar)!;
+  return ['', 'ANSI_QUOTES', 'NO_BACKSLASH_ESCAPES'].find((mode) => findMysqlGrammar(mode) === grammar)!;
 }
 
 /** The grammar after a statement. A value from a variable counts as the `first` one, which dumps save and restore. */
@@ -22,13 +22,13 @@ export function followSqlMode(statement: string, now: SqlGrammar, first: SqlGram
   const assignment = /(?:^set|,|\b(?:session|local)(?: \.)?) (?:@ @ )?sql_mode (?:: )?= (.*)/s;
   const value = assignment.exec(listWords(statement, now).join(' '))?.[1];
   if (value === undefined) return now;
-  const named = findMariaGrammar(/^(?:'[^']*'|"[^"]*"|concat \(.*|\w*)/s.exec(value)![0]);
-  if (named !== mariaGrammar || /^['"]/.test(value)) return named;
+  const named = findMysqlGrammar(/^(?:'[^']*'|"[^"]*"|concat \(.*|\w*)/s.exec(value)![0]);
+  if (named !== mysqlGrammar || /^['"]/.test(value)) return named;
   return value.startsWith('concat') ? now : first;
 }
 
 /** `escaping`: the quotes between which a backslash escapes the next character. */
-function defineMariaGrammar(escaping: string): SqlGrammar {
+function defineMysqlGrammar(escaping: string): SqlGrammar {
   const findEnd = (quote: string): typeof findQuoteEnd =>
     escaping.includes(quote) ? findEscapedEnd : findQuoteEnd;
   return {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Endpoint } from '../../../src/cluster/control/attachment.ts';
-import { MariaConnection } from '../../../src/engines/mysql-family/connection.ts';
+import { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';
@@ -174,7 +174,7 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
     expect(await shell.ok('sql', joined, '--params', JSON.stringify(['\\']), '--json')).toContain(
       JSON.stringify('1\\2'),
     );
-    const client = new MariaConnection(await findEndpoint(shell));
+    const client = new MysqlConnection(await findEndpoint(shell));
     await client.ask(`set time_zone = '+00:00'; create table z (a int); create table zm (a int) engine = MyISAM;
     create table odd (wide text charset utf16, escape text); ${mariaSample.create}`);
     await strand(shell);

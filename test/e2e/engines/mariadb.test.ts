@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
 import {
   keepAdminConnection,
-  mariaAdmin,
-  MariaConnection,
+  mysqlAdmin,
+  MysqlConnection,
 } from '../../../src/engines/mysql-family/connection.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
@@ -58,10 +58,10 @@ async function expectOnlyDataToCount(shell: Shell): Promise<void> {
   );
   await ok('wait', 'caught-up');
   const { hostname: host, port, password } = new URL((await ok('url', 'n2')).trim());
-  const admin = new MariaConnection({
+  const admin = new MysqlConnection({
     host,
     port: Number(port),
-    user: mariaAdmin,
+    user: mysqlAdmin,
     password,
     database: 'replab',
   });
@@ -88,7 +88,7 @@ async function expectOnlyDataToCount(shell: Shell): Promise<void> {
 }
 
 /** Ends the connection. The rows before a break must not pass for the whole table. */
-async function expectBrokenStreamToReject(admin: MariaConnection): Promise<void> {
+async function expectBrokenStreamToReject(admin: MysqlConnection): Promise<void> {
   const rows: unknown[] = [];
   const failing = 'select (select 1 from seq_1_to_2 b where b.seq <= a.seq) from seq_1_to_2 a';
   await expect(admin.stream(failing, (row) => rows.push(row))).rejects.toThrow('more than 1 row');

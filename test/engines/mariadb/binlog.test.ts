@@ -8,7 +8,7 @@ import { BinlogRowReader } from '../../../src/engines/mysql-family/binlog-rows.t
 import { readBinlogTail } from '../../../src/engines/mariadb/binlog-tail.ts';
 import { readBinlogValue } from '../../../src/engines/mysql-family/binlog-values.ts';
 import { readBinlog } from '../../../src/engines/mariadb/binlog.ts';
-import type { MariaConnection } from '../../../src/engines/mysql-family/connection.ts';
+import type { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { mariaFilters } from '../../../src/engines/mariadb/options.ts';
 
 function buildEvent(type: number, body = Buffer.alloc(0)): Buffer {
@@ -86,7 +86,7 @@ test('log reads each page once if the server gives 0 as the end of an event', as
     const [from, skipped, limit] = /FROM (\d+) LIMIT (\d+), (\d+)/.exec(sql)!.slice(1).map(Number);
     return events.slice(from! - 4 + skipped!).slice(0, limit);
   };
-  const records = await readBinlog({ readRows } as unknown as MariaConnection, { after: 0, limit: 9000 });
+  const records = await readBinlog({ readRows } as unknown as MysqlConnection, { after: 0, limit: 9000 });
   expect(records.map(({ offset, text }) => `${offset}${text}`)).toEqual(
     Array.from({ length: 3000 }, (_, i) => `${i + 1}x`),
   );

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { containsGtid, cutGtidState, formatGtids, parseGtids } from '../../../src/engines/mariadb/gtid.ts';
-import { splitMariaStatements } from '../../../src/engines/mysql-family/sql-text.ts';
+import { splitMysqlStatements } from '../../../src/engines/mysql-family/sql-text.ts';
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 
 function split(sql: string, ...params: readonly ColumnValue[]): readonly string[] | string {
-  const statements = splitMariaStatements(sql, params);
+  const statements = splitMysqlStatements(sql, params);
   return typeof statements === 'string' ? statements : statements.map(({ text }) => text);
 }
 
@@ -17,7 +17,7 @@ test('strings, names and comments of MariaDB hide semicolons and parameters', ()
 });
 
 test('a backslash follows the sql_mode, also after the request has changed that', () => {
-  expect(splitMariaStatements("select '\\', ?", ["\\'"], 'NO_BACKSLASH_ESCAPES')).toMatchObject([
+  expect(splitMysqlStatements("select '\\', ?", ["\\'"], 'NO_BACKSLASH_ESCAPES')).toMatchObject([
     { text: "select '\\', '\\'''" },
   ]);
   expect(split('set sql_mode = @other; select ?', '\\')[1]).toBe("select _utf8mb4 x'5c'");

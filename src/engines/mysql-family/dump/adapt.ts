@@ -1,9 +1,9 @@
 /** The ways in which a dump of another server has to change to fit a cluster of replab. */
-import { mariaLogins } from '../accounts.ts';
-import { mariaGrammar } from '../../../lib/sql/mysql.ts';
+import { mysqlLogins } from '../accounts.ts';
+import { mysqlGrammar } from '../../../lib/sql/mysql.ts';
 import { blankComments, replaceTokens } from '../../../lib/sql/split.ts';
 
-export interface MariaAdaptation {
+export interface MysqlAdaptation {
   /** The statement that runs in place of the original; empty for none. */
   readonly text: string;
   readonly warning?: string;
@@ -12,7 +12,7 @@ export interface MariaAdaptation {
 const steersReplication =
   /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
 const ownLogin = new RegExp(
-  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mariaLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql|mariadb\\.sys)@localhost)`,
+  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mysqlLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql|mariadb\\.sys)@localhost)`,
 );
 const hasDefiner =
   /^(?:create|alter) (?:or replace )?(?:algorithm ?= ?\w+ )?definer ?= ?(?! |current_|replab@127\.0\.0\.1)/;
@@ -32,14 +32,14 @@ export function setsDatabaseOptions(outline: string): boolean {
 
 export function alterInsteadOfCreate(text: string): string {
   let count = 0;
-  return replaceTokens(text, mariaGrammar, (token) => {
+  return replaceTokens(text, mysqlGrammar, (token) => {
     count += 1;
     return count === 1 ? 'ALTER' : count <= 5 && /^(?:if|not|exists)$/i.test(token) ? '' : undefined;
   });
 }
 
 /** A request would give this statement another meaning, or fail after it has committed earlier ones. */
-export function needsMariaSession({ text, outline }: Readonly<Record<'text' | 'outline', string>>): boolean {
+export function needsMysqlSession({ text, outline }: Readonly<Record<'text' | 'outline', string>>): boolean {
   return (
     setsOtherEncoding.test(outline) ||
     (/^create (?:database|schema) if not exists /.test(outline) && setsDatabaseOptions(outline)) ||
@@ -49,7 +49,7 @@ export function needsMariaSession({ text, outline }: Readonly<Record<'text' | 'o
   );
 }
 
-export function needsMariaAdaptation(outline: string): boolean {
+export function needsMysqlAdaptation(outline: string): boolean {
   return [
     steersReplication,
     ownLogin,
@@ -61,7 +61,7 @@ export function needsMariaAdaptation(outline: string): boolean {
 }
 
 /** `rights`: the global rights of the user who loads. */
-export function adaptMariaStatement(text: string, outline: string, rights: string): MariaAdaptation {
+export function adaptMysqlStatement(text: string, outline: string, rights: string): MysqlAdaptation {
   if (steersReplication.test(outline))
     return {
       text: '',
@@ -95,16 +95,16 @@ export function adaptMariaStatement(text: string, outline: string, rights: strin
 
 /** A comment may stand between the words of `pattern`. */
 function replaceCode(text: string, pattern: RegExp, other: string): string {
-  const found = pattern.exec(blankComments(text, mariaGrammar));
+  const found = pattern.exec(blankComments(text, mysqlGrammar));
   return found === null
     ? text
     : text.slice(0, found.index) + other + text.slice(found.index + found[0].length);
 }
 
 /** MariaDB knows the collations of MySQL 8 from version 11.4.5 on, as other names of these. */
-export function replaceMysqlCollations(text: string): MariaAdaptation {
+export function replaceMysqlCollations(text: string): MysqlAdaptation {
   return {
-    text: replaceTokens(text, mariaGrammar, (token) =>
+    text: replaceTokens(text, mysqlGrammar, (token) =>
       /^\W?utf8mb4_0900_\w+\W?$/.test(token)
         ? token.replace('0900_bin', 'nopad_bin').replace('0900_', 'uca1400_nopad_')
         : undefined,

@@ -11,24 +11,24 @@ import { decodeDumpText, findRest, readStatement } from '../../../cluster/client
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
-import { MariaConnection, MariaError } from '../connection.ts';
-import { quoteMariaName, quoteMariaText } from '../sql-text.ts';
+import { MysqlConnection, MysqlError } from '../connection.ts';
+import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
 import { createMariaKeyTable } from '../tables.ts';
 import {
-  adaptMariaStatement,
+  adaptMysqlStatement,
   alterInsteadOfCreate,
   namesDatabase,
   replaceMysqlCollations,
   setsDatabaseOptions,
-  type MariaAdaptation,
+  type MysqlAdaptation,
 } from './adapt.ts';
 
-export interface MariaDumpStatement extends DumpStatement {
+export interface MysqlDumpStatement extends DumpStatement {
   readonly outline: string;
 }
 
-export interface MariaDump extends Dump {
-  listStatements(): Iterable<MariaDumpStatement>;
+export interface MysqlDump extends Dump {
+  listStatements(): Iterable<MysqlDumpStatement>;
   readonly longest: { readonly at: number; readonly bytes: number };
   readonly resetsSession: boolean;
   /** It has no BEGIN and no COMMIT. A request commits such a file also after `SET autocommit = 0`. */
@@ -42,16 +42,16 @@ const changesTables = /^(?:insert|replace|truncate|lock|(?:create|alter|drop) (?
 /** Longer inserts gain nothing from a shared request. */
 const shortBytes = 4096;
 
-export function loadMariaDumps(dumps: Iterable<MariaDump>, target: DumpTarget): Promise<void> {
+export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget): Promise<void> {
   const endpoint = target.findEndpoint(target.node);
   return useAndClose(
-    new MariaConnection(endpoint, { sendsBytes: true }),
+    new MysqlConnection(endpoint, { sendsBytes: true }),
     target.signal,
     async (connection) => {
       const grants = await connection.readRows('SET NAMES utf8mb4, autocommit = 1; SHOW GRANTS');
       const rights = /^GRANT (.*) ON \*\.\*/m.exec(grants.join('\n'))![1]!;
       const packetBytes = Number(String(await connection.readRows('SELECT @@max_allowed_packet LIMIT 1')));
-      const load = new MariaDumpLoad(connection, target, {
+      const load = new MysqlDumpLoad(connection, target, {
         home: endpoint.database ?? '',
         rights,
         packetBytes,
@@ -69,20 +69,20 @@ interface ServerFacts {
   readonly packetBytes: number;
 }
 
-class MariaDumpLoad {
-  readonly #connection: MariaConnection;
+class MysqlDumpLoad {
+  readonly #connection: MysqlConnection;
   readonly #target: DumpTarget;
   readonly #facts: ServerFacts;
   #isInSystem = false;
   #hasDroppedKeys = false;
 
-  constructor(connection: MariaConnection, target: DumpTarget, facts: ServerFacts) {
+  constructor(connection: MysqlConnection, target: DumpTarget, facts: ServerFacts) {
     this.#connection = connection;
     this.#target = target;
     this.#facts = facts;
   }
 
-  async run(dump: MariaDump): Promise<void> {
+  async run(dump: MysqlDump): Promise<void> {
     const { home, packetBytes } = this.#facts;
     if (dump.longest.bytes + 1 >= packetBytes)
       throw new DumpLimitError(
@@ -92,10 +92,10 @@ class MariaDumpLoad {
     if (dump.doubt !== null) this.#target.warn(dump.doubt);
     if (dump.resetsSession)
       await this.#connection.ask(
-        `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMariaName(home)}`,
+        `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMysqlName(home)}`,
       );
     // The server commits each statement of a request by itself, and stops at the first error.
-    const mayShare = ({ text, outline }: MariaDumpStatement): boolean =>
+    const mayShare = ({ text, outline }: MysqlDumpStatement): boolean =>
       outline === 'insert' && text.length < shortBytes && !/returning/i.test(text);
     let at = 0;
     for (const batch of batchStatements(
@@ -120,7 +120,7 @@ class MariaDumpLoad {
       );
   }
 
-  async #runBatch(batch: readonly MariaDumpStatement[]): Promise<void> {
+  async #runBatch(batch: readonly MysqlDumpStatement[]): Promise<void> {
     const { home, rights } = this.#facts;
     const { outline } = batch[0]!;
     const text = batch.map((one) => one.text).join('\n;');
@@ -132,7 +132,7 @@ class MariaDumpLoad {
     this.#hasDroppedKeys ||= verb === 'drop' && named === 'replab';
     const namesHome = verb === 'create' && named === home.toLowerCase() && text.includes(home);
     if (namesHome && (await this.#keepsHome(batch[0]!))) return;
-    const changed = await this.#send(adaptMariaStatement(text, outline, rights), batch[0]!);
+    const changed = await this.#send(adaptMysqlStatement(text, outline, rights), batch[0]!);
     if (/^(?:insert|replace|update|delete)\b/.test(outline)) this.#target.countRows(changed);
     if (!/^use\b/.test(outline)) return;
     const database = String(await this.#connection.readRows('SELECT DATABASE()'));
@@ -142,10 +142,10 @@ class MariaDumpLoad {
   }
 
   /** The database of the cluster stands in for a new one, and takes its options as long as it has no tables. */
-  async #keepsHome(create: MariaDumpStatement): Promise<boolean> {
+  async #keepsHome(create: MysqlDumpStatement): Promise<boolean> {
     const { text, outline } = create;
     const { home } = this.#facts;
-    const name = quoteMariaText(home);
+    const name = quoteMysqlText(home);
     const [[databases, tables] = []] = await this.#connection.readRows(`SELECT
       (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ${name}),
       (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ${name} AND table_name <> 'replab_kv') LIMIT 1`);
@@ -158,12 +158,12 @@ class MariaDumpLoad {
   }
 
   /** Returns the number of changed rows. It keeps no row of a query. */
-  async #send({ text, warning }: MariaAdaptation, original: DumpStatement): Promise<number> {
+  async #send({ text, warning }: MysqlAdaptation, original: DumpStatement): Promise<number> {
     if (warning !== undefined) this.#target.warn(warning);
     try {
       return text === '' ? 0 : await this.#connection.execute(text, findRest(original, this.#target));
     } catch (error) {
-      const isCollation = error instanceof MariaError && error.errno === errors.unknownCollation;
+      const isCollation = error instanceof MysqlError && error.errno === errors.unknownCollation;
       if (!isCollation || error.answered > 0) throw error;
       const replaced = replaceMysqlCollations(text);
       if (replaced.text !== text) return await this.#send(replaced, original);
@@ -176,7 +176,7 @@ class MariaDumpLoad {
 }
 
 function locateError(batch: readonly DumpStatement[], error: unknown): unknown {
-  if (!(error instanceof MariaError)) return error;
+  if (!(error instanceof MysqlError)) return error;
   // The server counts lines from the start of the statement.
   const [place = '', line = 1] =
     (error.errno === errors.syntax && / at line (\d+)$/.exec(error.message)) || [];

@@ -2,10 +2,10 @@ import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster
 import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
 import { measureStatement } from '../../../cluster/client/dumps/text.ts';
-import { findMariaGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mysql.ts';
-import { controlsMariaTransaction, mariaBegin, outlineMariaStatement } from '../sql-text.ts';
-import { needsMariaAdaptation, needsMariaSession } from './adapt.ts';
-import { loadMariaDumps, type MariaDump, type MariaDumpStatement } from './load.ts';
+import { findMysqlGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mysql.ts';
+import { controlsMysqlTransaction, mysqlBegin, outlineMysqlStatement } from '../sql-text.ts';
+import { needsMysqlAdaptation, needsMysqlSession } from './adapt.ts';
+import { loadMysqlDumps, type MysqlDump, type MysqlDumpStatement } from './load.ts';
 
 const dumpHeader = /^-- (?:MariaDB|MySQL) dump/m;
 const commandStart = /^(?:delimiter|use|source|system|tee|pager|connect|edit)[ \t]/i;
@@ -13,28 +13,28 @@ const lineCommand =
   /^(?:delimiter[ \t]+(\S+)|use[ \t]+(?:`[^`]+`|[^\s;`]+)(?=[ \t\r]*$)|(source|system|tee|pager|connect|edit)[ \t]+[^\s:])/i;
 const client = 'the mariadb client';
 
-export const mariaDumpReader: DumpReader<MariaDump> = {
+export const mariaDumpReader: DumpReader<MysqlDump> = {
   binaryStart: /^(?:-- (?:MariaDB|MySQL) dump|\/\*M?!\d|SET NAMES)/im,
-  load: loadMariaDumps,
+  load: loadMysqlDumps,
   *check(text, { config, resetsSession = false }) {
-    const firstGrammar = findMariaGrammar(config['sql_mode'] ?? '');
+    const firstGrammar = findMysqlGrammar(config['sql_mode'] ?? '');
     const [cursor, state] = [new DumpCursor(text), { grammar: firstGrammar, needsSession: false }];
     let [count, controls, first, last, isAdapted] = [0, 0, '', '', false];
     let longest = { at: 0, bytes: 0 };
-    for (const statement of splitMariaDump(cursor, state)) {
+    for (const statement of splitMysqlDump(cursor, state)) {
       [count, last] = [count + 1, statement.outline];
       if (count === 1) first = last;
-      if (controlsMariaTransaction(statement)) controls += 1;
-      isAdapted ||= needsMariaAdaptation(last);
-      state.needsSession ||= needsMariaSession(statement);
+      if (controlsMysqlTransaction(statement)) controls += 1;
+      isAdapted ||= needsMysqlAdaptation(last);
+      state.needsSession ||= needsMysqlSession(statement);
       const bytes = measureStatement(statement);
       if (bytes > longest.bytes) longest = { at: statement.at, bytes };
       yield statement;
     }
-    const isWrapped = mariaBegin.test(first) && last === 'commit';
+    const isWrapped = mysqlBegin.test(first) && last === 'commit';
     return {
       listStatements: () =>
-        splitMariaDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }),
+        splitMysqlDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }),
       openCommentAt: cursor.openCommentAt,
       isWrapped,
       resetsSession,
@@ -49,13 +49,13 @@ export const mariaDumpReader: DumpReader<MariaDump> = {
 };
 
 /** Splits a script as the mariadb client does, but also knows the end of a body without `DELIMITER`. */
-function* splitMariaDump(cursor: DumpCursor, state: SplitState): Generator<MariaDumpStatement> {
+function* splitMysqlDump(cursor: DumpCursor, state: SplitState): Generator<MysqlDumpStatement> {
   const [{ file }, first] = [cursor, state.grammar];
   let delimiter = ';';
-  const describe = ({ at, text }: DumpStatement): MariaDumpStatement => ({
+  const describe = ({ at, text }: DumpStatement): MysqlDumpStatement => ({
     at,
     text,
-    outline: outlineMariaStatement(text, state.grammar),
+    outline: outlineMysqlStatement(text, state.grammar),
   });
   while (cursor.skipComments(state.grammar)) {
     const { at } = cursor;
