@@ -1,5 +1,6 @@
 import type { DumpReader } from '../cluster/client/dumps/contract.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
+import { findDefaultInstallation } from '../cluster/servers/installations.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
@@ -24,8 +25,9 @@ const listTables = `select table_name as name from information_schema.tables
 
 /** Makes a row for a database server, from its driver and its recipes. */
 export function defineServerEngine(
-  engine: ServerEngine & Pick<EngineRow, 'dumps' | 'lacks' | 'shardedProduct'>,
+  row: Omit<ServerEngine, 'find'> & Pick<EngineRow, 'dumps' | 'lacks' | 'shardedProduct'>,
 ): EngineRow & ServerEngine {
+  const engine: ServerEngine = { ...row, find: (env) => findDefaultInstallation(row, env) };
   return {
     namesSuspects: 'followers',
     variables: { url: 'DATABASE_URL' },

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
-import { findPostgres } from '../../src/engines/postgres/find-postgres.ts';
+import { postgresEngine } from '../../src/engines/postgres/postgres.ts';
 import { runProcess, timed } from './measure.ts';
 
 /** Three servers that a script has started with the engine's own tools. They have no proxy between them. */
@@ -45,7 +45,7 @@ export type PostgresTool = (program: string, args: readonly string[], options?: 
 export async function withPlainPostgres<T>(
   work: (tool: PostgresTool) => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
-  const installation = await findPostgres(process.env);
+  const installation = await postgresEngine.find(process.env);
   if (installation === null) {
     console.error('  no PostgreSQL here: it is skipped');
     return [];

@@ -7,15 +7,25 @@ import type { Installation } from './kind.ts';
 /** Packages install servers in these directories, but not every user has them on the path. */
 const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
 
+export function findProgram(names: readonly string[], env: NodeJS.ProcessEnv): string | null {
+  return listPrograms(names, env)[0] ?? null;
+}
+
+/** A tool must fit the version of its server, so the server's own folders come first. */
+export function findTool(name: string, server: string, env: NodeJS.ProcessEnv): string | null {
+  const own = [dirname(server), ...(readEnginePath(env) === null ? [join(server, '../../bin')] : [])];
+  return own.map((dir) => join(dir, name)).find(isProgram) ?? findProgram([name], env);
+}
+
 /**
- * Looks for a program with one of these names on the path, and then in the usual directories of servers and in `more`.
+ * The programs with one of these names on the path, and then in the usual directories of servers and in `more`.
  * If `REPLAB_ENGINE_PATH` is set, it looks only there.
  */
-export function findProgram(
+export function listPrograms(
   names: readonly string[],
   env: NodeJS.ProcessEnv,
   more: readonly string[] = [],
-): string | null {
+): readonly string[] {
   const only = readEnginePath(env);
   const dirs = only
     ? only
@@ -24,7 +34,7 @@ export function findProgram(
         .map((dir) => resolvePath(dir))
     : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
   const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
-  return paths.find(isProgram) ?? null;
+  return paths.filter(isProgram);
 }
 
 /** Homebrew does not put a formula such as `mariadb@11.4` on the path. These are its patterns for `listVersionedDirs`. */
@@ -47,17 +57,9 @@ export function listVersionedDirs(patterns: readonly string[]): readonly string[
 }
 
 /** The installation of an engine that needs no program besides its server. */
-export async function findLoneServer(
-  names: readonly string[],
-  env: NodeJS.ProcessEnv,
-): Promise<Installation | null> {
-  const server = findProgram(
-    names,
-    env,
-    listVersionedDirs(names.flatMap((name) => listKegs(name.replace('-server', '')))),
-  );
-  const version = server === null ? null : await readProgramVersion(server);
-  return server === null || version === null ? null : { version, server, programs: {} };
+export async function inspectLoneServer(server: string): Promise<Installation | null> {
+  const version = await readProgramVersion(server);
+  return version === null ? null : { version, server, programs: {} };
 }
 
 /** The only folders in which replab may look for engines; null if the user has not named any. */

@@ -5,13 +5,13 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { dirname, isAbsolute, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { tryOr } from '../../lib/try-or.ts';
 import { makePrivateDir } from '../control/state-dir.ts';
 import { whyNotPrivate } from '../control/trust.ts';
+import { findCacheRoot } from './cache-root.ts';
 import type { DirImage } from './dir-image.ts';
 
 /** The drafts of killed processes count too, so they leave in their turn. */
@@ -49,8 +49,7 @@ export async function cacheImage(name: string, image: DirImage): Promise<void> {
 
 /** Throws unless only this user can have written there: an image decides who may log in. */
 function openCache(): string {
-  const given = process.env['XDG_CACHE_HOME'] ?? '';
-  const cache = join(isAbsolute(given) ? given : join(homedir(), '.cache'), 'replab', 'data');
+  const cache = join(findCacheRoot(process.env), 'data');
   let existing = cache;
   while (!existsSync(existing)) existing = dirname(existing);
   // Under sudo, a folder of root would lock the user out of their own cache.

@@ -85,16 +85,45 @@ export interface EngineMode {
   whyNotDurable?(options: ModeOptions): string | null;
 }
 
-export interface Database extends Pick<Engine, 'title'> {
-  /** The names of its packages, for the advice to install it. */
-  readonly packages: { readonly debian: string; readonly brew: string };
-  /**
-   * Null if the engine is not installed. It never talks to a server that runs on the machine. The search for an npm
-   * package begins at `from`, or else in the working directory.
-   */
-  find(env: Readonly<Record<string, string | undefined>>, from?: string): Promise<Installation | null>;
+/** A server that users can install. */
+export interface Product {
+  /** The word for `--engine` and `engines install`. */
+  readonly name: string;
+  readonly title: string;
+  readonly packages: {
+    /** Absent if Debian has no package. */
+    readonly debian?: string;
+    readonly brew: string;
+    /** `engines install` takes these packages of conda-forge, all in one version. Absent if there are none. */
+    readonly conda?: readonly [string, ...string[]];
+  };
+}
+
+export interface Database extends Product {
+  /** Another product that the same engine runs, as Valkey for Redis. */
+  readonly variant?: Product;
+  /** How many numbers of a version name its major version: 1 for PostgreSQL 18, and 2 for MariaDB 10.11. */
+  readonly majorParts: 1 | 2;
+  readonly search: ServerSearch;
+  /** The installation that runs if the user names no version; null if there is none. */
+  find(env: NodeJS.ProcessEnv): Promise<Installation | null>;
   /** Absent if the engine takes no `--config`. */
   loadSettingTable?(): Promise<SettingTable>;
+}
+
+/** Tells installations.ts where the servers of an engine may be, and which of them are usable. */
+export interface ServerSearch {
+  /** The file names of the server program. */
+  readonly names: readonly string[];
+  /** Folders with a `bin` that is not on the PATH. Each pattern ends with `*` for a version. */
+  readonly versionedDirs: readonly string[];
+  /** The server that the project around `dir` has installed as an npm package. */
+  readonly findInProject?: (dir: string) => string | null;
+  /**
+   * Null if the program is another product, does not run, or lacks a tool; the search then goes on. It never talks to a
+   * server that runs on the machine.
+   */
+  inspect(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null>;
 }
 
 /** The ways in which the SQL of an engine differs from that of SQLite. */
@@ -115,6 +144,8 @@ export interface Installation {
   readonly version: string;
   /** The path of the server program. */
   readonly server: string;
+  /** The name of `Database.variant`, if the server is that product. */
+  readonly variant?: string;
   /** The paths of the other programs that were found, by name. */
   readonly programs: Readonly<Record<string, string>>;
 }

@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { readEnginePath } from './find-program.ts';
+import { walkInstallations } from './installations.ts';
 import type { Installation, EngineMode, Engine } from './kind.ts';
 
 /** Throws `not-installed` if the machine lacks the database. `last`: the server of a kept cluster, which may be in another project. */
@@ -11,9 +12,13 @@ export async function requireInstallation(
 ): Promise<Installation | undefined> {
   if (database === null) return undefined;
   const installation =
-    (last === undefined ? null : await database.find(env, last)) ?? (await database.find(env));
+    (await walkInstallations(database, env, last).next()).value ?? (await database.find(env));
   if (installation !== null) return installation;
-  const facts = { program: database.title, ...database.packages };
+  const facts = {
+    program: database.title,
+    debian: database.packages.debian ?? null,
+    brew: database.packages.brew,
+  };
   throw new ReplabError('not-installed', { ...facts, database: database.title, onlyIn: readEnginePath(env) });
 }
 

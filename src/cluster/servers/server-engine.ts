@@ -13,7 +13,7 @@ import type { Engine, Database, EngineMode } from './kind.ts';
 export interface ServerEngine
   extends
     Database,
-    Pick<Engine, 'name' | 'aliases' | 'databaseNames' | 'warning' | 'wire'>,
+    Pick<Engine, 'aliases' | 'databaseNames' | 'warning' | 'wire'>,
     Partial<Pick<Engine, 'namesSuspects' | 'variables' | 'urlForms' | 'drops' | 'filters'>> {
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];

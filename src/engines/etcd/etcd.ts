@@ -1,4 +1,4 @@
-import { findLoneServer } from '../../cluster/servers/find-program.ts';
+import { inspectLoneServer, listKegs } from '../../cluster/servers/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { parseDuration } from '../../lib/duration.ts';
@@ -65,7 +65,7 @@ export const etcdEngine = defineServerEngine({
   name: 'etcd',
   aliases: [],
   title: 'etcd',
-  packages: { debian: 'etcd-server', brew: 'etcd' },
+  packages: { debian: 'etcd-server', brew: 'etcd', conda: ['etcd'] },
   schemes: ['http', 'https', 'etcd', 'etcds'],
   attaching: { loadUrlReader: async () => (await import('./url.ts')).readEtcdUrl },
   nameHost: nameSecretHost,
@@ -90,7 +90,8 @@ export const etcdEngine = defineServerEngine({
   },
   drops: 'nothing, because an election drops no commit',
   modes: { 'single-leader': etcdLeaderMode },
-  find: (env) => findLoneServer(['etcd'], env),
+  majorParts: 2,
+  search: { names: ['etcd'], versionedDirs: listKegs('etcd'), inspect: inspectLoneServer },
   loadSettingTable: async () => (await import('./setting-table.ts')).etcdSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openEtcdDriver,
 });

@@ -1,9 +1,4 @@
-import {
-  findProgram,
-  listKegs,
-  listVersionedDirs,
-  readProgramVersion,
-} from '../../cluster/servers/find-program.ts';
+import { findTool, listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
@@ -68,8 +63,9 @@ const meshMode: ServerMode = {
 
 export const mariadbEngine = defineServerEngine({
   name: 'mariadb',
-  aliases: ['mysql', 'maria'],
+  aliases: ['maria'],
   title: 'MariaDB',
+  // The package `mariadb` of conda-forge is a client library.
   packages: { debian: 'mariadb-server', brew: 'mariadb' },
   schemes: ['mysql', 'mariadb'],
   databaseNames: {
@@ -119,7 +115,8 @@ export const mariadbEngine = defineServerEngine({
     'single-leader': leaderMode,
     'multi-leader': meshMode,
   },
-  find: findMariadb,
+  majorParts: 2,
+  search: { names: ['mariadbd'], versionedDirs: listKegs('mariadb'), inspect: inspectServer },
   dumps: {
     what: 'SQL, or a dump of mariadb-dump',
     loadReader: async () => (await import('../mysql-family/dump/reader.ts')).mariaDumpReader,
@@ -128,17 +125,14 @@ export const mariadbEngine = defineServerEngine({
   loadDriver: async () => (await import('../mysql-family/driver.ts')).openMariaDriver,
 });
 
-async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {
-  const kegs = listVersionedDirs(listKegs('mariadb'));
-  const server = findProgram(['mariadbd'], env, kegs);
-  if (server === null) return null;
+async function inspectServer(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null> {
   const programs: Record<string, string> = {};
   for (const name of ['mariadb-install-db', 'mariadb-dump', 'mariadb']) {
-    const path = findProgram([name], env, kegs);
+    const path = findTool(name, server, env);
     if (path === null) return null;
     programs[name] = path;
   }
-  const binlog = findProgram(['mariadb-binlog'], env, kegs);
+  const binlog = findTool('mariadb-binlog', server, env);
   if (binlog !== null) programs['mariadb-binlog'] = binlog;
   const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };

@@ -1,35 +1,28 @@
 import { existsSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { isProgram } from '../../cluster/control/is-program.ts';
-import {
-  findProgram,
-  listKegs,
-  listVersionedDirs,
-  readProgramVersion,
-} from '../../cluster/servers/find-program.ts';
-import type { Installation } from '../../cluster/servers/kind.ts';
+import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import type { Installation, ServerSearch } from '../../cluster/servers/kind.ts';
 
 const tools = ['initdb', 'pg_basebackup', 'pg_rewind'];
 
-const versionedDirs = [
-  '/usr/lib/postgresql/*',
-  '/usr/pgsql-*',
-  ...listKegs('postgresql'),
-  '/Applications/Postgres.app/Contents/Versions/*',
-];
-
-/** Prefers an installation of the system, because the npm package lacks `pg_basebackup` and `pg_rewind`. */
-export async function findPostgres(env: NodeJS.ProcessEnv, from?: string): Promise<Installation | null> {
-  const installed = await inspectServer(findProgram(['postgres'], env, listVersionedDirs(versionedDirs)));
-  return installed ?? (await inspectServer(findEmbedded(from ?? process.cwd())));
-}
+export const postgresSearch: ServerSearch = {
+  names: ['postgres'],
+  versionedDirs: [
+    '/usr/lib/postgresql/*',
+    '/usr/pgsql-*',
+    ...listKegs('postgresql'),
+    '/Applications/Postgres.app/Contents/Versions/*',
+  ],
+  findInProject: findEmbedded,
+  inspect: inspectServer,
+};
 
 export function readMajorVersion({ version }: Installation): number {
   return Number.parseInt(version, 10);
 }
 
-async function inspectServer(path: string | null): Promise<Installation | null> {
-  if (path === null) return null;
+async function inspectServer(path: string): Promise<Installation | null> {
   // The tools must have the version of the server, so they come from its own directory.
   const server = realpathSync(path);
   const found = tools.map((name) => [name, join(dirname(server), name)] as const);

@@ -1,4 +1,4 @@
-import { findPostgres } from './find-postgres.ts';
+import { postgresSearch } from './find-postgres.ts';
 import { pgMeshMode } from './mesh-mode.ts';
 import { pgLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
@@ -9,7 +9,7 @@ export const postgresEngine = defineServerEngine({
   aliases: ['postgresql', 'pg', 'psql'],
   title: 'PostgreSQL',
   wire: 'postgres',
-  packages: { debian: 'postgresql', brew: 'postgresql@18' },
+  packages: { debian: 'postgresql', brew: 'postgresql@18', conda: ['postgresql'] },
   schemes: ['postgres', 'postgresql'],
   attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },
   databaseNames: {
@@ -60,7 +60,8 @@ export const postgresEngine = defineServerEngine({
   },
   drops: 'the rows in the WAL of the old leader',
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
-  find: findPostgres,
+  majorParts: 1,
+  search: postgresSearch,
   dumps: {
     what: 'SQL, or a dump of pg_dump or pg_dumpall',
     loadReader: async () => (await import('./dump/reader.ts')).pgDumpReader,

@@ -1,13 +1,23 @@
+import { realpathSync } from 'node:fs';
+import { basename } from 'node:path';
 import { respVariables } from '../../cluster/servers/client-variables.ts';
-import { findLoneServer } from '../../cluster/servers/find-program.ts';
+import { inspectLoneServer, listKegs } from '../../cluster/servers/find-program.ts';
+import type { Installation, Product } from '../../cluster/servers/kind.ts';
 import { redisFilters, redisLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
+
+const valkey: Product = {
+  name: 'valkey',
+  title: 'Valkey',
+  packages: { debian: 'valkey-server', brew: 'valkey', conda: ['valkey-server'] },
+};
 
 export const redisEngine = defineServerEngine({
   name: 'redis',
   aliases: ['valkey'],
   title: 'Redis',
-  packages: { debian: 'redis-server', brew: 'redis' },
+  packages: { debian: 'redis-server', brew: 'redis', conda: ['redis-server'] },
+  variant: valkey,
   schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
   attaching: {
     loadUrlReader: async () => (await import('./url.ts')).readRedisUrl,
@@ -25,7 +35,12 @@ export const redisEngine = defineServerEngine({
   drops: 'the commands of the old leader, with --persistence aof',
   filters: redisFilters,
   modes: { 'single-leader': redisLeaderMode },
-  find: (env) => findLoneServer(['redis-server', 'valkey-server'], env),
+  majorParts: 1,
+  search: {
+    names: ['redis-server', 'valkey-server'],
+    versionedDirs: [...listKegs('redis'), ...listKegs('valkey')],
+    inspect: inspectServer,
+  },
   dumps: {
     what: 'commands as redis-cli reads them',
     loadReader: async () => (await import('./command-file.ts')).redisCommandReader,
@@ -33,3 +48,10 @@ export const redisEngine = defineServerEngine({
   loadSettingTable: async () => (await import('./setting-table.ts')).redisSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
 });
+
+/** Valkey also installs a link with the name `redis-server`. */
+async function inspectServer(server: string): Promise<Installation | null> {
+  const found = await inspectLoneServer(server);
+  if (found === null || !basename(realpathSync(server)).startsWith('valkey-')) return found;
+  return { ...found, variant: valkey.name };
+}

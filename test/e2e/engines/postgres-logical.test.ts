@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { findPostgres, readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
+import { readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
+import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { connectAsApp } from './postgres-access.ts';
 
-const installation = (await isEngineInstalled('postgres')) ? await findPostgres(process.env) : null;
+const installation = (await isEngineInstalled('postgres')) ? await postgresEngine.find(process.env) : null;
 const version = installation === null ? 0 : readMajorVersion(installation);
 if (installation !== null && version < 16)
   console.warn(`tests of the mesh are skipped because PostgreSQL ${installation.version} is older than 16`);

@@ -106,10 +106,13 @@ function readVersion({ engine, installation }: FoundEngine): string | null {
 }
 
 function listInstallCommands({ packages }: Database): {
-  readonly debian: string;
+  readonly debian: string | null;
   readonly macos: string;
 } {
-  return { debian: `apt-get install ${packages.debian}`, macos: `brew install ${packages.brew}` };
+  return {
+    debian: packages.debian === undefined ? null : `apt-get install ${packages.debian}`,
+    macos: `brew install ${packages.brew}`,
+  };
 }
 
 function listMissingModes(faces: readonly ModeFace[]): readonly string[] {

@@ -5,7 +5,7 @@ import { listBytes } from '../../../cluster/client/dumps/text.ts';
 import { isProgram } from '../../../cluster/control/is-program.ts';
 import { loadExeca } from '../../../cluster/control/load-execa.ts';
 import { findProgram } from '../../../cluster/servers/find-program.ts';
-import { findPostgres } from '../find-postgres.ts';
+import { postgresEngine } from '../postgres.ts';
 
 /** Without a database, pg_restore only prints the script of an archive. */
 export async function unpackPgArchive(
@@ -15,7 +15,7 @@ export async function unpackPgArchive(
 ): Promise<string | null> {
   const head = file.read(0, 8);
   if (!head.startsWith('PGDMP') && head !== 'toc.dat\0') return null;
-  const installation = await findPostgres(process.env);
+  const installation = await postgresEngine.find(process.env);
   const beside = installation && join(dirname(installation.server), 'pg_restore');
   const program = beside !== null && isProgram(beside) ? beside : findProgram(['pg_restore'], process.env);
   if (program === null) throw new Error('an archive of pg_dump needs pg_restore, which is not installed');
