@@ -8,10 +8,10 @@ import {
   type MysqlAnswer,
   type MysqlRecord,
 } from '../mysql-family/connection.ts';
-import { readSilenceSeconds } from './options.ts';
+import { readSilenceSeconds } from '../mysql-family/options.ts';
 import { quoteMysqlName, quoteMysqlText } from '../mysql-family/sql-text.ts';
 import { sumMysqlTables } from '../mysql-family/tables.ts';
-import { MariaPace } from './pace.ts';
+import { MariaPace } from '../mysql-family/pace.ts';
 
 /** One connection of a server to a source, from `SHOW ALL SLAVES STATUS`. */
 export interface MariaChannel {

@@ -6,9 +6,9 @@ import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
 import { createUnknownTail } from '../../model/dropped-rows.ts';
-import { mariaFilters } from './options.ts';
+import { mariaFilters } from '../mysql-family/options.ts';
 import { MariaAdmin } from './admin.ts';
-import { copyMariaData, inspectSourceLog } from './copy.ts';
+import { copyMariaData, inspectSourceLog } from '../mysql-family/copy.ts';
 import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaLeaderRows } from './setting-table.ts';

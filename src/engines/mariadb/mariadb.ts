@@ -5,7 +5,7 @@ import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { electionTimeout, wordOption } from '../../replication/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
-import { binlogOption, mariaFilters } from './options.ts';
+import { binlogOption, mariaFilters } from '../mysql-family/options.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';

@@ -8,7 +8,7 @@ import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
 import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
 import { MariaAdmin, type MariaChannel } from './admin.ts';
-import { copyMariaData } from './copy.ts';
+import { copyMariaData } from '../mysql-family/copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaMeshRows } from './setting-table.ts';

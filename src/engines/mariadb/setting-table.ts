@@ -8,7 +8,7 @@ import {
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
 import { diskOf } from '../../replication/node-id.ts';
-import { readBinlogFormat, readSilenceSeconds } from './options.ts';
+import { readBinlogFormat, readSilenceSeconds } from '../mysql-family/options.ts';
 
 const oneMachine = 'all servers share one machine';
 const ofSync = { ofNode: setElsewhere, why: 'follows --sync', owned: '--sync' };

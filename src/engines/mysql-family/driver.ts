@@ -17,7 +17,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import { readBinlog } from '../mariadb/binlog.ts';
+import { readBinlog } from './binlog.ts';
 import { MysqlConnection, MysqlError } from './connection.ts';
 import { findLastGtid } from '../mariadb/gtid.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';

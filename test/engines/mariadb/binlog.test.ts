@@ -7,9 +7,9 @@ import { describeFilter } from '../../../src/cluster/servers/setting-table.ts';
 import { BinlogRowReader } from '../../../src/engines/mysql-family/binlog-rows.ts';
 import { readBinlogTail } from '../../../src/engines/mariadb/binlog-tail.ts';
 import { readBinlogValue } from '../../../src/engines/mysql-family/binlog-values.ts';
-import { readBinlog } from '../../../src/engines/mariadb/binlog.ts';
+import { readBinlog } from '../../../src/engines/mysql-family/binlog.ts';
 import type { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
-import { mariaFilters } from '../../../src/engines/mariadb/options.ts';
+import { mariaFilters } from '../../../src/engines/mysql-family/options.ts';
 
 function buildEvent(type: number, body = Buffer.alloc(0)): Buffer {
   const header = Buffer.alloc(19);

@@ -1,7 +1,7 @@
 import { pollUntil } from '../../cluster/control/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
-import type { MariaAdmin, MariaChannel } from './admin.ts';
-import { quoteMysqlText } from '../mysql-family/sql-text.ts';
+import type { MariaAdmin, MariaChannel } from '../mariadb/admin.ts';
+import { quoteMysqlText } from './sql-text.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 

@@ -1,6 +1,6 @@
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
-import type { MysqlConnection } from '../mysql-family/connection.ts';
-import { formatGtids, parseGtids } from './gtid.ts';
+import type { MysqlConnection } from './connection.ts';
+import { formatGtids, parseGtids } from '../mariadb/gtid.ts';
 
 /** Events that belong to a file, or only end a transaction. */
 const framingEvents = new Set(['Format_desc', 'Gtid_list', 'Binlog_checkpoint', 'Rotate', 'Stop', 'Xid']);

@@ -5,11 +5,11 @@ import { createInterface } from 'node:readline';
 import { pollUntil } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { MysqlConnection, mysqlAdmin, mariaOwnSession } from '../mysql-family/connection.ts';
-import { cutGtidState, formatGtids, parseGtids, type Gtid } from './gtid.ts';
-import { grantTables, listOwnDatabases } from '../mysql-family/accounts.ts';
-import { quoteMysqlName } from '../mysql-family/sql-text.ts';
-import { locateIncompleteMark } from './start.ts';
+import { MysqlConnection, mysqlAdmin, mariaOwnSession } from './connection.ts';
+import { cutGtidState, formatGtids, parseGtids, type Gtid } from '../mariadb/gtid.ts';
+import { grantTables, listOwnDatabases } from './accounts.ts';
+import { quoteMysqlName } from './sql-text.ts';
+import { locateIncompleteMark } from '../mariadb/start.ts';
 
 export interface SourceLog {
   /** The last transaction of each server that it contains. */
