@@ -111,6 +111,8 @@ export interface NodeDiff {
   readonly state: 'equal' | 'behind' | 'diverged';
   /** The node's log holds entries the reference does not, so no log explains the differences. */
   readonly forked: boolean;
+  /** On MySQL: the GTIDs of these entries. */
+  readonly errant?: string;
   readonly keys: readonly KeyDiff[];
   /** Absent if neither side has tables. */
   readonly tables?: readonly TableDiff[];

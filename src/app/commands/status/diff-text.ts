@@ -74,6 +74,7 @@ export function diffJson({ reference, nodes }: ClusterDiff, limit: number) {
             ...(node.tables && {
               tables: { differing: node.tables.length, differences: node.tables.slice(0, limit) },
             }),
+            ...(node.errant !== undefined && { errant: node.errant }),
             ...(node.mayHaveDiverged && { mayHaveDiverged: true }),
           },
     ),
@@ -143,7 +144,8 @@ export function countDifferences({ keys, tables = [] }: NodeDiff): string {
 
 function differenceText(node: NodeDiff): string {
   const found = countDifferences(node);
-  if (node.forked) return `${found || '0 keys'}; its log has entries that the leader lacks`;
+  if (node.forked)
+    return `${found || '0 keys'}; its log has entries that the leader lacks${node.errant === undefined ? '' : `: ${node.errant}`}`;
   if (found === '') return node.state === 'behind' ? 'none, but the node lacks entries' : 'none';
   if (node.hasHalted) return `${found}; it has halted`;
   return node.mayHaveDiverged && node.state === 'behind'

@@ -111,7 +111,8 @@ function isInterruption({ code }: ReplabError): boolean {
 /** Without the old values of a log, a node that lacks entries may have diverged too. */
 function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeResult {
   const { points, hasCommonLog } = rules;
-  const logs = points?.compare(snapshot, best.point, one.point);
+  const errant = one !== best && 'errant' in one.view ? String(one.view.errant) : null;
+  const logs = errant === null ? points?.compare(snapshot, best.point, one.point) : 'forked';
   // A leader does not show a commit that waits for followers, although its log has it.
   const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
   const hasDiverged = hasCommonLog
@@ -141,6 +142,7 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
     size: one.pairs.length,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',
+    ...(errant !== null && { errant }),
     keys,
     ...(best.tables.length + one.tables.length + tables.length > 0 && { tables }),
     ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),

@@ -30,6 +30,8 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly openTransactions: number;
   readonly rewinding: boolean;
   readonly degraded: boolean;
+  /** The GTIDs of its transactions that the leader lacks. Only a server of MySQL that has some has this field. */
+  readonly errant?: string;
 }
 
 export const unknownLag: LagView = {

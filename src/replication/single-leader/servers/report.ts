@@ -1,3 +1,4 @@
+import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../../lib/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import {
   differAt,
@@ -20,6 +21,7 @@ import { formatDistance } from './fields.ts';
 import { findCommonOffset, type Lineage } from './lineage.ts';
 import {
   endOfServer,
+  findErrant,
   judgeServer,
   listHeirs,
   positionOfServer,
@@ -114,6 +116,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
   const { lag, behind } = measureLag(server, seen);
   const [received, applied] = [positionView(at(status.received)), positionView(at(status.applied))];
   const keptOut = lag.forked === true && options['rejoin'] === 'refuse';
+  const errant = leading.length === 0 ? null : findErrant(leading[0]!.status, status);
   const isOld = status.leads && id !== leading[0]?.id;
   const from = status.source ?? leading[0]?.id ?? id;
   const troubles = {
@@ -154,6 +157,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     openTransactions: 0,
     rewinding: false,
     degraded: status.degraded,
+    ...(errant !== null && { errant: formatGtidSet(errant) }),
   };
 }
 
@@ -164,9 +168,12 @@ function measureLag(
 ): { readonly lag: LagView; readonly behind: number | null } {
   const standard = (leading[0] ?? sortByLog(answered, lineage)[0]!).status;
   const [own, end] = [endOfServer(status), endOfServer(standard)];
-  const common = own === null || end === null ? null : findCommonOffset(lineage, own, end);
-  if (common === null) return { lag: unknownLag, behind: null };
-  const applied = Math.min(common, status.applied);
+  const byBranch = own === null || end === null ? null : findCommonOffset(lineage, own, end);
+  if (byBranch === null) return { lag: unknownLag, behind: null };
+  // An errant transaction of an attached server counts in its offset, and would hide one that it lacks.
+  const lacked = subtractGtids(parseGtidSet(standard.gtids?.all), parseGtidSet(status.gtids?.all));
+  const common = Math.min(byBranch, standard.received - countGtids(lacked));
+  const applied = Math.min(common, status.applied - (common < byBranch ? status.received - common : 0));
   const behind = standard === status ? 0 : standard.received - applied;
   if (leading.length === 0) return { lag: unknownLag, behind };
   const sinceMs = (offset: number): number => {
@@ -297,9 +304,13 @@ function findTrouble(
       isHalt: true,
       manualFix,
     };
-  if (view.keptOut) return caution(describeKeptOut(id), encodeAdvice('set', ['rejoin=discard']));
+  const withGtids = (note: HealthNote): HealthNote =>
+    view.errant === undefined
+      ? note
+      : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
+  if (view.keptOut) return caution(withGtids(describeKeptOut(id)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
-  if (view.lag.forked === true) return caution(forkedLog);
+  if (view.lag.forked === true) return caution(withGtids(forkedLog));
   if (status.degraded) return caution(degradedSync);
   if (leading.length === 0 || status.leads) return null;
   if ((view.behind ?? 0) > 0)

@@ -1,3 +1,4 @@
+import { parseGtidSet, splitGtids, subtractGtids, type GtidSet } from '../../../lib/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { zeroEpoch, type Position } from '../../position.ts';
 import { findPosition, judgeContainment, type Lineage } from './lineage.ts';
@@ -40,6 +41,15 @@ export function sortByLog<T extends AnsweredServer>(servers: readonly T[], linea
   );
 }
 
+/** The transactions of a server that a leader lacks; null if there are none, or if the engine does not name them. */
+export function findErrant(leader: ServerStatus, { gtids }: ServerStatus): GtidSet | null {
+  if (!leader.leads || leader.gtids === undefined || gtids === undefined) return null;
+  const lacked = subtractGtids(parseGtidSet(gtids.all), parseGtidSet(leader.gtids.all));
+  // The leader may have written more of its own since it answered.
+  const { others } = splitGtids(lacked, leader.gtids.uuid);
+  return others.size === 0 ? null : others;
+}
+
 /** Whether the log of `holder` contains the log of `other`. An empty log is in every log. */
 export function judgeServer(
   lineage: Lineage,
@@ -47,6 +57,7 @@ export function judgeServer(
   other: ServerStatus,
 ): ReturnType<typeof judgeContainment> {
   const [end, point] = [endOfServer(holder), endOfServer(other)];
+  if (findErrant(holder, other) !== null) return 'forked';
   if (point === null) return 'yes';
   return end === null ? 'not-yet' : judgeContainment(lineage, end, point);
 }

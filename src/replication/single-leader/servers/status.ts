@@ -13,6 +13,11 @@ export interface ServerStatus extends ReplicaStatus {
    * begin late. It is empty for the first branch, and if the server does not know where its data came from.
    */
   readonly ancestors: readonly LogPoint[];
+  /**
+   * Present if the engine names its transactions as MySQL does: all that the server has received, and the UUID of those that
+   * it writes. Such a follower can have transactions of its own at any offset.
+   */
+  readonly gtids?: { readonly all: string; readonly uuid: string };
   /** The engine's own number for the epoch of `branch`, such as a term; null if it has none. */
   readonly epochNumber: number | null;
   readonly received: number;
