@@ -1,15 +1,6 @@
-// The events of a binary log have headers with a type and a length. They show without another process whether a failover
-// has dropped anything, and whether the text of mariadb-binlog will tell all of it.
 import { inflateSync } from 'node:zlib';
+import { listBinlogEvents, type BinlogEvent } from '../mysql-family/binlog-file.ts';
 import type { Gtid } from './gtid.ts';
-
-export interface BinlogEvent {
-  readonly at: number;
-  readonly type: number;
-  readonly body: Buffer;
-  /** Of the transaction that began last; null before the first one of a file. */
-  readonly gtid: Gtid | null;
-}
 
 export const eventTypes = { tableMap: 19, gtid: 162, encryption: 164, compressedUpdate: 167 } as const;
 /** The types that MariaDB 10 and 11 write: statements with their context, LOAD DATA, rows, XA, and its own from 160 on. */
@@ -20,21 +11,16 @@ const compressedRowTypes = new Set([166, 167, 168]);
 const incidentType = 26;
 /** TIMESTAMP, TIME and DATETIME without `mysql56_temporal_format`. The log does not say how many bytes they have. */
 const oldTimeTypes = new Set([7, 11, 12]);
-const headerBytes = 19;
 const tableIdBytes = 8;
 
-/** It ends at an event that is incomplete, and after the one with which encryption begins. */
-export function* listBinlogEvents(file: Buffer): Generator<BinlogEvent> {
+/** Each event with the GTID of the transaction that began last. It ends after the event with which encryption begins. */
+export function* listMariaEvents(file: Buffer): Generator<BinlogEvent & { readonly gtid: Gtid | null }> {
   let gtid: Gtid | null = null;
-  for (let at = 4, end; at + headerBytes <= file.length; at = end) {
-    end = at + file.readUInt32LE(at + 9);
-    if (end < at + headerBytes || end > file.length) return;
-    const [type, body] = [file[at + 4]!, file.subarray(at + headerBytes, end)];
-    if (type === eventTypes.gtid) {
-      const sequence = Number(body.readBigUInt64LE(0));
-      gtid = { domain: body.readUInt32LE(8), server: file.readUInt32LE(at + 5), sequence };
-    }
-    yield { at, type, body, gtid };
+  for (const event of listBinlogEvents(file)) {
+    const { type, server, body } = event;
+    if (type === eventTypes.gtid)
+      gtid = { domain: body.readUInt32LE(8), server, sequence: Number(body.readBigUInt64LE(0)) };
+    yield { ...event, gtid };
     if (type === eventTypes.encryption) return;
   }
 }

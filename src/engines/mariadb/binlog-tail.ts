@@ -1,22 +1,18 @@
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
-import { runProgram } from '../../cluster/servers/run-program.ts';
+import { readFile } from 'node:fs/promises';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
+import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
-import { describeUnreadable, eventTypes, listBinlogEvents, readPlainBytes } from './binlog-file.ts';
-import { BinlogRowReader, type BinlogTables } from '../mysql-family/binlog-rows.ts';
+import { listBinlogFiles } from '../mysql-family/binlog-file.ts';
+import type { BinlogTables, PrintedTransaction } from '../mysql-family/binlog-rows.ts';
+import { readDroppedParts, type DroppedPart } from '../mysql-family/binlog-tail.ts';
 import { listLiteralEscapes } from '../mysql-family/binlog-values.ts';
-import type { Gtid } from './gtid.ts';
+import { describeUnreadable, eventTypes, listMariaEvents, readPlainBytes } from './binlog-file.ts';
+import { formatGtids, type Gtid } from './gtid.ts';
 
 const knownVersions = /^(?:10|11)\./;
 
-/** The dropped transactions of one file. */
-interface Part {
-  readonly path: string;
-  readonly at: number;
-  transactions: number;
+interface Part extends DroppedPart {
+  readonly gtids: Set<string>;
   readonly literals: Set<string>;
 }
 
@@ -27,50 +23,55 @@ export async function readBinlogTail(
   fork: number,
   tables: Promise<BinlogTables | null>,
 ): Promise<DroppedTail> {
-  const { version, programs } = node.installation;
+  const { version } = node.installation;
   if (!knownVersions.test(version))
     return createUnknownTail(`replab does not know the binary log of MariaDB ${version}`);
   // A node that follows again logs the transactions of the new leader too.
   const servers = [branch, ...ancestors.map((one) => one.branch)].map(Number);
   const isDropped = ({ domain, server, sequence }: Gtid): boolean =>
     domain === 0 && sequence > fork && servers.includes(server);
-  const { parts, gap } = await findParts(join(node.dir, 'data'), fork, isDropped);
-  const tool = programs['mariadb-binlog'];
-  const tail = new TailBuilder();
-  let rows: BinlogRowReader | undefined;
-  for (const { path, at, ...found } of parts) {
-    if (tool === undefined)
-      return createUnknownTail(`${node.id} has later transactions, and mariadb-binlog is not installed`);
-    const flags = ['--no-defaults', '--verbose', '--base64-output=decode-rows', '--skip-annotate-row-events'];
-    // The tool writes the data of each LOAD DATA statement to a file.
-    flags.push(`--local-load=${join(node.dir, 'tmp')}`, `--start-position=${at}`);
-    const text = await runProgram([tool, ...flags, path], {
-      prefix: parentDeathCommand() ?? [],
-      signal: AbortSignal.timeout(20_000),
+  const { parts, gap } = await findParts(await listBinlogFiles(node), fork, isDropped);
+  const flags = ['--skip-annotate-row-events'];
+  return readDroppedParts({
+    node,
+    parts,
+    gap,
+    tables,
+    tool: 'mariadb-binlog',
+    flags,
+    split: splitTransactions,
+  });
+}
+
+/** `text` is what `mariadb-binlog --verbose` prints. */
+function splitTransactions(text: string): readonly PrintedTransaction[] {
+  return text
+    .split(/^#\d{6} [ \d:]+ server id .*\tGTID (?=\d)/m)
+    .slice(1)
+    .map((transaction) => {
+      const [head, ...events] = transaction.split(/^# at \d+\n/m);
+      return {
+        gtid: /^\S+/.exec(head!)![0],
+        // With `binlog_alter_two_phase`, only the second entry of an ALTER that succeeds is a change.
+        events: /^.* (?:START|ROLLBACK) ALTER/.test(head!) ? [] : events,
+        xid: /^XA START (X'\w*',X'\w*',\d+)/m.exec(head!)?.[1],
+        isOpened: /^START TRANSACTION$/m.test(head!),
+      };
     });
-    rows ??= new BinlogRowReader({
-      tables: (await tables) ?? new Map(),
-      main: node.endpoint.database ?? '',
-      isDropped,
-    });
-    for (const row of rows.take(text, found)) tail.add(() => row);
-  }
-  return tail.finish(gap && `the binary log of ${node.id} ${gap}`);
 }
 
 /** Goes back through the files until the fork. `gap` says why the parts may not be all. */
 async function findParts(
-  data: string,
+  paths: readonly string[],
   fork: number,
   isDropped: (gtid: Gtid) => boolean,
 ): Promise<{ readonly parts: readonly Part[]; readonly gap: string | null }> {
-  const names = (await readdir(data)).filter((name) => /^binlog\.\d+$/.test(name)).toSorted();
   const parts: Part[] = [];
   let [lowest, highest, hasOtherDomain] = [Infinity, 0, false];
-  for (const path of names.toReversed().map((name) => join(data, name))) {
+  for (const path of paths.toReversed()) {
     let part: Part | undefined;
     let endsInOtherDomain = false;
-    for (const event of listBinlogEvents(await readFile(path))) {
+    for (const event of listMariaEvents(await readFile(path))) {
       const { at, type, gtid } = event;
       if (type === eventTypes.encryption) return { parts, gap: 'is encrypted' };
       if (gtid === null) continue;
@@ -81,8 +82,8 @@ async function findParts(
       if (!isDropped(gtid)) continue;
       const unreadable = describeUnreadable(event);
       if (unreadable !== null) return { parts: [], gap: `has ${unreadable}` };
-      part ??= { path, at, transactions: 0, literals: new Set() };
-      if (type === eventTypes.gtid) part.transactions += 1;
+      part ??= { path, at, gtids: new Set(), literals: new Set() };
+      part.gtids.add(formatGtids([gtid]));
       for (const literal of listLiteralEscapes(readPlainBytes(event))) part.literals.add(literal);
     }
     if (part !== undefined) parts.unshift(part);

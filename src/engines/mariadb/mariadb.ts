@@ -1,15 +1,14 @@
-import { findTool, listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
-import { electionTimeout, wordOption } from '../../replication/shared-options.ts';
+import { electionTimeout } from '../../replication/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
-import { binlogOption, mariaFilters } from '../mysql-family/options.ts';
+import { binlogOption } from '../mysql-family/options.ts';
+import { defineFamilyFace, familyFacts, findTools } from '../mysql-family/row.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
-import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
-import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import { mysqlGrammar } from '../../lib/sql/mysql.ts';
+import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
 
 const syncOption: OptionSpec = {
   ...pickLeaderOptions('sync')[0]!,
@@ -30,22 +29,7 @@ const lagging: ServerMode['lagging'] = () => ({
 });
 
 const leaderMode: ServerMode = {
-  face: defineLeaderEngineMode({
-    summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
-    options: [
-      syncOption,
-      wordOption(
-        'on-sync-lost',
-        ['degrade', 'block'],
-        'if no follower answers for --sync-timeout: continue without them, as MariaDB does by default, or wait',
-      ),
-      ...pickLeaderOptions('write-timeout', 'sync-timeout'),
-      ...supervisedOptions,
-      binlogOption,
-    ],
-    operations: sqlEngineOperations,
-    unit: 'transaction',
-  }),
+  face: defineFamilyFace('MariaDB', syncOption),
   lagging,
   loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
 };
@@ -62,55 +46,19 @@ const meshMode: ServerMode = {
 };
 
 export const mariadbEngine = defineServerEngine({
+  ...familyFacts,
   name: 'mariadb',
   aliases: ['maria'],
   title: 'MariaDB',
   // The package `mariadb` of conda-forge is a client library.
   packages: { debian: 'mariadb-server', brew: 'mariadb' },
   schemes: ['mysql', 'mariadb'],
-  databaseNames: {
-    pattern: /^(?!(?:mysql|sys|(?:information|performance)_schema)$)\w[\w-]{0,62}$/i,
-    expected:
-      'a name of at most 63 letters, digits, dashes and underscores that the server does not use itself',
-    fallback: 'replab',
-    forPrograms: 'app',
-  },
-  login: { user: 'replab', database: 'replab' },
   urlForms: { hasGoForm: true, jdbc: { scheme: 'jdbc:mariadb', hostsScheme: 'jdbc:mariadb:sequential' } },
-  adminUser: 'root',
-  variables: {
-    url: 'DATABASE_URL',
-    list: ({ host, port, user, password, database }, saveFile) => ({
-      MYSQL_HOST: host,
-      MYSQL_TCP_PORT: port,
-      MYSQL_USER: user,
-      MYSQL_PWD: password,
-      MYSQL_DATABASE: database,
-      // The client has no variables for the user and the database, and the files of the system win over the others.
-      MYSQL_HOME: saveFile(
-        'my.cnf',
-        `[client]\nhost=${host}\nport=${port}\nprotocol=tcp\nuser=${user}\n[mysql]\ndatabase="${database}"\n`,
-      ),
-      MARIADB_HOME: null,
-      // These could lead to another server, or select its section of the user's files.
-      MARIADB_HOST: null,
-      MYSQL_GROUP_SUFFIX: null,
-      MARIADB_GROUP_SUFFIX: null,
-    }),
-  },
-  isLoginRefusal: ({ errno }) => errno === 1045,
-  sql: {
-    grammar: mysqlGrammar,
-    listTables: `select if(table_schema = database(), table_name, concat(table_schema, '.', table_name)) as name
-      from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
-      and left(table_name, 7) <> 'replab_' order by 1`,
-    backslashClients: 'psql or the mariadb client',
-  },
+  sql: { ...familyFacts.sql, backslashClients: 'psql or the mariadb client' },
   lacks: {
     'a baseline with SET GLOBAL, MEMORY rows or sequence caches': 'reset starts from a copy of the disks',
   },
   drops: 'the rows and statements in the binary log of the old leader, if mariadb-binlog is installed',
-  filters: mariaFilters,
   modes: {
     'single-leader': leaderMode,
     'multi-leader': meshMode,
@@ -119,21 +67,23 @@ export const mariadbEngine = defineServerEngine({
   search: { names: ['mariadbd'], versionedDirs: listKegs('mariadb'), inspect: inspectServer },
   dumps: {
     what: 'SQL, or a dump of mariadb-dump',
-    loadReader: async () => (await import('../mysql-family/dump/reader.ts')).mariaDumpReader,
+    loadReader: async () =>
+      (await import('../mysql-family/dump/reader.ts')).createDumpReader({
+        title: 'MariaDB',
+        client: 'mariadb',
+      }),
   },
   loadSettingTable: async () => (await import('./setting-table.ts')).mariaSettingTable,
-  loadDriver: async () => (await import('../mysql-family/driver.ts')).openMariaDriver,
+  loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
 });
 
 async function inspectServer(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null> {
-  const programs: Record<string, string> = {};
-  for (const name of ['mariadb-install-db', 'mariadb-dump', 'mariadb']) {
-    const path = findTool(name, server, env);
-    if (path === null) return null;
-    programs[name] = path;
-  }
-  const binlog = findTool('mariadb-binlog', server, env);
-  if (binlog !== null) programs['mariadb-binlog'] = binlog;
-  const version = await readProgramVersion(server, ['--no-defaults']);
-  return version === null ? null : { version, server, programs };
+  const programs = findTools(
+    server,
+    env,
+    ['mariadb-install-db', 'mariadb-dump', 'mariadb'],
+    'mariadb-binlog',
+  );
+  const version = programs && (await readProgramVersion(server, ['--no-defaults']));
+  return programs === null || version === null ? null : { version, server, programs };
 }

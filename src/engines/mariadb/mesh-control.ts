@@ -7,8 +7,9 @@ import { listMeshSources } from '../../replication/multi-leader/servers/topology
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
 import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
-import { MariaAdmin, type MariaChannel } from './admin.ts';
-import { copyMariaData } from '../mysql-family/copy.ts';
+import type { Channel } from '../mysql-family/admin.ts';
+import { MariaAdmin } from './admin.ts';
+import { copyMariaData } from './copy.ts';
 import { findLastGtid, parseGtids } from './gtid.ts';
 import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaMeshRows } from './setting-table.ts';
@@ -125,7 +126,7 @@ class MariaMeshControl implements MeshControl {
   }
 
   /** The log of a new node begins at its copy. It refuses a server that is behind that, until others have caught it up. */
-  #retryRefused(channels: readonly MariaChannel[]): void {
+  #retryRefused(channels: readonly Channel[]): void {
     if (performance.now() - this.#retriedAt < retryMs) return;
     this.#retriedAt = performance.now();
     for (const { name } of channels.filter(({ isRefused, halt }) => isRefused && halt === null)) {

@@ -1,40 +1,35 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
 import { installData } from '../../cluster/servers/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
-import { listLoginStatements } from '../mysql-family/accounts.ts';
-import { createMariaKeyTable } from '../mysql-family/tables.ts';
-import {
-  readNodeConfig,
-  resolveRows,
-  resolveSettings,
-  type SettingRow,
-} from '../../cluster/servers/setting-table.ts';
-import { formatMariaFlags, mariaCommonRows, mariaInstallRows } from './setting-table.ts';
+import { resolveRows, type ConfigValues, type SettingRow } from '../../cluster/servers/setting-table.ts';
+import { mysqlLogins } from '../mysql-family/accounts.ts';
+import { formatServerFlags } from '../mysql-family/setting-table.ts';
+import { prepareFamilyServer } from '../mysql-family/start.ts';
+import { mariaCommonRows, mariaInstallRows } from './setting-table.ts';
 
-/** This file exists while the data are not usable: during the installation, and while a copy is loaded. */
-export function locateIncompleteMark({ dir }: ServerNode): string {
-  return join(dir, 'incomplete');
-}
+/** With these, a client could write at a follower, steer replication, or act as another user who can. */
+const adminRights = [
+  'SUPER',
+  'READ_ONLY ADMIN',
+  'SET USER',
+  'BINLOG ADMIN',
+  'BINLOG REPLAY',
+  'CONNECTION ADMIN',
+  'FEDERATED ADMIN',
+  'REPLICATION MASTER ADMIN',
+  'REPLICATION SLAVE ADMIN',
+  'SHUTDOWN',
+  'FILE',
+];
 
-/** These shape the data files, so the installation must know them. */
-const formatSettings = ['innodb_page_size', 'innodb_undo_tablespaces', 'lower_case_table_names'];
-
-/** Creates the data directory if needed, and returns the command of a server that neither takes writes nor copies yet. */
-export async function prepareMariaServer(
-  node: ServerNode,
-  more: readonly SettingRow[],
-): Promise<ServerCommands> {
-  const { dir, endpoint, installation } = node;
-  await mkdir(join(dir, 'tmp'), { recursive: true });
-  if (existsSync(locateIncompleteMark(node)) || !existsSync(join(dir, 'data'))) await install(node);
-  await writeFile(join(dir, 'init.sql'), listInitStatements(endpoint).join(';\n') + ';\n', {
-    mode: 0o600,
+export function prepareMariaServer(node: ServerNode, more: readonly SettingRow[]): Promise<ServerCommands> {
+  return prepareFamilyServer(node, {
+    rows: [...mariaCommonRows, ...more],
+    install: (data, format) => install(node, data, format),
+    loginStatements: listLoginStatements(node.endpoint.password ?? ''),
   });
-  const settings = resolveSettings([...mariaCommonRows, ...more], node);
-  return { server: [installation.server, '--no-defaults', ...formatMariaFlags(settings)] };
 }
 
 const hostHasNoAccount = 1130;
@@ -48,12 +43,7 @@ export function explainMariaStart({ logFile }: ServerNode, error: unknown): stri
   return words && `The server refused replab's table or accounts. ${words}`;
 }
 
-async function install(node: ServerNode): Promise<void> {
-  await writeFile(locateIncompleteMark(node), '');
-  const data = join(node.dir, 'data');
-  await rm(data, { recursive: true, force: true });
-  await mkdir(data, { mode: 0o700 });
-  const format = Object.entries(readNodeConfig(node)).filter(([name]) => formatSettings.includes(name));
+function install(node: ServerNode, data: string, format: ConfigValues): Promise<void> {
   // The program is a shell script that splits paths at spaces, so it gets relative ones.
   const command = [
     node.installation.programs['mariadb-install-db']!,
@@ -61,24 +51,26 @@ async function install(node: ServerNode): Promise<void> {
     '--datadir=./data',
     '--skip-test-db',
     '--skip-name-resolve',
-    ...formatMariaFlags({ ...resolveRows(mariaInstallRows, node), ...Object.fromEntries(format) }),
+    ...formatServerFlags({ ...resolveRows(mariaInstallRows, node), ...format }),
   ];
-  await installData(node, {
+  return installData(node, {
     data,
     // The grant tables name the host.
     inputs: [...command, hostname()],
     run: () => node.run(['/bin/sh', '-c', 'cd "$0" && exec "$@"', node.dir, ...command]),
   });
-  await rm(locateIncompleteMark(node));
 }
 
-/** Each server runs these itself. In its binary log, they would be transactions that no other server has. */
-function listInitStatements({ password, database }: ServerNode['endpoint']): readonly string[] {
+/** They also bring the accounts of older data up to date, and keep the roles that an account has. */
+function listLoginStatements(password: string): readonly string[] {
+  const hash = createHash('sha1')
+    .update(createHash('sha1').update(password).digest())
+    .digest('hex')
+    .toUpperCase();
   return [
-    'SET sql_log_bin = 0',
-    'CREATE DATABASE IF NOT EXISTS replab',
-    `CREATE DATABASE IF NOT EXISTS \`${database}\``,
-    createMariaKeyTable,
-    ...listLoginStatements(password ?? ''),
+    ...mysqlLogins.map(
+      (user) => `GRANT ALL ON *.* TO ${user}@'127.0.0.1' IDENTIFIED BY PASSWORD '*${hash}' WITH GRANT OPTION`,
+    ),
+    `REVOKE ${adminRights.join(', ')} ON *.* FROM replab@'127.0.0.1'`,
   ];
 }

@@ -1,20 +1,9 @@
 import { createHash } from 'node:crypto';
 import { MysqlError, mysqlAdmin, type MysqlConnection } from './connection.ts';
-import { quoteMysqlName } from './sql-text.ts';
+import { pickSql, quoteMysqlName } from './sql-text.ts';
 
 /** The accounts that each server creates at its start, all for 127.0.0.1. `root` is that of `url --admin`. */
 export const mysqlLogins: readonly string[] = [mysqlAdmin, 'root', 'replab'];
-
-/** The tables of the database `mysql` that hold users, roles and their rights. */
-export const grantTables: readonly string[] = [
-  'global_priv',
-  'db',
-  'tables_priv',
-  'columns_priv',
-  'procs_priv',
-  'proxies_priv',
-  'roles_mapping',
-];
 
 export const systemDatabases: readonly string[] = [
   'information_schema',
@@ -23,36 +12,7 @@ export const systemDatabases: readonly string[] = [
   'sys',
 ];
 
-/** With these, a client could write at a follower, steer replication, or act as another user who can. */
-const adminRights = [
-  'SUPER',
-  'READ_ONLY ADMIN',
-  'SET USER',
-  'BINLOG ADMIN',
-  'BINLOG REPLAY',
-  'CONNECTION ADMIN',
-  'FEDERATED ADMIN',
-  'REPLICATION MASTER ADMIN',
-  'REPLICATION SLAVE ADMIN',
-  'SHUTDOWN',
-  'FILE',
-];
-
 const tableDenied = 1142;
-
-/** They also bring the accounts of older data up to date, and keep the roles that an account has. */
-export function listLoginStatements(password: string): readonly string[] {
-  const hash = createHash('sha1')
-    .update(createHash('sha1').update(password).digest())
-    .digest('hex')
-    .toUpperCase();
-  return [
-    ...mysqlLogins.map(
-      (user) => `GRANT ALL ON *.* TO ${user}@'127.0.0.1' IDENTIFIED BY PASSWORD '*${hash}' WITH GRANT OPTION`,
-    ),
-    `REVOKE ${adminRights.join(', ')} ON *.* FROM replab@'127.0.0.1'`,
-  ];
-}
 
 /** All databases but those of the server itself. `replab` is one of them. */
 export async function listOwnDatabases(connection: MysqlConnection): Promise<readonly string[]> {
@@ -60,10 +20,13 @@ export async function listOwnDatabases(connection: MysqlConnection): Promise<rea
   return names.filter((name) => !systemDatabases.includes(name)).toSorted();
 }
 
-/** The installer makes `mariadb.sys`, and accounts for the socket, whose password is the word `invalid`. */
-const selectOwnAccounts = `SELECT user, host FROM mysql.global_priv
-  WHERE NOT (host = '127.0.0.1' AND user IN ('${mysqlLogins.join("', '")}')) AND user <> 'mariadb.sys'
-    AND NOT JSON_VALUE(priv, '$.authentication_string') <=> 'invalid' ORDER BY 1, 2`;
+const isNoLogin = `NOT (host = '127.0.0.1' AND user IN ('${mysqlLogins.join("', '")}'))`;
+
+/** The installers make accounts for the server itself and for its socket. MariaDB's have the password `invalid`. */
+const selectOwnAccounts = `SELECT user, host, ${pickSql(
+  `'' FROM mysql.global_priv WHERE user <> 'mariadb.sys' AND NOT JSON_VALUE(priv, '$.authentication_string') <=> 'invalid'`,
+  `HEX(authentication_string) FROM mysql.user WHERE NOT (host = 'localhost' AND user RLIKE '^(mysql[.]|root$)')`,
+)} AND ${isNoLogin} ORDER BY 1, 2`;
 
 /** One line for each user and role that a client has created, with a hash of its password and its rights. */
 export async function describeOwnAccounts(connection: MysqlConnection): Promise<readonly string[]> {
@@ -74,7 +37,10 @@ export async function describeOwnAccounts(connection: MysqlConnection): Promise<
   });
   const lines: string[] = [];
   for (const row of accounts) {
-    const parts = row.map(String).filter((part) => part !== '' || row[0] === '');
+    const parts = row
+      .slice(0, 2)
+      .map(String)
+      .filter((part) => part !== '' || row[0] === '');
     const grants = await connection
       .readRows(`SHOW GRANTS FOR ${parts.map(quoteMysqlName).join('@')}`)
       .catch((error: unknown) => {
@@ -91,7 +57,10 @@ export async function describeOwnAccounts(connection: MysqlConnection): Promise<
           .join(),
       )
       .toSorted();
-    const hash = createHash('sha256').update(words.join('\n')).digest('hex').slice(0, 8);
+    const hash = createHash('sha256')
+      .update(words.join('\n') + String(row[2]))
+      .digest('hex')
+      .slice(0, 8);
     lines.push(`${parts.length === 1 ? 'role' : 'user'} ${parts.join('@')} ${hash}`);
   }
   return lines;

@@ -1,7 +1,6 @@
 import type { DroppedRow } from '../../model/dropped-rows.ts';
-import type { MariaAdmin } from '../mariadb/admin.ts';
+import type { FamilyAdmin } from './admin.ts';
 import { readBinlogValue, type BinlogColumn } from './binlog-values.ts';
-import { parseGtids, type Gtid } from '../mariadb/gtid.ts';
 
 /** The columns by `database.table`. The binary log has only their numbers. */
 export type BinlogTables = ReadonlyMap<string, readonly BinlogColumn[]>;
@@ -10,18 +9,30 @@ interface Reading {
   readonly tables: BinlogTables;
   /** The database whose tables need no prefix. */
   readonly main: string;
-  isDropped(gtid: Gtid): boolean;
 }
 
 /** What the bytes of a file show of its dropped transactions. */
-interface Found {
-  readonly transactions: number;
-  readonly literals: ReadonlySet<string>;
+export interface FoundInBytes {
+  readonly gtids: ReadonlySet<string>;
+  /** See `listLiteralEscapes`. Null: the tool escapes each backslash, so its text is never ambiguous. */
+  readonly literals: ReadonlySet<string> | null;
 }
 
-const unknownText = 'mariadb-binlog prints it in an unknown form';
+/** A transaction in the text of the engine's tool. */
+export interface PrintedTransaction {
+  readonly gtid: string;
+  readonly events: readonly string[];
+  /** Present if it prepares an XA transaction. */
+  readonly xid: string | undefined;
+  /** It has a BEGIN, so it counts only with its end. */
+  readonly isOpened: boolean;
+}
 
-export async function readBinlogTables(admin: MariaAdmin): Promise<BinlogTables> {
+type Literals = FoundInBytes['literals'];
+
+const unknownText = 'its tool prints it in an unknown form';
+
+export async function readBinlogTables(admin: FamilyAdmin): Promise<BinlogTables> {
   const rows = await admin.acting()
     .readRows(`SELECT CONCAT(table_schema, '.', table_name), column_name, column_type, IFNULL(character_set_name, '')
     FROM information_schema.columns
@@ -45,27 +56,18 @@ export class BinlogRowReader {
     this.#reading = reading;
   }
 
-  /** `text` is what `mariadb-binlog --verbose` prints for the file. */
-  *take(text: string, { transactions, literals }: Found): Generator<DroppedRow> {
-    let seen = 0;
-    for (const transaction of text.split(/^#\d{6} [ \d:]+ server id .*\tGTID (?=\d)/m).slice(1)) {
-      const [head, ...events] = transaction.split(/^# at \d+\n/m);
-      if (!this.#reading.isDropped(parseGtids(/^\S+/.exec(head!))[0]!)) continue;
-      seen += 1;
-      // With `binlog_alter_two_phase`, only the second entry of an ALTER that succeeds is a change.
-      if (/^.* (?:START|ROLLBACK) ALTER/.test(head!)) continue;
-      const xid = /^XA START (X'\w*',X'\w*',\d+)/m.exec(head!)?.[1];
+  /** Takes the transactions of one file. */
+  *take(printed: readonly PrintedTransaction[], { gtids, literals }: FoundInBytes): Generator<DroppedRow> {
+    const dropped = printed.filter(({ gtid }) => gtids.has(gtid));
+    for (const { events, xid, isOpened } of dropped) {
       if (xid !== undefined) this.#prepared.set(xid, this.#readEvents(events, literals));
-      else if (
-        !/^START TRANSACTION$/m.test(head!) ||
-        /^(?:COMMIT\n?|ROLLBACK\n)\/\*!\*\/;$/m.test(transaction)
-      )
+      else if (!isOpened || events.some((event) => /^(?:COMMIT\n?|ROLLBACK\n)\/\*!\*\/;$/m.test(event)))
         yield* this.#readEvents(events, literals);
     }
-    if (seen < transactions) throw new Error(unknownText);
+    if (dropped.length < gtids.size) throw new Error(unknownText);
   }
 
-  #readEvents(events: readonly string[], literals: ReadonlySet<string>): readonly DroppedRow[] {
+  #readEvents(events: readonly string[], literals: Literals): readonly DroppedRow[] {
     const rows: DroppedRow[] = [];
     const savepoints = new Map<string, number>();
     const add = (more: Iterable<DroppedRow>): void => {
@@ -106,7 +108,7 @@ export class BinlogRowReader {
   }
 }
 
-const transactionControl = /^(COMMIT|SAVEPOINT|ROLLBACK|XA \w+)(?: (?:TO )?(.*))?$/;
+const transactionControl = /^(BEGIN|COMMIT|SAVEPOINT|ROLLBACK|XA \w+)(?: (?:TO )?(.*))?$/;
 
 /**
  * The lines that prepare the session end with the delimiter, and a statement has it on a line of its own. An ALTER in
@@ -122,11 +124,7 @@ function readStatement(event: string): string | null {
   return type === 'Execute_load_query' ? sql.replace(/LOCAL INFILE '.*?-\w+-\w+'/, 'INFILE ?') : sql;
 }
 
-function* listEventRows(
-  event: string,
-  { tables, main }: Reading,
-  literals: ReadonlySet<string>,
-): Generator<DroppedRow> {
+function* listEventRows(event: string, { tables, main }: Reading, literals: Literals): Generator<DroppedRow> {
   const rows = event.split(/^### (?=INSERT|UPDATE|DELETE)/m).slice(1);
   if (rows.length === 0 && /^.*STMT_END_F/.test(event)) throw new Error(unknownText);
   for (const row of rows) {

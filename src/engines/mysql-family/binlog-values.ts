@@ -7,7 +7,17 @@ export interface BinlogColumn {
 
 /** mariadb-binlog prints a control character so, and leaves a backslash as it is. */
 const escape = /\\x[01][\da-f]/g;
-const packedTypes = /^(?:uuid|inet|set\(|geometry|point|linestring|polygon|multi|vector)|COMPRESSED\*\//;
+/** mysqlbinlog also escapes a backslash and a quote, in either of two ways. */
+const mysqlEscape = /\\(?:x([\da-f]{2})|(.))/g;
+const mysqlLetters: Readonly<Record<string, string>> = {
+  0: '\0',
+  b: '\b',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  Z: '\u001A',
+};
+const packedTypes = /^(?:uuid|inet|set\(|geom|point|linestring|polygon|multi|vector)|COMPRESSED\*\//;
 
 /** The escapes that are ambiguous in a part of the log, because a value has these very characters. */
 export function listLiteralEscapes(bytes: Buffer): ReadonlySet<string> {
@@ -17,16 +27,18 @@ export function listLiteralEscapes(bytes: Buffer): ReadonlySet<string> {
   return found;
 }
 
-/** Converts a value that `mariadb-binlog --verbose` has printed. Undefined if the text does not tell it for sure. */
+/** Converts a value that the engine's tool has printed. Undefined if the text does not tell it for sure. */
 export function readBinlogValue(
   text: string,
   column: BinlogColumn,
-  literals: ReadonlySet<string>,
+  literals: ReadonlySet<string> | null,
 ): string | null | undefined {
   const { type } = column;
   if (text === 'NULL') return null;
   if (packedTypes.test(type)) return undefined;
   if (text.startsWith("'")) return readQuoted(text.slice(1, -1), column, literals);
+  // The log can have only the changes of a document.
+  if (type === 'json') return undefined;
   const [signed, unsigned = signed] = text.split(/ \(|\)/);
   if (type.startsWith('enum(')) {
     const label = type.match(/'(?:[^']|'')*'/g)?.[Number(unsigned) - 1];
@@ -54,14 +66,20 @@ export function readBinlogValue(
 function readQuoted(
   text: string,
   { type, charset }: BinlogColumn,
-  literals: ReadonlySet<string>,
+  literals: ReadonlySet<string> | null,
 ): string | undefined {
   if (type === 'date') return text.replaceAll(':', '-');
   const isUtf8 = /^(?:utf8|$)/.test(charset)
     ? !text.includes('\uFFFD')
     : !/^(?:utf|ucs|swe7)/.test(charset) && /^[ -~]*$/.test(text);
-  if (!isUtf8 || text.match(escape)?.some((one) => literals.has(one))) return undefined;
-  const value = text.replaceAll(escape, (one) => String.fromCodePoint(Number.parseInt(one.slice(2), 16)));
+  if (!isUtf8 || text.match(escape)?.some((one) => literals?.has(one))) return undefined;
+  const decode = (hex: string): string => String.fromCodePoint(Number.parseInt(hex, 16));
+  const value =
+    literals === null
+      ? text.replaceAll(mysqlEscape, (_, hex: string | undefined, letter: string) =>
+          hex === undefined ? (mysqlLetters[letter] ?? letter) : decode(hex),
+        )
+      : text.replaceAll(escape, (one) => decode(one.slice(2)));
   const padding = Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0) - Buffer.byteLength(value);
   return value + '\0'.repeat(Math.max(0, padding));
 }

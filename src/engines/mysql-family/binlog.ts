@@ -1,19 +1,38 @@
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
 import type { MysqlConnection } from './connection.ts';
-import { formatGtids, parseGtids } from '../mariadb/gtid.ts';
+
+export interface ListedTransaction {
+  /** The text of its GTID event. */
+  readonly head: string;
+  readonly events: (readonly [type: string, info: string])[];
+}
+
+/** Makes the records of one file. `earlier`: the text of the event that lists the GTIDs before the file. */
+type MakeRecords = (
+  transactions: readonly ListedTransaction[],
+  earlier: string,
+) => readonly EngineLogRecord[];
 
 /** Events that belong to a file, or only end a transaction. */
-const framingEvents = new Set(['Format_desc', 'Gtid_list', 'Binlog_checkpoint', 'Rotate', 'Stop', 'Xid']);
+const framingEvents = new Set([
+  'Format_desc',
+  'Binlog_checkpoint',
+  'Rotate',
+  'Stop',
+  'Xid',
+  'Transaction_payload',
+]);
 const eventsPerPage = 5000;
 
-/** One record for each transaction in the binary log. MariaDB can list events only from the start of a file. */
+/** One record for each transaction in the binary log. The servers can list events only from the start of a file. */
 export async function readBinlog(
   connection: MysqlConnection,
   { after, limit }: LogRange,
+  makeRecords: MakeRecords,
 ): Promise<readonly EngineLogRecord[]> {
   let records: readonly EngineLogRecord[] = [];
   for (const [file] of (await connection.readRows('SHOW BINARY LOGS')).toReversed()) {
-    records = (await readFile(connection, String(file))).concat(records);
+    records = (await readFile(connection, String(file), makeRecords)).concat(records);
     if (after === null ? records.length >= limit : (records[0]?.offset ?? Infinity) <= after) break;
   }
   return after === null
@@ -21,11 +40,13 @@ export async function readBinlog(
     : records.filter(({ offset }) => offset > after).slice(0, limit);
 }
 
-async function readFile(connection: MysqlConnection, file: string): Promise<readonly EngineLogRecord[]> {
-  const transactions: {
-    readonly head: string;
-    readonly events: (readonly [type: string, info: string])[];
-  }[] = [];
+async function readFile(
+  connection: MysqlConnection,
+  file: string,
+  makeRecords: MakeRecords,
+): Promise<readonly EngineLogRecord[]> {
+  const transactions: ListedTransaction[] = [];
+  let earlier = '';
   // A page begins with the last event of the one before, because newer servers give 0 as the end of most events.
   for (let from = 4, skipped = 0, isFull = true; isFull; skipped = 1) {
     const rows = await connection.readRows(
@@ -33,32 +54,34 @@ async function readFile(connection: MysqlConnection, file: string): Promise<read
     );
     for (const [, start, type, , , info] of rows) {
       from = Number(start);
-      if (type === 'Gtid') transactions.push({ head: String(info), events: [] });
+      if (type === 'Gtid' || type === 'Gtid_tagged_log_event')
+        transactions.push({ head: String(info), events: [] });
+      else if (type === 'Gtid_list' || type === 'Previous_gtids') earlier = String(info);
       else if (!framingEvents.has(String(type)))
         transactions.at(-1)?.events.push([String(type), String(info)]);
     }
     isFull = rows.length === eventsPerPage;
   }
-  return transactions.map(({ head, events }) => {
-    const gtids = parseGtids(head);
-    const hasRows = events.some(([type]) => type === 'Table_map');
-    const isAnnotated = events.some(([type]) => type === 'Annotate_rows');
-    const phase = / ((?:START|COMMIT|ROLLBACK) ALTER)/.exec(head)?.[1];
-    const parts = events.flatMap(([type, info]) => describeEvent(type, info, isAnnotated));
-    const text = (phase === undefined ? '' : `${phase}: `) + parts.join('; ');
-    return {
-      offset: gtids[0]!.sequence,
-      native: formatGtids(gtids),
-      kind: hasRows ? 'rows' : 'statement',
-      text,
-    };
-  });
+  return makeRecords(transactions, earlier);
 }
 
-/** The server does not decode rows. With `binlog_annotate_row_events`, it logs the statement that has changed them. */
+const annotations = new Set(['Annotate_rows', 'Rows_query']);
+
+export function describeTransaction(
+  events: ListedTransaction['events'],
+): Pick<EngineLogRecord, 'kind' | 'text'> {
+  const isAnnotated = events.some(([type]) => annotations.has(type));
+  return {
+    kind: events.some(([type]) => type === 'Table_map') ? 'rows' : 'statement',
+    text: events.flatMap(([type, info]) => describeEvent(type, info, isAnnotated)).join('; '),
+  };
+}
+
+/** The server does not decode rows, but it can log the statement that has changed them. */
 function describeEvent(type: string, info: string, isAnnotated: boolean): readonly string[] {
-  if (type === 'Annotate_rows') return [`the rows of: ${info}`];
+  if (annotations.has(type))
+    return [`the rows of: ${type === 'Rows_query' ? info.replace(/^# /, '') : info}`];
   if (type === 'Table_map' && !isAnnotated) return [`rows of ${info.replace(/^.*?\((.*)\)$/s, '$1')}`];
-  if (type === 'Table_map' || /_rows/.test(type) || info === 'COMMIT') return [];
-  return [info.replace(/^use [`"]?replab[`"]?; /, '')];
+  if (type === 'Table_map' || /_rows/.test(type) || info === 'BEGIN' || info === 'COMMIT') return [];
+  return [info.replace(/^use [`"]?replab[`"]?; /, '').replace(/ \/\* xid=\d+ \*\/$/, '')];
 }

@@ -1,27 +1,39 @@
-import { createReadStream } from 'node:fs';
+/** Gives a server the data of another one, by a dump that it takes through the link. */
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { pollUntil } from '../../cluster/control/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { MysqlConnection, mysqlAdmin, mariaOwnSession } from './connection.ts';
-import { cutGtidState, formatGtids, parseGtids, type Gtid } from '../mariadb/gtid.ts';
-import { grantTables, listOwnDatabases } from './accounts.ts';
-import { quoteMysqlName } from './sql-text.ts';
-import { locateIncompleteMark } from '../mariadb/start.ts';
+import { listOwnDatabases } from './accounts.ts';
+import { MysqlConnection, mysqlAdmin } from './connection.ts';
+import { ownSession, quoteMysqlName } from './sql-text.ts';
+import { locateIncompleteMark } from './start.ts';
 
-export interface SourceLog {
-  /** The last transaction of each server that it contains. */
-  readonly state: readonly Gtid[];
-  /** The source can send only the transactions after this position. */
-  readonly start: readonly Gtid[];
+/** The parts of a copy in which MariaDB and MySQL differ. */
+export interface CopyPlan {
+  /** The program that dumps, and the flags that each call needs. */
+  readonly dumper: readonly [string, ...string[]];
+  readonly client: string;
+  /** More lines for the file from which both programs read how to log in. */
+  readonly loginLines?: readonly string[];
+  /** The tables of the database `mysql` that hold users, roles and their rights. */
+  readonly grantTables: readonly string[];
+  /** `run` dumps the databases into `file`. Returns the statements that give an empty log the position of that dump. */
+  dump(run: (flags: readonly string[]) => Promise<unknown>, file: string): Promise<string>;
 }
+
+type CopyFiles = Readonly<Record<'login' | 'dump' | 'accounts', string>>;
+
+const zoneTables = ['', '_name', '_transition', '_transition_type', '_leap_second'].map(
+  (part) => `time_zone${part}`,
+);
+/** Even with `--defaults-file`, the programs of MySQL would take a host from the user's `.mylogin.cnf`. */
+const programOptions = { env: { MYSQL_TEST_LOGIN_FILE: '/dev/null' } };
 
 const askMs = 10_000;
 
 /** Asks another server through the link. */
-async function askSource<T>(
+export async function askSource<T>(
   node: ServerNode,
   source: NodeId,
   ask: (connection: MysqlConnection) => Promise<T>,
@@ -37,116 +49,97 @@ async function askSource<T>(
   }
 }
 
-export function inspectSourceLog(node: ServerNode, source: NodeId): Promise<SourceLog> {
-  return askSource(node, source, async (connection) => {
-    const [first] = await connection.readRows('SHOW BINARY LOGS');
-    const [row] = await connection.readRows(
-      `SELECT @@gtid_binlog_state, BINLOG_GTID_POS('${String(first![0])}', 4)`,
-    );
-    return { state: parseGtids(row![0]), start: parseGtids(row![1]) };
-  });
-}
-
-/** The tables of the database `mysql` that users fill. */
-const systemTables = [
-  ...grantTables,
-  ...['', '_name', '_transition', '_transition_type', '_leap_second'].map((part) => `time_zone${part}`),
-];
-
 /** The snapshot of a dump covers neither the list of databases nor the accounts, so it is repeated if they change. */
 async function dumpSource(
   node: ServerNode,
   source: NodeId,
-  files: Readonly<Record<'login' | 'dump' | 'accounts', string>>,
-): Promise<void> {
-  const { programs, version } = node.installation;
+  files: CopyFiles,
+  plan: CopyPlan,
+): Promise<string> {
+  const systemTables = [...plan.grantTables, ...zoneTables];
   const look = (): Promise<{ readonly databases: readonly string[] }> =>
     askSource(node, source, async (connection) => ({
       databases: await listOwnDatabases(connection),
       sums: await connection.readRows(`CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`),
     }));
+  const [dumper, ...usual] = plan.dumper;
+  const port = node.readSetting().peers[source]!;
   const program = [
-    programs['mariadb-dump']!,
+    dumper,
     `--defaults-file=${files.login}`,
-    `--port=${node.readSetting().peers[source]}`,
+    `--port=${port}`,
     '--single-transaction',
     '--hex-blob',
+    ...usual,
   ];
+  const run = (...flags: readonly string[]): Promise<string> =>
+    node.run([...program, ...flags], programOptions);
   for (;;) {
     const before = await look();
-    await Promise.all([
-      node.run([
-        ...program,
-        '--master-data=2',
-        '--gtid',
-        '--routines',
-        '--events',
-        // Older versions cannot copy the history of system-versioned tables.
-        ...(version.localeCompare('10.11', 'en', { numeric: true }) >= 0 ? ['--dump-history'] : []),
-        `--result-file=${files.dump}`,
-        '--databases',
-        '--',
-        ...before.databases,
-      ]),
-      node.run([...program, '--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables]),
+    const all = [
+      '--routines',
+      '--events',
+      `--result-file=${files.dump}`,
+      '--databases',
+      '--',
+      ...before.databases,
+    ];
+    const [adoptPosition] = await Promise.all([
+      plan.dump((flags) => run(...flags, ...all), files.dump),
+      run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (JSON.stringify(await look()) === JSON.stringify(before)) return;
+    if (JSON.stringify(await look()) === JSON.stringify(before)) return adoptPosition;
   }
 }
 
-/** Replaces the data and the binary log of a server by a dump of `source`, which it takes through the link. */
-export async function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConnection): Promise<void> {
+/** Replaces the data and the binary log of a server. */
+export async function copyData(
+  node: ServerNode,
+  source: NodeId,
+  admin: MysqlConnection,
+  plan: CopyPlan,
+): Promise<void> {
   const began = performance.now();
   await pollUntil(() => node.reaches(source), { pauseMs: 100, signal: node.signal });
-  const { programs } = node.installation;
-  const [login, dump] = [join(node.dir, 'login.cnf'), join(node.dir, 'tmp', 'dump.sql')];
+  const files = {
+    login: join(node.dir, 'login.cnf'),
+    dump: join(node.dir, 'tmp', 'dump.sql'),
+    accounts: join(node.dir, 'tmp', 'accounts.sql'),
+  };
   const lines = [
     '[client]',
     'host=127.0.0.1',
     `user=${mysqlAdmin}`,
     `password=${node.endpoint.password}`,
     'max-allowed-packet=64M',
+    ...(plan.loginLines ?? []),
   ];
-  await writeFile(login, `${lines.join('\n')}\n`, { mode: 0o600 });
-  const accounts = join(node.dir, 'tmp', 'accounts.sql');
-  await dumpSource(node, source, { login, dump, accounts });
-  const position = await readDumpPosition(dump);
-  const { state } = await inspectSourceLog(node, source);
+  await writeFile(files.login, `${lines.join('\n')}\n`, { mode: 0o600 });
+  const adoptPosition = await dumpSource(node, source, files, plan);
   await writeFile(locateIncompleteMark(node), '');
-  for (const name of await listOwnDatabases(admin))
-    await admin.ask(
-      `SET STATEMENT sql_log_bin = 0, foreign_key_checks = 0 FOR DROP DATABASE ${quoteMysqlName(name)}`,
+  const drops = (await listOwnDatabases(admin)).map((name) => `DROP DATABASE ${quoteMysqlName(name)};`);
+  await admin.ask(`SET sql_log_bin = 0, foreign_key_checks = 0; ${drops.join('')} SET sql_log_bin = 1`);
+  for (const file of [files.accounts, files.dump])
+    await node.run(
+      [
+        '/bin/sh',
+        '-c',
+        'exec "$@" < "$0"',
+        file,
+        plan.client,
+        `--defaults-file=${files.login}`,
+        `--port=${node.endpoint.port}`,
+        '--database=mysql',
+        // The bodies of triggers and routines must keep their comments, and no text in them may run as a command.
+        '--comments',
+        '--binary-mode',
+        `--init-command=${ownSession}, sql_log_bin = 0`,
+      ],
+      programOptions,
     );
-  for (const file of [accounts, dump])
-    await node.run([
-      '/bin/sh',
-      '-c',
-      'exec "$@" < "$0"',
-      file,
-      programs['mariadb']!,
-      `--defaults-file=${login}`,
-      `--port=${node.endpoint.port}`,
-      '--database=mysql',
-      // The bodies of triggers and routines must keep their comments, and no text in them may run as a command.
-      '--comments',
-      '--binary-mode',
-      `--init-command=${mariaOwnSession}, sql_log_bin = 0`,
-    ]);
-  await admin.ask(`FLUSH LOCAL PRIVILEGES; RESET MASTER;
-    SET GLOBAL gtid_binlog_state = '${formatGtids(cutGtidState(state, position))}';
-    SET GLOBAL gtid_slave_pos = '${formatGtids(position)}'`);
+  await admin.ask(`FLUSH LOCAL PRIVILEGES; ${adoptPosition}`);
   await rm(locateIncompleteMark(node));
-  const { size } = await stat(dump);
-  await Promise.all([rm(dump), rm(accounts)]);
+  const { size } = await stat(files.dump);
+  await Promise.all([rm(files.dump), rm(files.accounts)]);
   node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began) });
-}
-
-/** The position is at the start of a dump in older versions, and at its end in newer ones. */
-async function readDumpPosition(dump: string): Promise<readonly Gtid[]> {
-  let position: string | null = null;
-  for await (const line of createInterface({ input: createReadStream(dump) })) {
-    position = /^-- SET GLOBAL gtid_slave_pos='(.*)';$/.exec(line)?.[1] ?? position;
-  }
-  if (position === null) throw new Error('the output of mariadb-dump has no GTID position');
-  return parseGtids(position);
 }

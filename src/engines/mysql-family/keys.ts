@@ -43,7 +43,7 @@ export async function writeMysqlKeys(
     return {
       ok: false,
       code: 'too-large',
-      detail: `a key in MariaDB has at most ${maxMysqlKeyChars} characters`,
+      detail: `a key on this engine has at most ${maxMysqlKeyChars} characters`,
     };
   const select = selectKeys(namedKeys(op)!);
   // A lock on a missing key locks the gap around it, and clients that then insert into that gap deadlock again and

@@ -19,11 +19,11 @@ export function readBinlogFormat(options: ModeOptions): string {
   return formats.find((format) => format === options['log']) ?? 'row';
 }
 
-/** MariaDB takes this timeout only in whole seconds. */
+/** The servers take this timeout only in whole seconds. */
 export function readSilenceSeconds(options: ModeOptions): number {
   return Math.ceil(parseDuration(options['election-timeout'] ?? electionTimeout.fallback)! / 1000);
 }
 
 /** With these, a leader logs only some changes, or a follower applies only some. */
-export const mariaFilters =
-  /^(?:(?:binlog|replicate)_(?:wild_)?(?:do|ignore|rewrite)_\w+=.|replicate_events_marked_for_skip=f|slave_skip_errors=(?!off|$))/i;
+export const binlogFilters =
+  /^(?:(?:binlog|replicate)_(?:wild_)?(?:do|ignore|rewrite)_\w+=.|replicate_events_marked_for_skip=f|(?:slave|replica)_skip_errors=(?!off|$))/i;

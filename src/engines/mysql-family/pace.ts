@@ -1,7 +1,6 @@
 import { pollUntil } from '../../cluster/control/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
-import type { MariaAdmin, MariaChannel } from '../mariadb/admin.ts';
-import { quoteMysqlText } from './sql-text.ts';
+import type { Channel, FamilyAdmin } from './admin.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
@@ -9,20 +8,17 @@ import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 const reconnectMs = 2000;
 
 /** Puts a lag and the timeouts for a slow link into force. It acts only on changes, so settings by hand stay. */
-export class MariaPace {
-  /** `MASTER_DELAY` and the state of the SQL thread, which a new channel gets too. */
+export class ChannelPace {
+  /** The delay and the state of the SQL thread, which a new channel gets too. */
   delaySeconds = 0;
   isPaused = false;
   /** The channels that are connected except for a change of their pace. That must not look like a lost leader. */
   restarting: readonly string[] = [];
-  readonly #admin: MariaAdmin;
-  /** False with several sources: without GTIDs, a transaction that came on two ways would be applied twice. */
-  readonly #keepsRelayLog: boolean;
+  readonly #admin: FamilyAdmin;
   /** The timeouts from before the link became slow; null while it is not. */
   #usualTimeouts: readonly number[] | null = null;
 
-  constructor(admin: MariaAdmin, keepsRelayLog: boolean) {
-    this.#keepsRelayLog = keepsRelayLog;
+  constructor(admin: FamilyAdmin) {
     this.#admin = admin;
   }
 
@@ -31,7 +27,7 @@ export class MariaPace {
     const isPaused = applyDelay === 'paused';
     const seconds = isPaused ? this.delaySeconds : Math.ceil(applyDelay / 1000);
     const changesTimeouts =
-      !('slave_net_timeout' in readNodeConfig(node)) &&
+      !(this.#admin.silenceVariable in readNodeConfig(node)) &&
       (isPatient === true) !== (this.#usualTimeouts !== null);
     if (!changesTimeouts && seconds === this.delaySeconds && isPaused === this.isPaused) return;
     const channels = await this.#admin.listChannels();
@@ -39,14 +35,15 @@ export class MariaPace {
     try {
       if (changesTimeouts) await this.#swapTimeouts();
       for (const channel of channels) {
-        if (seconds !== this.delaySeconds) await this.#setDelay(channel, seconds);
+        if (seconds !== this.delaySeconds) await this.#admin.setDelay(channel, seconds);
         else if (isPaused !== this.isPaused)
-          await this.#admin.ask(`${isPaused ? 'STOP' : 'START'} SLAVE '${channel.name}' SQL_THREAD`);
-        // Only a new connection takes the timeout. Under a pause that costs the relay log, so the source must be there.
-        if (changesTimeouts && channel.isReceiving && (!isPaused || isPatient === true))
           await this.#admin.ask(
-            `STOP SLAVE '${channel.name}' IO_THREAD; START SLAVE '${channel.name}' IO_THREAD`,
+            this.#admin.formatSwitch(isPaused ? 'STOP' : 'START', channel.name, 'SQL_THREAD'),
           );
+        // Only a new connection takes the timeout. Under a pause that costs MariaDB its relay log, so the source must be there.
+        if (changesTimeouts && channel.isReceiving && (!isPaused || isPatient === true))
+          for (const verb of ['STOP', 'START'] as const)
+            await this.#admin.ask(this.#admin.formatSwitch(verb, channel.name, 'IO_THREAD'));
       }
       [this.delaySeconds, this.isPaused] = [seconds, isPaused];
       if (isPatient === true || applyDelay !== 0) await this.#awaitStreams();
@@ -56,35 +53,16 @@ export class MariaPace {
   }
 
   async #swapTimeouts(): Promise<void> {
-    const [now] = await this.#admin.acting().readRows('SELECT @@slave_net_timeout, @@connect_timeout');
+    const { silenceVariable } = this.#admin;
+    const [now] = await this.#admin.acting().readRows(`SELECT @@${silenceVariable}, @@connect_timeout`);
     const [silence, login] = this.#usualTimeouts ?? [endlessMs / 1000, endlessMs / 1000];
-    await this.#admin.ask(`SET GLOBAL slave_net_timeout = ${silence}, GLOBAL connect_timeout = ${login}`);
+    await this.#admin.ask(`SET GLOBAL ${silenceVariable} = ${silence}, GLOBAL connect_timeout = ${login}`);
     this.#usualTimeouts = this.#usualTimeouts === null ? now!.map(Number) : null;
-  }
-
-  /**
-   * `CHANGE MASTER` deletes the relay log, which may have the last copy of a write. So the server applies that log first,
-   * unless it stays late and can fetch it again. It keeps the log only if it gets a position there, and uses no GTIDs.
-   */
-  async #setDelay({ name, isHeard, isReceiving }: MariaChannel, seconds: number): Promise<void> {
-    const admin = this.#admin;
-    await admin.ask(`STOP SLAVE '${name}'`);
-    const { relay } = (await admin.listChannels()).find((one) => one.name === name)!;
-    const staysLate = seconds > 0 && (this.delaySeconds > 0 || this.isPaused);
-    if (this.#keepsRelayLog && (!staysLate || !isHeard)) {
-      await admin.ask(`CHANGE MASTER '${name}' TO MASTER_DELAY = 0, MASTER_USE_GTID = no,
-        RELAY_LOG_FILE = ${quoteMysqlText(relay.file)}, RELAY_LOG_POS = ${relay.position}; START SLAVE '${name}' SQL_THREAD`);
-      const isBehind = (one: MariaChannel): boolean =>
-        one.name === name && one.isApplying && !one.relay.isApplied;
-      await pollUntil(async () => !(await admin.listChannels()).some(isBehind), { pauseMs: 10 });
-    }
-    await admin.ask(`STOP SLAVE '${name}'; CHANGE MASTER '${name}' TO MASTER_DELAY = ${seconds}, MASTER_USE_GTID = slave_pos;
-      START SLAVE '${name}' ${isReceiving ? '' : 'SQL_THREAD'}`);
   }
 
   /** The handshake has many round trips, so it has to end before a delay of the link begins. */
   async #awaitStreams(): Promise<void> {
-    const isAwaited = ({ name, isStreaming }: MariaChannel): boolean =>
+    const isAwaited = ({ name, isStreaming }: Channel): boolean =>
       this.restarting.includes(name) && !isStreaming;
     const areStreaming = async (): Promise<boolean> => !(await this.#admin.listChannels()).some(isAwaited);
     await pollUntil(areStreaming, { pauseMs: 10, withinMs: reconnectMs });

@@ -1,19 +1,21 @@
 import { maxResult } from '../../replication/limits.ts';
 import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
 import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
-import { controlsMysqlTransaction, splitMysqlStatements } from './sql-text.ts';
+import { controlsMysqlTransaction, pickSql, splitMysqlStatements, timeLimitVariable } from './sql-text.ts';
 import { convertMysqlRows } from './tables.ts';
 
-const liftLimit = 'SET max_statement_time = DEFAULT';
-/** The highest value that the variable takes. */
-const yearSeconds = 31_536_000;
+const liftLimit = `SET ${timeLimitVariable} = DEFAULT`;
+/** The highest limit that both servers take. */
+const longestMs = 2 ** 32 - 1;
 
 const asksAboutLast = /\b(?:row_count|found_rows|warning_count|diagnostics|show\s+warnings)\b/i;
 
 /** A lower limit of the user stays. */
 function limitUntil(endMs: number): string {
-  const seconds = Math.min(Math.max(1, endMs - performance.now()) / 1000, yearSeconds).toFixed(3);
-  return `SET max_statement_time = LEAST(${seconds}, IF(@@max_statement_time > 0, @@max_statement_time, ${seconds}))`;
+  const ms = Math.ceil(Math.min(Math.max(1, endMs - performance.now()), longestMs));
+  const lower = (name: string, limit: number): string =>
+    `LEAST(${limit}, IF(@@${name} > 0, @@${name}, ${limit}))`;
+  return `SET ${timeLimitVariable} = ${pickSql(lower('max_statement_time', ms / 1000), `CAST(${lower('max_execution_time', ms)} AS UNSIGNED)`)}`;
 }
 
 /** Runs the statements of a request in the open transaction, and collects the warnings of each. */

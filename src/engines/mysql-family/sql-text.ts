@@ -2,6 +2,22 @@ import { findMysqlGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
 import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 
+/** A text of which MariaDB runs only the first part, and MySQL only the second: each takes the other one for a comment. */
+export function pickSql(onMaria: string, onMysql: string): string {
+  return `/*M! ${onMaria} */ /*!80000 ${onMysql} */`;
+}
+
+/** The variable that limits the time of a statement. MySQL applies it only to SELECT. */
+export const timeLimitVariable: string = pickSql('max_statement_time', 'max_execution_time');
+
+/** The user's values of these would break replab's own statements, or fill the logs with them. */
+export const ownSession = `SET autocommit = 1, sql_mode = '', ${timeLimitVariable} = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1`;
+
+/** Newer versions of MariaDB show `read_only` as a word. */
+export function isOff(value: unknown): boolean {
+  return ['0', 'OFF'].includes(String(value));
+}
+
 /** The meaning of a backslash in a string, which depends on `sql_mode`. */
 export type Backslash = 'escapes' | 'plain' | 'unknown';
 

@@ -7,7 +7,7 @@ import type { EngineContents } from '../../cluster/servers/driver.ts';
 import { PagePacker } from '../../cluster/servers/page-packer.ts';
 import type { MysqlAnswer, MysqlConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
-import { quoteMysqlName, quoteMysqlText } from './sql-text.ts';
+import { pickSql, quoteMysqlName, quoteMysqlText, timeLimitVariable } from './sql-text.ts';
 
 /** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
 export const maxMysqlKeyChars = 768;
@@ -15,7 +15,7 @@ export const maxMysqlKeyChars = 768;
 export const mysqlKeyTable = 'replab.replab_kv';
 
 /** This collation orders by code point, and does not ignore spaces at the end. */
-export const createMariaKeyTable = `CREATE TABLE IF NOT EXISTS ${mysqlKeyTable} (\`key\` VARCHAR(${maxMysqlKeyChars}) PRIMARY KEY, value LONGTEXT NOT NULL) COLLATE utf8mb4_nopad_bin`;
+export const createKeyTable = `CREATE TABLE IF NOT EXISTS ${mysqlKeyTable} (\`key\` VARCHAR(${maxMysqlKeyChars}) PRIMARY KEY, value LONGTEXT NOT NULL) COLLATE ${pickSql('utf8mb4_nopad_bin', 'utf8mb4_0900_bin')}`;
 
 /** The numbers of column types in the protocol: the integers and decimals, and the floating-point numbers. */
 const exactTypes = new Set([0, 1, 2, 3, 8, 9, 13, 246]);
@@ -44,21 +44,24 @@ const shapeQueries = (database: string): string => `
   SELECT table_name FROM information_schema.tables
     WHERE table_schema = ${database} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
   SELECT table_name, column_name FROM information_schema.columns
-    WHERE table_schema = ${database} AND is_generated = 'NEVER' ORDER BY ordinal_position;
+    WHERE table_schema = ${database} AND IFNULL(generation_expression, '') = '' ORDER BY ordinal_position;
   SELECT table_name, column_name FROM information_schema.statistics
     WHERE table_schema = ${database} AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
 
+/** MySQL 9.6 has no MD5. */
+const hashSql = (value: string, digits = 8): string => `LEFT(SHA2(${value}, 256), ${digits})`;
+
 const objectQuery = (database: string): string => `
   SELECT CONCAT('index ', table_name, '.', index_name, ' ',
-      LEFT(MD5(GROUP_CONCAT(CONCAT_WS(' ', non_unique, column_name, sub_part, collation, index_type) ORDER BY seq_in_index)), 8))
+      ${hashSql(`GROUP_CONCAT(CONCAT_WS(' ', non_unique, column_name, ${pickSql('', 'expression,')} sub_part, collation, index_type) ORDER BY seq_in_index)`)})
     FROM information_schema.statistics WHERE table_schema = ${database} AND index_name <> 'PRIMARY'
     GROUP BY table_name, index_name
-  UNION ALL SELECT CONCAT('view ', table_name, ' ', LEFT(MD5(view_definition), 8))
+  UNION ALL SELECT CONCAT('view ', table_name, ' ', ${hashSql(`view_definition`)})
     FROM information_schema.views WHERE table_schema = ${database}
   UNION ALL SELECT CONCAT('trigger ', trigger_name, ' ',
-      LEFT(MD5(CONCAT(event_object_table, action_timing, event_manipulation, action_statement)), 8))
+      ${hashSql(`CONCAT(event_object_table, action_timing, event_manipulation, action_statement)`)})
     FROM information_schema.triggers WHERE trigger_schema = ${database}
-  UNION ALL SELECT CONCAT(LOWER(routine_type), ' ', routine_name, ' ', LEFT(MD5(IFNULL(routine_definition, '')), 8))
+  UNION ALL SELECT CONCAT(LOWER(routine_type), ' ', routine_name, ' ', ${hashSql(`IFNULL(routine_definition, '')`)})
     FROM information_schema.routines WHERE routine_schema = ${database}
   ORDER BY 1`;
 
@@ -66,17 +69,19 @@ const objectQuery = (database: string): string => `
 const definitionQueries = (database: string): string => `
   SELECT table_name, column_name, CONCAT_WS(' ', column_type, CONCAT('COLLATE ', collation_name),
       IF(is_nullable = 'NO', 'NOT NULL', NULL), CONCAT('DEFAULT ', NULLIF(column_default, 'NULL')), NULLIF(extra, ''),
-      generation_expression)
+      NULLIF(generation_expression, ''))
     FROM information_schema.columns WHERE table_schema = ${database};
   SELECT table_name, NULL, CONCAT('CHECK (', check_clause, ')')
-    FROM information_schema.check_constraints WHERE constraint_schema = ${database};
+    FROM information_schema.check_constraints
+      ${pickSql('', 'JOIN information_schema.table_constraints USING (constraint_schema, constraint_name)')}
+    WHERE constraint_schema = ${database} ${pickSql('', "AND constraint_type = 'CHECK'")};
   SELECT k.table_name, NULL, CONCAT('FOREIGN KEY (', GROUP_CONCAT(column_name ORDER BY ordinal_position), ') REFERENCES ',
       k.referenced_table_name, ' (', GROUP_CONCAT(referenced_column_name ORDER BY ordinal_position),
       ') ON UPDATE ', update_rule, ' ON DELETE ', delete_rule)
     FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r
       ON BINARY r.table_name = k.table_name AND r.constraint_name = k.constraint_name
     WHERE k.table_schema = ${database} AND r.constraint_schema = ${database} AND k.referenced_table_name IS NOT NULL
-    GROUP BY BINARY k.table_name, k.constraint_name`;
+    GROUP BY BINARY k.table_name, k.table_name, k.constraint_name, k.referenced_table_name, update_rule, delete_rule`;
 
 async function listDefinitions(
   connection: MysqlConnection,
@@ -132,7 +137,7 @@ async function selectExactly(
 ): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
   const casts = await connection.readRows(
     `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
-      WHERE table_schema = ${quoteMysqlText(database)} AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
+      WHERE table_schema = ${quoteMysqlText(database)} AND data_type RLIKE 'float|geom|point|linestring|polygon'`,
   );
   return ({ name, columns }) =>
     columns.map((column) => {
@@ -147,11 +152,13 @@ async function selectExactly(
 export const liftMysqlRowLimit = 'SET sql_select_limit = 18446744073709551615';
 
 /** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
-const pinSettings = `${liftMysqlRowLimit}, max_statement_time = 0, sql_mode = '';
+const pinSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = '';
   SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
   SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
-    system_versioning_asof = DEFAULT, completion_type = 'NO_CHAIN', lock_wait_timeout = 86400,
-    idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0;
+    completion_type = 'NO_CHAIN', lock_wait_timeout = 86400 ${pickSql(
+      ', system_versioning_asof = DEFAULT, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0',
+      '',
+    )};
   SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
 
 /** The settings stay, so the connection must not run the statements of users afterwards. */
@@ -221,8 +228,8 @@ export function sumMysqlTables(
     const schema = await readSchema(connection);
     const queries = [{ path: mysqlKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
       ({ path, values }) => {
-        const hashes = values.map((value) => `IFNULL(MD5(${value}), '-')`).join(', ');
-        const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
+        const hashes = values.map((value) => `IFNULL(${hashSql(value, 32)}, '-')`).join(', ');
+        const hash = `CAST(CONV(${hashSql(`CONCAT(${hashes})`, 15)}, 16, 10) AS UNSIGNED)`;
         return `SELECT COUNT(*), SUM(${hash}) FROM ${path}`;
       },
     );

@@ -1,11 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import {
-  keepAdminConnection,
-  mysqlAdmin,
-  MysqlConnection,
-} from '../../../src/engines/mysql-family/connection.ts';
+import { mysqlAdmin, MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
+import { keepAdminConnection } from '../../../src/engines/mysql-family/admin.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
 import { connectionEndings } from '../../../src/cluster/servers/unanswered.ts';
@@ -29,7 +26,10 @@ async function select({ json }: Shell, sql: string, node: string): Promise<unkno
 async function expectConcurrentWritesToPass(shell: Shell): Promise<void> {
   const record = JSON.parse(readFileSync(locateOnlyCluster(shell, 'cluster.json'), 'utf8')) as ClusterRecord;
   const { nodes } = await shell.json<SingleLeaderSnapshot>('status');
-  const admin = keepAdminConnection(buildEndpoint(mariadbEngine, record, nodes[0]!.address.client!));
+  const admin = keepAdminConnection({
+    endpoint: buildEndpoint(mariadbEngine, record, nodes[0]!.address.client!),
+    isAttached: false,
+  });
   atEnd(admin.close);
   await admin().ask('SET GLOBAL innodb_snapshot_isolation = ON');
   for (const workload of ['counter', 'append']) {

@@ -7,9 +7,9 @@ import { describeFilter } from '../../../src/cluster/servers/setting-table.ts';
 import { BinlogRowReader } from '../../../src/engines/mysql-family/binlog-rows.ts';
 import { readBinlogTail } from '../../../src/engines/mariadb/binlog-tail.ts';
 import { readBinlogValue } from '../../../src/engines/mysql-family/binlog-values.ts';
-import { readBinlog } from '../../../src/engines/mysql-family/binlog.ts';
+import { readMariaLog } from '../../../src/engines/mariadb/binlog.ts';
 import type { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
-import { mariaFilters } from '../../../src/engines/mysql-family/options.ts';
+import { binlogFilters } from '../../../src/engines/mysql-family/options.ts';
 
 function buildEvent(type: number, body = Buffer.alloc(0)): Buffer {
   const header = Buffer.alloc(19);
@@ -47,8 +47,8 @@ test.for([
 });
 
 test('text that lacks a transaction of the file is an error', () => {
-  const reader = new BinlogRowReader({ tables: new Map(), main: '', isDropped: () => true });
-  expect(() => [...reader.take('# GTID 0-1-6\n', { transactions: 1, literals: new Set() })]).toThrow(
+  const reader = new BinlogRowReader({ tables: new Map(), main: '' });
+  expect(() => [...reader.take([], { gtids: new Set(['0-1-6']), literals: new Set() })]).toThrow(
     'unknown form',
   );
 });
@@ -70,7 +70,7 @@ test('only a setting that leaves out writes is a filter', () => {
     ['replicate_do_db', ''],
     ['replicate_events_marked_for_skip', 'REPLICATE'],
   ] as const;
-  expect(settings.filter(([name, value]) => describeFilter(mariaFilters, { [name]: value }))).toEqual(
+  expect(settings.filter(([name, value]) => describeFilter(binlogFilters, { [name]: value }))).toEqual(
     settings.slice(0, 3),
   );
 });
@@ -86,7 +86,7 @@ test('log reads each page once if the server gives 0 as the end of an event', as
     const [from, skipped, limit] = /FROM (\d+) LIMIT (\d+), (\d+)/.exec(sql)!.slice(1).map(Number);
     return events.slice(from! - 4 + skipped!).slice(0, limit);
   };
-  const records = await readBinlog({ readRows } as unknown as MysqlConnection, { after: 0, limit: 9000 });
+  const records = await readMariaLog({ readRows } as unknown as MysqlConnection, { after: 0, limit: 9000 });
   expect(records.map(({ offset, text }) => `${offset}${text}`)).toEqual(
     Array.from({ length: 3000 }, (_, i) => `${i + 1}x`),
   );

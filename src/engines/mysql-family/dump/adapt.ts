@@ -12,13 +12,13 @@ export interface MysqlAdaptation {
 const steersReplication =
   /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
 const ownLogin = new RegExp(
-  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mysqlLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql|mariadb\\.sys)@localhost)`,
+  `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mysqlLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql(?:\\.\\w+)?|mariadb\\.sys)@localhost)`,
 );
 const hasDefiner =
   /^(?:create|alter) (?:or replace )?(?:algorithm ?= ?\w+ )?definer ?= ?(?! |current_|replab@127\.0\.0\.1)/;
 const namePart = /(?:`(?:[^`]|``)*`|'[^']*'|"[^"]*"|[\w.$%-]+)/.source;
 const definer = new RegExp(String.raw`definer\s*=\s*${namePart}(?:\s*@\s*${namePart})?`, 'i');
-const setsGlobal = /^set (?:global |@@global\.)/;
+const setsGlobal = /^set (?:@@)?(?:global|persist(?:_only)?)[ .]/;
 const grantsAll = /^grant\s+all(?:\s+privileges)?(?=\s+on\s+\*\.\*)/i;
 
 export const namesDatabase = /^(create|drop) (?:database|schema) (?:if (?:not )?exists )?(\S+)/;

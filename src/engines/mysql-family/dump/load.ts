@@ -13,7 +13,7 @@ import { formatLimit } from '../../../lib/input-limits.ts';
 import { systemDatabases } from '../accounts.ts';
 import { MysqlConnection, MysqlError } from '../connection.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
-import { createMariaKeyTable } from '../tables.ts';
+import { createKeyTable } from '../tables.ts';
 import {
   adaptMysqlStatement,
   alterInsteadOfCreate,
@@ -37,12 +37,12 @@ export interface MysqlDump extends Dump {
   readonly doubt: string | null;
 }
 
-const errors = { syntax: 1064, unknownCollation: 1273 };
+const errors = { syntax: 1064, unknownCollation: 1273, inTransaction: 1568 };
 const changesTables = /^(?:insert|replace|truncate|lock|(?:create|alter|drop) (?!user|role|database|schema))/;
 /** Longer inserts gain nothing from a shared request. */
 const shortBytes = 4096;
 
-export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget): Promise<void> {
+export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget, title: string): Promise<void> {
   const endpoint = target.findEndpoint(target.node);
   return useAndClose(
     new MysqlConnection(endpoint, { sendsBytes: true }),
@@ -53,6 +53,7 @@ export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget): 
       const packetBytes = Number(String(await connection.readRows('SELECT @@max_allowed_packet LIMIT 1')));
       const load = new MysqlDumpLoad(connection, target, {
         home: endpoint.database ?? '',
+        title,
         rights,
         packetBytes,
       });
@@ -62,6 +63,7 @@ export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget): 
 }
 
 interface ServerFacts {
+  readonly title: string;
   /** The database of the cluster. */
   readonly home: string;
   /** The global rights of the user who loads. */
@@ -83,11 +85,11 @@ class MysqlDumpLoad {
   }
 
   async run(dump: MysqlDump): Promise<void> {
-    const { home, packetBytes } = this.#facts;
+    const { title, home, packetBytes } = this.#facts;
     if (dump.longest.bytes + 1 >= packetBytes)
       throw new DumpLimitError(
         dump.longest.at,
-        `A statement for MariaDB has at most ${formatLimit(packetBytes)} (--config max_allowed_packet)`,
+        `A statement for ${title} has at most ${formatLimit(packetBytes)} (--config max_allowed_packet)`,
       );
     if (dump.doubt !== null) this.#target.warn(dump.doubt);
     if (dump.resetsSession)
@@ -107,7 +109,7 @@ class MysqlDumpLoad {
       this.#target.advance(at);
       await this.#runBatch(batch).catch((error: unknown) => Promise.reject(locateError(batch, error)));
     }
-    if (String(await this.#connection.readRows('SELECT @@in_transaction')) === '1') {
+    if (await this.#isInTransaction()) {
       if (!dump.commitsAtEnd) throw refuseOpenTransaction(at);
       await this.#connection.ask('COMMIT');
       this.#target.warn(
@@ -115,9 +117,18 @@ class MysqlDumpLoad {
       );
     }
     if (this.#hasDroppedKeys)
-      await this.#connection.ask(
-        `UNLOCK TABLES; CREATE DATABASE IF NOT EXISTS replab; ${createMariaKeyTable}`,
-      );
+      await this.#connection.ask(`UNLOCK TABLES; CREATE DATABASE IF NOT EXISTS replab; ${createKeyTable}`);
+  }
+
+  /** MySQL has no variable for this, but both servers refuse this statement in a transaction. It changes nothing. */
+  async #isInTransaction(): Promise<boolean> {
+    try {
+      await this.#connection.ask('SET TRANSACTION READ WRITE');
+      return false;
+    } catch (error) {
+      if (error instanceof MysqlError && error.errno === errors.inTransaction) return true;
+      throw error;
+    }
   }
 
   async #runBatch(batch: readonly MysqlDumpStatement[]): Promise<void> {

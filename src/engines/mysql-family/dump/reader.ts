@@ -11,17 +11,20 @@ const dumpHeader = /^-- (?:MariaDB|MySQL) dump/m;
 const commandStart = /^(?:delimiter|use|source|system|tee|pager|connect|edit)[ \t]/i;
 const lineCommand =
   /^(?:delimiter[ \t]+(\S+)|use[ \t]+(?:`[^`]+`|[^\s;`]+)(?=[ \t\r]*$)|(source|system|tee|pager|connect|edit)[ \t]+[^\s:])/i;
-const client = 'the mariadb client';
 
-export const mariaDumpReader: DumpReader<MysqlDump> = {
+/** `client`: the name of the engine's own client, for errors. */
+export const createDumpReader = ({
+  title,
+  client,
+}: Readonly<Record<'title' | 'client', string>>): DumpReader<MysqlDump> => ({
   binaryStart: /^(?:-- (?:MariaDB|MySQL) dump|\/\*M?!\d|SET NAMES)/im,
-  load: loadMysqlDumps,
+  load: (dumps, target) => loadMysqlDumps(dumps, target, title),
   *check(text, { config, resetsSession = false }) {
     const firstGrammar = findMysqlGrammar(config['sql_mode'] ?? '');
     const [cursor, state] = [new DumpCursor(text), { grammar: firstGrammar, needsSession: false }];
     let [count, controls, first, last, isAdapted] = [0, 0, '', '', false];
     let longest = { at: 0, bytes: 0 };
-    for (const statement of splitMysqlDump(cursor, state)) {
+    for (const statement of splitMysqlDump(cursor, state, client)) {
       [count, last] = [count + 1, statement.outline];
       if (count === 1) first = last;
       if (controlsMysqlTransaction(statement)) controls += 1;
@@ -34,7 +37,7 @@ export const mariaDumpReader: DumpReader<MysqlDump> = {
     const isWrapped = mysqlBegin.test(first) && last === 'commit';
     return {
       listStatements: () =>
-        splitMysqlDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }),
+        splitMysqlDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }, client),
       openCommentAt: cursor.openCommentAt,
       isWrapped,
       resetsSession,
@@ -46,11 +49,16 @@ export const mariaDumpReader: DumpReader<MysqlDump> = {
       mayLoadAfter: () => isAdapted,
     };
   },
-};
+});
 
-/** Splits a script as the mariadb client does, but also knows the end of a body without `DELIMITER`. */
-function* splitMysqlDump(cursor: DumpCursor, state: SplitState): Generator<MysqlDumpStatement> {
+/** Splits a script as the engine's client does, but also knows the end of a body without `DELIMITER`. */
+function* splitMysqlDump(
+  cursor: DumpCursor,
+  state: SplitState,
+  program: string,
+): Generator<MysqlDumpStatement> {
   const [{ file }, first] = [cursor, state.grammar];
+  const client = `the ${program} client`;
   let delimiter = ';';
   const describe = ({ at, text }: DumpStatement): MysqlDumpStatement => ({
     at,

@@ -1,0 +1,95 @@
+import { finishOpening } from '../../cluster/servers/closing.ts';
+import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
+import type { WriteOp } from '../../replication/request.ts';
+import { MysqlConnection } from '../mysql-family/connection.ts';
+import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
+import { isOff } from '../mysql-family/sql-text.ts';
+import { liftMysqlRowLimit } from '../mysql-family/tables.ts';
+import { readMariaLog } from './binlog.ts';
+import { findLastGtid } from './gtid.ts';
+
+/** `gtid_binlog_pos` grows before a transaction becomes visible, so it covers all that a read has seen. */
+const selectPositions =
+  'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid, @@read_only';
+/** With LIKE, the server computes only the variables that match; with WHERE it computes all. */
+const showSemiSync = ['no_tx', 'status'].map(
+  (name) => `SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_${name}'`,
+);
+
+export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
+  signal.throwIfAborted();
+  const connection = new MysqlConnection(endpoint);
+  const setUp = `${liftMysqlRowLimit}, autocommit = 1; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
+  const found = await finishOpening(connection, signal, () => connection.readRows(setUp));
+  return new MariaDriver(connection, found.length > 0);
+};
+
+/** A server that has its own domain takes writes before that domain has a transaction. */
+function toPoint(domain: unknown, ...lists: readonly unknown[]): LogPoint | null {
+  const gtid = findLastGtid(Number(domain), ...lists);
+  if (gtid !== null) return { branch: String(gtid.server), offset: gtid.sequence };
+  return Number(domain) === 0 ? null : { branch: String(domain), offset: 0 };
+}
+
+class MariaDriver extends FamilyDriver {
+  readonly #hasSnapshotIsolation: boolean;
+
+  constructor(connection: MysqlConnection, hasSnapshotIsolation: boolean) {
+    super(connection);
+    this.#hasSnapshotIsolation = hasSnapshotIsolation;
+  }
+
+  async locate(): ReturnType<Driver['locate']> {
+    // `gtid_current_pos` covers only visible transactions of others. The second statement waits for a running commit.
+    const [answer] = await this.connection.ask(
+      'SELECT @@gtid_domain_id, @@gtid_current_pos, @@read_only; SHOW MASTER STATUS',
+    );
+    const [domain, position, readOnly] = answer!.rows[0]!;
+    return { leads: isOff(readOnly), point: toPoint(domain, position) };
+  }
+
+  readLog(range: LogRange): ReturnType<Driver['readLog']> {
+    return readMariaLog(this.connection, range);
+  }
+
+  protected async findReadPoint(first: string): Promise<LogPoint | null> {
+    const [row] = await this.connection.readRows(`${first} ${selectPositions}`);
+    return toPoint(row![0], row![1], row![2]);
+  }
+
+  protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
+    // Snapshot isolation refuses a write of a key that has waited for the lock of another one. READ COMMITTED would
+    // avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
+    const isolate = (value: string): string =>
+      this.#hasSnapshotIsolation && op.kind !== 'sql' ? `, innodb_snapshot_isolation = ${value}` : '';
+    const before = await this.#observe(`SET autocommit = 0${isolate('OFF')}`, isSemiSync);
+    return {
+      isReadOnly: before.isReadOnly,
+      end: async () => {
+        const after = await this.#observe(`ROLLBACK; SET autocommit = 1${isolate('DEFAULT')}`, isSemiSync);
+        const hasLogged = after.own !== before.own;
+        return {
+          hasLogged,
+          point: hasLogged ? toPoint(after.domain, after.own) : after.end,
+          hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
+        };
+      },
+    };
+  }
+
+  async #observe(
+    first: string,
+    isSemiSync: boolean,
+  ): Promise<{ domain: unknown; own: unknown; end: LogPoint | null; isReadOnly: boolean; semiSync: string }> {
+    const answers = await this.connection.ask(
+      [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
+    );
+    const [domain, logged, applied, own, readOnly] = answers.at(-1)!.rows[0]!;
+    const semiSync = answers
+      .slice(0, -1)
+      .flatMap(({ rows }) => rows)
+      .join();
+    return { domain, own, end: toPoint(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };
+  }
+}

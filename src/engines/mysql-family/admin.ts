@@ -1,0 +1,153 @@
+import { createHash } from 'node:crypto';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ServerView } from '../../cluster/servers/server.ts';
+import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
+import { MysqlConnection, mysqlAdmin, nameColumns, type MysqlAnswer } from './connection.ts';
+import { ChannelPace } from './pace.ts';
+import { ownSession } from './sql-text.ts';
+import { sumMysqlTables } from './tables.ts';
+
+/** One connection of a server to a source. */
+export interface Channel {
+  readonly name: string;
+  readonly source: NodeId | null;
+  readonly isHeard: boolean;
+  /** Its IO thread runs, with or without a connection. */
+  readonly isReceiving: boolean;
+  /** The handshake with the source is over. */
+  readonly isStreaming: boolean;
+  readonly isApplying: boolean;
+  /** The GTIDs that it has received, as the server writes them. */
+  readonly received: string;
+  /** The source has refused to send from the position of this server. The channel does not try again. */
+  readonly isRefused: boolean;
+  /** The error at which it has stopped to apply transactions. */
+  readonly halt: string | null;
+  /** A column of the server's report, by its name in MySQL. */
+  read(column: string): string;
+}
+
+export type ChannelThread = 'IO_THREAD' | 'SQL_THREAD';
+
+/** Gives an open connection, and connects again when the last one has ended. */
+export interface KeptConnection {
+  (): MysqlConnection;
+  close(): void;
+}
+
+/** MySQL reports the error 1236 of a source as 13114. */
+const positionRefused = new Set(['1236', '13114']);
+const noSuchThread = 1094;
+
+/** The connections of the supervisor to a server. Probes have their own, because other statements may wait for long. */
+export abstract class FamilyAdmin {
+  readonly probing: KeptConnection;
+  readonly acting: KeptConnection;
+  readonly pace: ChannelPace = new ChannelPace(this);
+  /** The statement that lists the channels. */
+  abstract readonly showChannels: string;
+  /** The variable that says after how many silent seconds a channel connects again. */
+  abstract readonly silenceVariable: string;
+  protected readonly summing: KeptConnection;
+  protected readonly node: ServerView;
+
+  constructor(node: ServerView) {
+    this.node = node;
+    this.probing = keepAdminConnection(node);
+    this.acting = keepAdminConnection(node);
+    this.summing = keepAdminConnection(node);
+  }
+
+  /** The statement that starts or stops a channel, or one thread of it. */
+  abstract formatSwitch(verb: 'START' | 'STOP', channel: string, thread?: ChannelThread): string;
+
+  /** Afterwards the channel applies transactions, and it receives them if it did before. */
+  abstract setDelay(channel: Channel, seconds: number): Promise<void>;
+
+  /** The filters of replication that are in force, by the names of their settings. */
+  abstract readFilters(): Promise<ConfigValues>;
+
+  toChannels(answer: MysqlAnswer): readonly Channel[] {
+    return nameColumns(answer).map((row) => {
+      const read = (column: string): string => {
+        const inMaria = column.replace('Source', 'Master').replace('Replica', 'Slave');
+        return String((row[column] ?? row[inMaria] ?? '') as string);
+      };
+      const name = read('Connection_name') || read('Channel_Name');
+      const [receiving, isApplying] = [read('Replica_IO_Running'), read('Replica_SQL_Running') === 'Yes'];
+      return {
+        name,
+        source: this.node.findNode(read('Source_Host'), Number(read('Source_Port'))),
+        isHeard: receiving === 'Yes' || this.pace.restarting.includes(name),
+        isReceiving: receiving !== 'No',
+        isStreaming: /^Waiting for \w+ to send event$/.test(read('Replica_IO_State')),
+        isApplying,
+        received: read('Gtid_IO_Pos') || read('Retrieved_Gtid_Set'),
+        isRefused: receiving === 'No' && positionRefused.has(read('Last_IO_Errno')),
+        halt: isApplying || read('Last_SQL_Errno') === '0' ? null : shortenHalt(read('Last_SQL_Error')),
+        read,
+      };
+    });
+  }
+
+  async listChannels(): Promise<readonly Channel[]> {
+    return this.toChannels((await this.acting().ask(this.showChannels))[0]!);
+  }
+
+  async ask(sql: string): Promise<void> {
+    await this.acting().ask(sql);
+  }
+
+  /** In a copy, tables of MyISAM and Aria that are still open would count as crashed. */
+  async prepareCopy(): Promise<'freeze'> {
+    await this.ask('FLUSH LOCAL TABLES; FLUSH LOCAL ENGINE LOGS');
+    return 'freeze';
+  }
+
+  async closeClients(): Promise<void> {
+    const ids = await this.acting().readRows(`SELECT id FROM information_schema.processlist
+      WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);
+    for (const [id] of ids)
+      await this.ask(`KILL CONNECTION ${String(id)}`).catch((error: { readonly errno?: number }) => {
+        if (error.errno !== noSuchThread) throw error;
+      });
+  }
+
+  async digest(): Promise<{ readonly value: string; readonly keys: number }> {
+    const { text, keys } = await sumMysqlTables(this.summing());
+    return { value: createHash('sha256').update(text).digest('hex').slice(0, 12), keys };
+  }
+
+  close(): void {
+    for (const connection of [this.probing, this.acting, this.summing]) connection.close();
+  }
+}
+
+export function shortenHalt(error: string): string {
+  return error
+    .replace(/; (?:Error_code: \d+; )?handler error.*/s, '')
+    .replace(/, Error_code: \d+/, '')
+    .replaceAll(/\s+/g, ' ')
+    .slice(0, 300);
+}
+
+/** An attached server has no admin of replab, so the user of its URL asks. */
+export function keepAdminConnection({
+  endpoint,
+  isAttached,
+}: Pick<ServerView, 'endpoint' | 'isAttached'>): KeptConnection {
+  let connection: MysqlConnection | null = null;
+  const get = (): MysqlConnection => {
+    if (connection?.isOpen !== true) {
+      connection = new MysqlConnection({
+        ...endpoint,
+        database: null,
+        ...(!isAttached && { user: mysqlAdmin }),
+      });
+      // If the connection fails, the request of the caller says so.
+      connection.ask(isAttached ? 'SET autocommit = 1' : ownSession).catch(() => {});
+    }
+    return connection;
+  };
+  return Object.assign(get, { close: () => connection?.close() });
+}

@@ -1,0 +1,240 @@
+/** The part of steering a leader and its followers that is the same on MariaDB and MySQL. */
+import { within } from '../../cluster/control/poll.ts';
+import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
+import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
+import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import { readSettings } from '../../replication/single-leader/settings.ts';
+import type { Channel, FamilyAdmin } from './admin.ts';
+import { readBinlogTables, type BinlogTables } from './binlog-rows.ts';
+import { binlogFilters } from './options.ts';
+import { pickSql } from './sql-text.ts';
+
+/** The fields of a status that follow from the GTIDs of a server. */
+export type LogStatus = Pick<ServerStatus, 'branch' | 'ancestors' | 'received' | 'applied' | 'gtids'>;
+
+/** The answers of a server to one probe. */
+export interface FamilyProbe {
+  readonly log: LogStatus;
+  /** The end of the log, as the server writes it. */
+  readonly gtid: string;
+  readonly channel: Channel | undefined;
+  readonly isReadOnly: boolean;
+  /** Semi-synchronous replication is on, and has fallen back. */
+  readonly hasFallenBack: boolean;
+  /** The commits that wait for a follower. */
+  readonly pending: number;
+  /** The value of `innodb_flush_log_at_trx_commit`. */
+  readonly flushLevel: unknown;
+}
+
+/** All that the reader of an old leader's log needs. */
+export interface BinlogFork {
+  readonly node: ServerNode;
+  readonly last: ServerStatus;
+  /** The last offset that both leaders have. */
+  readonly offset: number;
+  /** The last status of the new leader when it took over. */
+  readonly next: ServerStatus;
+  readonly tables: Promise<BinlogTables | null>;
+}
+
+/** Both servers always have a timeout for semi-synchronous replication. This one is 49 days. */
+const neverMs = 2 ** 32 - 1;
+
+export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderControl, FailoverSteps {
+  readonly steps = this;
+  readonly baseline = { prepareCopy: (): Promise<'freeze'> => this.admin.prepareCopy() };
+  protected readonly node: ServerView;
+  protected readonly admin: A;
+  /** It stays true while writes are held. */
+  protected leads = false;
+  protected last: ServerStatus | null = null;
+  #started: ServerNode | null = null;
+  /** The last offset as a leader. Only a reset of the binary log takes a leader below it. */
+  #highest = 0;
+  #hasResetLog = false;
+
+  constructor(node: ServerView, admin: A) {
+    this.node = node;
+    this.admin = admin;
+  }
+
+  abstract skip(): Promise<void>;
+  abstract detach(): Promise<void>;
+  protected abstract probe(): Promise<FamilyProbe>;
+  /** Waits until the server has applied its relay log, unless it has halted or a fault has paused it. */
+  protected abstract applyReceived(): Promise<void>;
+  /** After a start: takes a copy of the data if the server needs one, and begins to follow. */
+  protected abstract join(node: ServerNode, source: NodeId): Promise<void>;
+  protected abstract startFollowing(source: NodeId): Promise<void>;
+  /** Removes the channel, and logs the first transaction of a branch that is not among `taken`. */
+  protected abstract beginBranch(taken: readonly string[]): Promise<void>;
+  /** After a start: says whose branch the log ends on, and gets ready to continue the server's own. */
+  protected abstract resumeBranch(): Promise<'own' | 'other' | 'none'>;
+  /** Turns a leader into a server that refuses writes. No commit that still waits for a follower may be acknowledged. */
+  protected abstract stepDown(): Promise<'done' | 'restart'>;
+  /** With 0 followers, semi-synchronous replication is off. */
+  protected abstract formatSemiSync(followers: number, timeoutMs: number): string;
+  protected abstract readTail(fork: BinlogFork): Promise<DroppedTail>;
+
+  async status(): Promise<ServerStatus> {
+    const probe = await this.probe();
+    // Nobody has told an attached server its role. Many replicas run without `read_only`.
+    const leads = this.node.isAttached ? !probe.isReadOnly && !isCopying(probe.channel) : this.leads;
+    const status = buildStatus(probe, leads);
+    if (leads && status.degraded !== (this.last?.degraded ?? false))
+      this.node.note(status.degraded ? 'sync-degraded' : 'sync-restored', { gtid: probe.gtid });
+    this.#hasResetLog ||= leads && status.applied < this.#highest;
+    this.#highest = leads ? status.applied : 0;
+    this.last = status;
+    return status;
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    [this.#started, this.#highest, this.#hasResetLog] = [node, 0, false];
+    this.leads = false;
+    await this.admin.pace.change(node);
+    const [channel] = await this.admin.listChannels();
+    if (node.source !== null || (channel !== undefined && !node.leads)) await this.#openMemoryTables();
+    if (node.source !== null && !node.isFirstStart) return this.join(node, node.source);
+    if (node.source !== null) {
+      await node.awaitNode(node.source);
+      return this.startFollowing(node.source);
+    }
+    if (channel === undefined || node.leads) return this.#resumeLeading(node.leads);
+    if (channel.source !== null) await this.startFollowing(channel.source);
+  }
+
+  async configure(): Promise<void> {
+    await this.setSemiSync(this.leads);
+    await this.admin.pace.change(this.node);
+  }
+
+  digest(): ReturnType<LeaderControl['digest']> {
+    return this.admin.digest();
+  }
+
+  openTail(last: ServerStatus, offset: number, next: FamilyControl<A>): TailReader {
+    // Without an answer, columns have numbers in place of names.
+    const tables = within(readBinlogTables(next.admin), 10_000).catch(() => null);
+    const fork = { last, offset, next: next.last!, tables };
+    const filter = next.#findFilter();
+    const hasResetLog = this.#hasResetLog;
+    const config = readNodeConfig(this.node);
+    const waitsAlone =
+      config['rpl_semi_sync_master_wait_no_slave'] ?? config['rpl_semi_sync_source_wait_no_replica'] ?? 'ON';
+    return {
+      read: async () => {
+        if (hasResetLog || this.#hasResetLog)
+          return createUnknownTail(`${this.node.id} has reset its binary log`);
+        const tail = await this.readTail({ ...fork, node: this.#started! });
+        return { ...tail, unknown: tail.unknown ?? (await filter) };
+      },
+      waitsForFollowers:
+        next.node.readSetting().options['on-sync-lost'] === 'block' && /^(?:on|1|true)$/i.test(waitsAlone),
+    };
+  }
+
+  close(): void {
+    this.admin.close();
+  }
+
+  async promote(taken: readonly string[]): Promise<void> {
+    await this.detach();
+    await this.applyReceived();
+    await this.beginBranch(taken);
+    await this.#takeWrites();
+  }
+
+  async follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
+    if (isForked) return 'restart';
+    const [channel] = await this.admin.listChannels();
+    if (channel?.isRefused === true && channel.source === source) return 'restart';
+    if (this.leads && (await this.stepDown()) === 'restart') return 'restart';
+    await this.detach();
+    await this.applyReceived();
+    await this.startFollowing(source);
+    return 'done';
+  }
+
+  async holdWrites(isHeld: boolean): Promise<void> {
+    if (!this.leads) return;
+    try {
+      await this.admin.ask(`SET lock_wait_timeout = 10; SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`);
+    } finally {
+      await this.admin.ask('SET lock_wait_timeout = DEFAULT');
+    }
+  }
+
+  protected async setSemiSync(leads: boolean): Promise<void> {
+    const { options, members } = this.node.readSetting();
+    const timeoutMs = options['on-sync-lost'] === 'block' ? neverMs : readSettings(options).syncTimeoutMs;
+    await this.admin.ask(this.formatSemiSync(leads ? countSyncFollowers(options, members) : 0, timeoutMs));
+  }
+
+  /** An admin can also set a filter while the server runs. */
+  async #findFilter(): Promise<string | null> {
+    const live = await within(this.admin.readFilters(), 10_000).catch(() => null);
+    return (
+      describeFilter(binlogFilters, this.node.readSetting().config) ??
+      describeFilter(binlogFilters, live ?? {})
+    );
+  }
+
+  /** The first use of a MEMORY table after a start logs that it is empty, which would fork the log of a follower. */
+  async #openMemoryTables(): Promise<void> {
+    await this.admin.ask(`SET sql_log_bin = 0 ${pickSql('', ', information_schema_stats_expiry = 0')};
+      SELECT table_rows FROM information_schema.tables
+        WHERE table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys');
+      SET sql_log_bin = 1`);
+  }
+
+  /** A leader that starts again continues its branch. */
+  async #resumeLeading(isLeader: boolean): Promise<void> {
+    const branch = await this.resumeBranch();
+    if (branch === 'own') return this.#takeWrites();
+    // A follower that was killed just after its copy has no source yet. It waits for the supervisor.
+    if (branch === 'none' || isLeader) await this.promote([]);
+  }
+
+  async #takeWrites(): Promise<void> {
+    await this.setSemiSync(true);
+    await this.admin.ask('SET GLOBAL read_only = OFF');
+    this.leads = true;
+  }
+}
+
+function isCopying(channel: Channel | undefined): boolean {
+  return channel !== undefined && (channel.isReceiving || channel.isApplying);
+}
+
+function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
+  const { log, channel } = probe;
+  const halt = channel?.halt ?? null;
+  // The supervisor tells a server without a source to follow, which leads to the copy that this one needs.
+  const source = channel === undefined || channel.isRefused || leads ? null : channel.source;
+  const hearsSource = channel?.isHeard ?? false;
+  return {
+    leads,
+    ...log,
+    epochNumber: null,
+    // A server that has halted cannot use the rest of its relay log, so a failover must not count it.
+    received: halt === null ? log.received : log.applied,
+    source,
+    hearsSource,
+    copy: null,
+    degraded: leads && probe.hasFallenBack,
+    // The binary log then has commits that InnoDB has only in its memory.
+    losesAtKill: Number(probe.flushLevel) === 0,
+    digest: null,
+    keys: 0,
+    suspects: source === null || hearsSource ? [] : [source],
+    stopped: halt === null ? null : `halted at the transaction after ${probe.gtid}: ${halt}`,
+    haltReason: halt ?? undefined,
+    pending: probe.pending,
+  };
+}
