@@ -1,6 +1,7 @@
 import type { ModeName } from '../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
+import { mysqlEngine } from './mysql/mysql.ts';
 import { postgresEngine } from './postgres/postgres.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import { redisEngine } from './redis/redis.ts';
@@ -15,6 +16,7 @@ export const engines: readonly EngineRow[] = [
   postgresEngine,
   redisEngine,
   mariadbEngine,
+  mysqlEngine,
   etcdEngine,
 ];
 

@@ -1,0 +1,75 @@
+import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
+import { parseGtidSet, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { FamilyAdmin, type Channel, type ChannelThread } from '../mysql-family/admin.ts';
+import { mysqlAdmin } from '../mysql-family/connection.ts';
+import { readSilenceSeconds } from '../mysql-family/options.ts';
+import { quoteMysqlText } from '../mysql-family/sql-text.ts';
+
+/** A server of replab has only the default channel. */
+export class MysqlAdmin extends FamilyAdmin {
+  readonly showChannels = 'SHOW REPLICA STATUS';
+  readonly silenceVariable = 'replica_net_timeout';
+
+  formatSwitch(verb: 'START' | 'STOP', _channel: string, thread?: ChannelThread): string {
+    return `${verb} REPLICA ${thread ?? ''}`;
+  }
+
+  /** MySQL deletes the relay log at a change while both threads stand still, and that log may have the last copy of a write. */
+  async setDelay(channel: Channel, seconds: number): Promise<void> {
+    const [now] = await this.listChannels();
+    if (Number(now!.read('SQL_Delay')) !== seconds) {
+      const needsThread = !channel.isReceiving && (await this.readUnapplied(now!)).size > 0;
+      const change = `STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = ${seconds}`;
+      await this.ask(needsThread ? `START REPLICA IO_THREAD; ${change}; STOP REPLICA IO_THREAD` : change);
+    }
+    await this.ask('START REPLICA SQL_THREAD');
+  }
+
+  /** Copies from `source` through the link. The relay log stays if the channel had that source before. */
+  async startChannel(source: NodeId): Promise<void> {
+    const { peers, options } = this.node.readSetting();
+    const { delaySeconds, isPaused } = this.pace;
+    const [channel] = await this.listChannels();
+    if (channel?.read('Source_Port') === String(peers[source])) {
+      await this.ask('START REPLICA IO_THREAD');
+      if (!isPaused) await this.setDelay({ ...channel, isReceiving: true }, delaySeconds);
+      return;
+    }
+    await this.ask(`STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${peers[source]},
+      SOURCE_USER = '${mysqlAdmin}', SOURCE_PASSWORD = ${quoteMysqlText(this.node.endpoint.password ?? '')},
+      SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1, SOURCE_SSL = 0, SOURCE_CONNECT_RETRY = 1,
+      SOURCE_RETRY_COUNT = 1000000, SOURCE_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5}, SOURCE_DELAY = ${delaySeconds};
+      START REPLICA ${isPaused ? 'IO_THREAD' : ''}`);
+  }
+
+  async readGtids(): Promise<{ readonly executed: GtidSet; readonly uuid: string }> {
+    const [row] = await this.acting().readRows('SELECT @@gtid_executed, @@server_uuid');
+    return { executed: parseGtidSet(row![0]), uuid: String(row![1]) };
+  }
+
+  async readUnapplied({ received }: Channel): Promise<GtidSet> {
+    return subtractGtids(parseGtidSet(received), (await this.readGtids()).executed);
+  }
+
+  /** An empty transaction with this GTID goes into the log, and to all followers. */
+  async logEmpty(gtid: string): Promise<void> {
+    await this.ask(`SET gtid_next = '${gtid}'; BEGIN; COMMIT; SET gtid_next = AUTOMATIC`);
+  }
+
+  /** The promotion of a server removes its channel. The filters of its settings stay. */
+  async readFilters(): Promise<ConfigValues> {
+    const rows = await this.acting().readRows(
+      'SELECT filter_name, filter_rule FROM performance_schema.replication_applier_global_filters',
+    );
+    return Object.fromEntries(rows.map(([name, rule]) => [String(name).toLowerCase(), String(rule)]));
+  }
+
+  override async digest(): ReturnType<FamilyAdmin['digest']> {
+    const digest = await super.digest();
+    // A transaction is visible just before `gtid_executed` has it.
+    if (String(await this.summing().readRows('SELECT @@global.gtid_owned')) !== '')
+      throw new Error('a commit runs');
+    return digest;
+  }
+}

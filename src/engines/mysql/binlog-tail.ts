@@ -1,0 +1,87 @@
+import { readFile } from 'node:fs/promises';
+import { countGtids, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';
+import type { DroppedTail } from '../../model/dropped-rows.ts';
+import { listBinlogEvents, listBinlogFiles } from '../mysql-family/binlog-file.ts';
+import type { PrintedTransaction } from '../mysql-family/binlog-rows.ts';
+import { readDroppedParts, type DroppedPart } from '../mysql-family/binlog-tail.ts';
+import type { BinlogFork } from '../mysql-family/control.ts';
+import { isMark } from './lineage.ts';
+
+const eventTypes = { incident: 26, gtid: 33, taggedGtid: 42 };
+const plainStart = Buffer.from('\u00FEbin', 'latin1');
+
+/** The rows of the transactions in the log of an old leader that the new one lacks. */
+export async function readBinlogTail({ node, last, next, tables }: BinlogFork): Promise<DroppedTail> {
+  const shared = parseGtidSet(next.gtids!.all);
+  const isShared = (gtid: string): boolean => countGtids(subtractGtids(parseGtidSet(gtid), shared)) === 0;
+  const branches = [last.branch, ...last.ancestors.map(({ branch }) => branch)];
+  // A node that follows again logs the transactions of the new leader too.
+  const isLaterMark = (gtid: string): boolean => isMark(gtid) && !branches.includes(gtid.split(':')[0]!);
+  const { parts, gap } = await findParts(await listBinlogFiles(node), isShared, isLaterMark);
+  return readDroppedParts({
+    node,
+    parts,
+    gap,
+    tables,
+    tool: 'mysqlbinlog',
+    flags: [],
+    split: splitTransactions,
+  });
+}
+
+/** Goes back through the files until a transaction that both leaders have. `gap` says why the parts may not be all. */
+async function findParts(
+  paths: readonly string[],
+  isShared: (gtid: string) => boolean,
+  isLaterMark: (gtid: string) => boolean,
+): Promise<{ readonly parts: readonly DroppedPart[]; readonly gap: string | null }> {
+  let parts: DroppedPart[] = [];
+  let gap: string | null = null;
+  for (const path of paths.toReversed()) {
+    const file = await readFile(path);
+    if (file.length >= plainStart.length && !file.subarray(0, plainStart.length).equals(plainStart))
+      return { parts, gap: 'is encrypted' };
+    const gtids = new Set<string>();
+    let [at, hasShared, unreadable] = [0, false, null as string | null];
+    for (const event of listBinlogEvents(file)) {
+      if (event.type === eventTypes.incident)
+        unreadable = 'has a gap, where the server could not log a change';
+      if (event.type === eventTypes.taggedGtid) unreadable = 'has a GTID with a tag';
+      if (event.type !== eventTypes.gtid) continue;
+      const gtid = readGtid(event.body);
+      if (isLaterMark(gtid)) {
+        [parts, gap] = [[], null];
+        break;
+      }
+      // The new leader has received all that lies before a shared transaction.
+      if (isShared(gtid)) [hasShared, unreadable] = [true, null];
+      else if (gtids.add(gtid).size === 1) at = event.at;
+    }
+    if (gtids.size > 0) parts.unshift({ path, at, gtids, literals: null });
+    gap ??= unreadable;
+    if (hasShared) return { parts, gap };
+  }
+  return { parts, gap: 'begins after the fork' };
+}
+
+function readGtid(body: Buffer): string {
+  const uuid = body.toString('hex', 1, 17).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+  return `${uuid}:${body.readBigUInt64LE(17)}`;
+}
+
+/** `text` is what `mysqlbinlog --verbose` prints. A transaction begins with a statement of its own there. */
+function splitTransactions(text: string): readonly PrintedTransaction[] {
+  return text
+    .split(/^#\d{6} [ \d:]+ server id .*\tGTID\t/m)
+    .slice(1)
+    .map((transaction) => {
+      const [head, ...events] = transaction.split(/^# at \d+\n/m);
+      const first = events[0] ?? '';
+      return {
+        gtid: /^SET @@SESSION.GTID_NEXT= '(.*)'/m.exec(head!)?.[1] ?? '',
+        events,
+        xid: /^XA START (X'\w*',X'\w*',\d+)/m.exec(first)?.[1],
+        isOpened: events.slice(0, 2).some((event) => /^BEGIN\n\/\*!\*\/;$/m.test(event)),
+      };
+    });
+}

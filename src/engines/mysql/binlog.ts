@@ -1,0 +1,21 @@
+import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
+import { countGtids, parseGtidSet } from '../../lib/gtid-set.ts';
+import { describeTransaction, readBinlog } from '../mysql-family/binlog.ts';
+import type { MysqlConnection } from '../mysql-family/connection.ts';
+import { isMark } from './lineage.ts';
+
+export async function readMysqlLog(
+  connection: MysqlConnection,
+  range: LogRange,
+): Promise<readonly EngineLogRecord[]> {
+  // The head of a file lacks the transactions that came in a dump.
+  const purged = String(await connection.readRows('SELECT @@gtid_purged'));
+  return readBinlog(connection, range, (transactions, earlier) => {
+    const before = countGtids(parseGtidSet(earlier, purged));
+    return transactions.map(({ head, events }, i) => {
+      const native = /'(.*)'/.exec(head)![1]!;
+      const { kind, text } = describeTransaction(events);
+      return { offset: before + i + 1, native, kind, text: isMark(native) ? 'a new leader begins' : text };
+    });
+  });
+}

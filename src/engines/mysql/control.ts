@@ -1,0 +1,145 @@
+import { pollUntil } from '../../cluster/control/poll.ts';
+import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
+import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
+import { formatGtidSet, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';
+import type { DroppedTail } from '../../model/dropped-rows.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { FamilyControl, type BinlogFork, type FamilyProbe } from '../mysql-family/control.ts';
+import { MysqlAdmin } from './admin.ts';
+import { readBinlogTail } from './binlog-tail.ts';
+import { copyMysqlData, inspectSourceLog } from './copy.ts';
+import { countDiverged, createMark, isBranchOf, listMarks } from './lineage.ts';
+import { fillLoginCache } from './logins.ts';
+import { probeMysql } from './probe.ts';
+import { prepareMysqlServer } from './start.ts';
+
+export const mysqlLeaderRecipe: ServerRecipe<LeaderControl> = {
+  stopSignal: 'SIGTERM',
+  prepare: prepareMysqlServer,
+  control: (node) => new MysqlLeaderControl(node, new MysqlAdmin(node)),
+};
+
+class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
+  /** `MysqlProbe.loginState` when the cache of logins was last filled. */
+  #loginState: string | null = null;
+
+  override async begin(node: ServerNode): Promise<void> {
+    await super.begin(node);
+    // A copy of the accounts has emptied the cache.
+    await this.probe();
+  }
+
+  /** An orderly end would acknowledge the commits that wait for a follower, so their clients go first. */
+  override async follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
+    if ((await super.follow(source, isForked)) === 'done') return 'done';
+    if (!this.leads) return 'restart';
+    await this.admin.ask('SET GLOBAL offline_mode = ON');
+    await this.admin.closeClients();
+    await this.setSemiSync(false);
+    return 'restart';
+  }
+
+  async skip(): Promise<void> {
+    const [channel] = await this.admin.listChannels();
+    const gtid = /transaction '([^']+)'/.exec(channel!.read('Last_SQL_Error'))?.[1];
+    if (gtid === undefined)
+      throw new Error('the server does not name the transaction at which it has halted');
+    await this.admin.logEmpty(gtid);
+    await this.admin.ask('START REPLICA SQL_THREAD');
+  }
+
+  async detach(): Promise<void> {
+    await this.admin.ask('STOP REPLICA IO_THREAD');
+  }
+
+  protected async probe(): Promise<FamilyProbe> {
+    if (this.#loginState === null && !this.node.isAttached) await fillLoginCache(this.node.endpoint);
+    const { loginState, ...probe } = await probeMysql(this.admin);
+    if (loginState !== this.#loginState && !this.node.isAttached) await fillLoginCache(this.node.endpoint);
+    this.#loginState = loginState;
+    return probe;
+  }
+
+  protected async applyReceived(): Promise<void> {
+    const isDone = async (round: number): Promise<boolean> => {
+      const [channel] = await this.admin.listChannels();
+      if (channel === undefined || channel.halt !== null || this.admin.pace.isPaused) return true;
+      if ((await this.admin.readUnapplied(channel)).size === 0) return true;
+      // The relay log outlasts a restart, but the thread does not start by itself.
+      if (round === 1) await this.admin.ask('START REPLICA SQL_THREAD');
+      return round > 1 && !channel.isApplying;
+    };
+    await pollUntil(isDone, { pauseMs: 10 });
+  }
+
+  /** MySQL would let a server with other transactions follow without an error. So it follows only after a comparison. */
+  protected async join(node: ServerNode, source: NodeId): Promise<void> {
+    const [[channel], { executed }] = [await this.admin.listChannels(), await this.admin.readGtids()];
+    const own = parseGtidSet(formatGtidSet(executed), channel?.received);
+    if (executed.size === 0) return this.#copy(node, source);
+    const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
+    // Without its source, the server waits for the order of the supervisor.
+    if (log === null) return channel?.source === source ? this.startFollowing(source) : undefined;
+    const entries = countDiverged(own, log.executed);
+    if (entries > 0 && node.readSetting().options['rejoin'] === 'refuse') return;
+    if (entries === 0 && subtractGtids(log.purged, executed).size === 0) return this.startFollowing(source);
+    await this.#copy(node, source);
+    if (entries > 0) node.note('rewound', { entries, by: 'mysqldump' });
+  }
+
+  protected startFollowing(source: NodeId): Promise<void> {
+    return this.admin.startChannel(source);
+  }
+
+  protected async beginBranch(): Promise<void> {
+    await this.#removeChannel();
+    const { executed, uuid } = await this.admin.readGtids();
+    await this.admin.logEmpty(createMark(executed, uuid));
+  }
+
+  protected async resumeBranch(): Promise<'own' | 'other' | 'none'> {
+    const { executed, uuid } = await this.admin.readGtids();
+    const last = listMarks(executed).at(-1);
+    if (last === undefined) return 'none';
+    if (!isBranchOf(last.branch, uuid)) return 'other';
+    await this.#removeChannel();
+    return 'own';
+  }
+
+  /**
+   * A commit that waits for a follower blocks `read_only`. And after any new commit, the log may have forked since the
+   * supervisor compared it. A restart ends such clients without an answer, and compares the logs again.
+   */
+  protected async stepDown(): Promise<'done' | 'restart'> {
+    const compared = this.last!.applied;
+    if ((await this.probe()).pending > 0) return 'restart';
+    const isHeld = await this.holdWrites(true).then(
+      () => true,
+      () => false,
+    );
+    if (!isHeld || (await this.probe()).log.applied !== compared) return 'restart';
+    this.leads = false;
+    await this.setSemiSync(false);
+    return 'done';
+  }
+
+  protected formatSemiSync(followers: number, timeoutMs: number): string {
+    return `SET GLOBAL rpl_semi_sync_source_timeout = ${timeoutMs},
+      GLOBAL rpl_semi_sync_source_wait_for_replica_count = ${Math.max(1, followers)},
+      GLOBAL rpl_semi_sync_source_enabled = ${Math.min(1, followers)}`;
+  }
+
+  protected readTail(fork: BinlogFork): Promise<DroppedTail> {
+    return readBinlogTail(fork);
+  }
+
+  async #copy(node: ServerNode, source: NodeId): Promise<void> {
+    await this.#removeChannel();
+    await copyMysqlData(node, source, this.admin.acting());
+    await this.startFollowing(source);
+  }
+
+  #removeChannel(): Promise<void> {
+    return this.admin.ask('STOP REPLICA; RESET REPLICA ALL');
+  }
+}

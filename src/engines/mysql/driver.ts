@@ -1,0 +1,100 @@
+import { finishOpening } from '../../cluster/servers/closing.ts';
+import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
+import { parseGtidSet } from '../../lib/gtid-set.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
+import type { WriteOp } from '../../replication/request.ts';
+import { MysqlConnection, nameColumns } from '../mysql-family/connection.ts';
+import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
+import { isOff, splitMysqlStatements } from '../mysql-family/sql-text.ts';
+import { liftMysqlRowLimit } from '../mysql-family/tables.ts';
+import { readMysqlLog } from './binlog.ts';
+import { findLogEnd, findWriter, isForeign, listMarks } from './lineage.ts';
+
+const selectState = 'SELECT @@gtid_executed, @@server_uuid, @@read_only';
+const showSemiSync = (...names: readonly string[]): string =>
+  `SHOW GLOBAL STATUS WHERE variable_name IN (${names.map((name) => `'Rpl_semi_sync_source_${name}'`).join()})`;
+/** These statements never commit by themselves. */
+const staysInTransaction = /^(?:insert|replace|update|delete|select|with|do|show|savepoint|\()/;
+
+export const openMysqlDriver: OpenDriver = async (endpoint, signal) => {
+  signal.throwIfAborted();
+  const connection = new MysqlConnection(endpoint);
+  await finishOpening(connection, signal, () => connection.ask(`${liftMysqlRowLimit}, autocommit = 1`));
+  return new MysqlDriver(connection);
+};
+
+interface ServerState {
+  readonly executed: string;
+  readonly point: LogPoint | null;
+  readonly isReadOnly: boolean;
+}
+
+class MysqlDriver extends FamilyDriver {
+  async locate(): ReturnType<Driver['locate']> {
+    const { point, isReadOnly } = await this.#toState((await this.connection.readRows(selectState))[0]!);
+    return { leads: !isReadOnly, point };
+  }
+
+  readLog(range: LogRange): ReturnType<Driver['readLog']> {
+    return readMysqlLog(this.connection, range);
+  }
+
+  /**
+   * A transaction is visible just before `gtid_executed` has it, so the running commits count too. But while one waits for a
+   * follower, it is not visible, and no other one can be in that gap.
+   */
+  protected async findReadPoint(first: string): Promise<LogPoint | null> {
+    const answers = await this.connection.ask(`${first} SELECT @@global.gtid_owned; ${selectState}`);
+    const [running, state] = [String(answers.at(-2)!.rows), answers.at(-1)!.rows[0]!];
+    if (running === '') return (await this.#toState(state)).point;
+    const [waiting, later] = await this.connection.ask(`${showSemiSync('wait_sessions')}; ${selectState}`);
+    return (await this.#toState(later!.rows[0]!, Number(waiting!.rows[0]?.[1] ?? 0) > 0 ? '' : running))
+      .point;
+  }
+
+  protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
+    const observe = async (
+      first: string,
+    ): Promise<ServerState & { semiSync: string; hasWarned: boolean }> => {
+      const answers = await this.connection.ask(
+        [first, ...(isSemiSync ? [showSemiSync('no_tx', 'status')] : []), selectState].join(';'),
+      );
+      const semiSync = isSemiSync ? answers.at(-2)!.rows.join() : '';
+      return {
+        ...(await this.#toState(answers.at(-1)!.rows[0]!)),
+        semiSync,
+        hasWarned: answers[0]!.warnings !== 0,
+      };
+    };
+    const before = await observe('SET autocommit = 0');
+    return {
+      isReadOnly: before.isReadOnly,
+      end: async (hasCommitted) => {
+        const after = await observe('ROLLBACK; SET autocommit = 1');
+        // MySQL does not tell a session its last GTID. A rollback warns if it has left changes of MyISAM tables.
+        const mayHaveLogged = hasCommitted || after.hasWarned || mayCommitByItself(op);
+        return {
+          hasLogged: mayHaveLogged && after.executed !== before.executed,
+          point: after.point,
+          hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
+        };
+      },
+    };
+  }
+
+  /** `row` answers `selectState`. `more`: further GTIDs that count. */
+  async #toState([executed, ownUuid, readOnly]: readonly unknown[], more = ''): Promise<ServerState> {
+    const [set, uuid] = [parseGtidSet(executed, more), String(ownUuid)];
+    const state = { executed: String(executed), isReadOnly: !isOff(readOnly) };
+    const needsWriter = isForeign(uuid) && listMarks(set).length === 0;
+    const [channel] = needsWriter ? nameColumns((await this.connection.ask('SHOW REPLICA STATUS'))[0]!) : [];
+    const writer = findWriter(uuid, state.isReadOnly, (column) => channel?.[column]);
+    return { ...state, point: findLogEnd(set, uuid, writer) };
+  }
+}
+
+function mayCommitByItself(op: WriteOp): boolean {
+  if (op.kind !== 'sql') return false;
+  const parts = splitMysqlStatements(op.sql, op.params ?? []);
+  return typeof parts === 'string' || !parts.every(({ outline }) => staysInTransaction.test(outline));
+}

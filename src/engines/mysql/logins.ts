@@ -1,0 +1,46 @@
+import mysql from 'mysql2/promise';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
+import { mysqlLogins } from '../mysql-family/accounts.ts';
+import { mysqlAdmin } from '../mysql-family/connection.ts';
+import { quoteMysqlText } from '../mysql-family/sql-text.ts';
+
+/** With none of these can a client write at a follower, steer replication, or act as another user who can. */
+const clientRights = `SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, RELOAD, PROCESS, REFERENCES, INDEX, ALTER, SHOW DATABASES,
+  CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, REPLICATION SLAVE, REPLICATION CLIENT, CREATE VIEW, SHOW VIEW,
+  CREATE ROUTINE, ALTER ROUTINE, CREATE USER, EVENT, TRIGGER, CREATE TABLESPACE, CREATE ROLE, DROP ROLE,
+  ROLE_ADMIN, SHOW_ROUTINE, XA_RECOVER_ADMIN`;
+
+export function listLoginStatements(password: string): readonly string[] {
+  return [
+    // The installation leaves this account without a password.
+    'ALTER USER IF EXISTS root@localhost ACCOUNT LOCK',
+    ...mysqlLogins.flatMap((user) => [
+      `CREATE USER IF NOT EXISTS ${user}@'127.0.0.1'`,
+      `ALTER USER ${user}@'127.0.0.1' IDENTIFIED BY ${quoteMysqlText(password)}`,
+      `GRANT ${user === 'replab' ? clientRights : 'ALL'} ON *.* TO ${user}@'127.0.0.1' WITH GRANT OPTION`,
+    ]),
+  ];
+}
+
+/** The counters of the statements that can remove an account from the cache of logins. */
+export const loginCounters: readonly string[] = [
+  'Com_flush',
+  'Com_alter_user',
+  'Com_set_password',
+  'Com_grant',
+  'Com_revoke',
+];
+
+/**
+ * Without TLS, most drivers can log in only to an account that has logged in since the server's start, because they do not
+ * fetch its RSA key by default. So replab logs in first.
+ */
+export async function fillLoginCache({ host, port, password }: Endpoint): Promise<void> {
+  const logIn = async (user: string): Promise<void> => {
+    const login = { host, port, user, password: password ?? '', allowPublicKeyRetrieval: true };
+    await (await mysql.createConnection(login)).end();
+  };
+  await logIn(mysqlAdmin);
+  // A client may have changed or dropped the other accounts.
+  await Promise.allSettled(mysqlLogins.filter((user) => user !== mysqlAdmin).map(logIn));
+}

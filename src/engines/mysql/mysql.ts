@@ -1,0 +1,71 @@
+import { realpathSync } from 'node:fs';
+import { basename } from 'node:path';
+import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import type { Installation } from '../../cluster/servers/kind.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
+import type { OptionSpec } from '../../replication/mode.ts';
+import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
+import { defineServerEngine } from '../engine-row.ts';
+import { defineFamilyFace, familyFacts, findTools } from '../mysql-family/row.ts';
+
+const [sync] = pickLeaderOptions('sync');
+const oldest = '8.0.30';
+
+const syncOption: OptionSpec = {
+  ...sync!,
+  placeholder: 'none|K|all|majority',
+  check: (text, members) =>
+    /^(?:none|\d+|all|majority)$/.test(text)
+      ? sync!.check(text, members)
+      : 'none, a number, all or majority, because MySQL counts the followers that answer, and cannot wait for a certain one',
+};
+
+const leaderMode: ServerMode = {
+  face: defineFamilyFace('MySQL', syncOption),
+  lagging: () => ({
+    by: 'apply',
+    delay: 'SOURCE_DELAY',
+    pause: 'a stopped SQL thread',
+    stepMs: 1000,
+    caveat: 'MySQL counts whole seconds: replab rounds up, and the lag can be up to 1s longer.',
+  }),
+  findMisfit: ({ version }) =>
+    version.localeCompare(oldest, 'en', { numeric: true }) < 0
+      ? `replab needs MySQL ${oldest} or later, and has found ${version}.`
+      : null,
+  loadRecipe: async () => (await import('./control.ts')).mysqlLeaderRecipe,
+};
+
+export const mysqlEngine = defineServerEngine({
+  ...familyFacts,
+  name: 'mysql',
+  aliases: ['mysqld'],
+  title: 'MySQL',
+  packages: { brew: 'mysql', conda: ['mysql-server', 'mysql-client'] },
+  schemes: ['mysql'],
+  urlForms: { hasGoForm: true, jdbc: { scheme: 'jdbc:mysql' } },
+  sql: { ...familyFacts.sql, backslashClients: 'psql or the mysql client' },
+  lacks: { 'a baseline with SET GLOBAL or MEMORY rows': 'reset starts from a copy of the disks' },
+  drops: 'the rows and statements in the binary log of the old leader, if mysqlbinlog is installed',
+  modes: { 'single-leader': leaderMode },
+  majorParts: 2,
+  search: { names: ['mysqld'], versionedDirs: listKegs('mysql'), inspect: inspectServer },
+  dumps: {
+    what: 'SQL, or a dump of mysqldump',
+    loadReader: async () =>
+      (await import('../mysql-family/dump/reader.ts')).createDumpReader({ title: 'MySQL', client: 'mysql' }),
+  },
+  loadSettingTable: async () => (await import('./setting-table.ts')).mysqlSettingTable,
+  loadDriver: async () => (await import('./driver.ts')).openMysqlDriver,
+});
+
+async function inspectServer(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null> {
+  // The packages of MariaDB install their server under the name mysqld too.
+  if (/mariadb/.test(basename(realpathSync(server)))) return null;
+  const programs = findTools(server, env, ['mysqldump', 'mysql'], 'mysqlbinlog');
+  const version = programs && (await readProgramVersion(server, ['--no-defaults']));
+  // MariaDB before 10.5 has only that name.
+  return programs === null || version === null || /^10\.[0-4]\./.test(version)
+    ? null
+    : { version, server, programs };
+}

@@ -1,0 +1,68 @@
+import { formatGtidSet, parseGtidSet } from '../../lib/gtid-set.ts';
+import { shortenHalt, type Channel } from '../mysql-family/admin.ts';
+import type { FamilyProbe } from '../mysql-family/control.ts';
+import { isOff } from '../mysql-family/sql-text.ts';
+import type { MysqlAdmin } from './admin.ts';
+import { findLogEnd, findOffset, findWriter, listAncestors } from './lineage.ts';
+import { loginCounters } from './logins.ts';
+
+export interface MysqlProbe extends FamilyProbe {
+  /** It changes whenever the cache of logins may have lost an account. */
+  readonly loginState: string;
+}
+
+const semiSync = 'Rpl_semi_sync_source_';
+const counterNames = [`${semiSync}status`, `${semiSync}wait_sessions`, ...loginCounters];
+
+/** An attached server may lack the plugin, so its variable comes from a list. */
+const probe = `SHOW REPLICA STATUS;
+  SELECT @@gtid_executed, @@server_uuid, @@read_only, @@innodb_flush_log_at_trx_commit;
+  SHOW GLOBAL STATUS WHERE variable_name IN ('${counterNames.join("', '")}');
+  SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_enabled'`;
+
+export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
+  const [channels, variables, counters, waits] = await admin.probing().ask(probe);
+  const [executedText, ownUuid, readOnly, flushLevel] = variables!.rows[0]!;
+  const counter = (name: string): unknown => counters!.rows.find(([one]) => one === name)?.[1];
+  const [listed] = admin.toChannels(channels!);
+  const channel = listed?.halt ? { ...listed, halt: await explainHalt(admin, listed) } : listed;
+  const [uuid, executed] = [String(ownUuid), parseGtidSet(executedText)];
+  // A halted server cannot use the rest of its relay log.
+  const all = parseGtidSet(executedText, channel?.halt === null ? channel.received : '');
+  const end = findLogEnd(
+    all,
+    uuid,
+    findWriter(uuid, !isOff(readOnly), (column) => channel?.read(column)),
+  );
+  const log = {
+    branch: end?.branch ?? null,
+    ancestors: listAncestors(all),
+    received: end?.offset ?? 0,
+    applied: findOffset(executed, uuid),
+    gtids: { all: formatGtidSet(all), uuid },
+  };
+  return {
+    log,
+    gtid: formatGtidSet(executed),
+    channel,
+    isReadOnly: !isOff(readOnly),
+    hasFallenBack: waits!.rows[0]?.[1] === 'ON' && counter(`${semiSync}status`) === 'OFF',
+    pending: Number(counter(`${semiSync}wait_sessions`) ?? 0),
+    flushLevel,
+    loginState: loginCounters.map(counter).join(),
+  };
+}
+
+/** With several workers, the channel only says where the reason stands. */
+async function explainHalt(admin: MysqlAdmin, { halt }: Channel): Promise<string | null> {
+  const rows = await admin
+    .probing()
+    .readRows(`SELECT last_error_message FROM performance_schema.replication_applier_status_by_worker
+      WHERE last_error_number <> 0 ORDER BY last_error_timestamp`)
+    // The user of an attached server may lack the right.
+    .catch(() => []);
+  if (rows.length === 0) return halt;
+  return shortenHalt(
+    String(rows[0]![0]).replace(/^Worker \d+ failed executing transaction '(.*?)' at [^;]*; /, '$1: '),
+  );
+}
