@@ -223,9 +223,15 @@ export class ServerProcess implements NodeProcess {
   async stop(): Promise<void> {
     this.resume();
     this.#serves = false;
+    const preparing = this.#prober?.control.prepareStop?.().then(
+      () => true,
+      () => false,
+    );
+    const isReady =
+      this.#running !== null && (preparing === undefined || (await within(preparing, stopMs)) === true);
     this.#prober?.control.close();
     this.#dying = descendantsOf(this.identity);
-    killIdentity(this.identity, this.#running === null ? 'SIGKILL' : this.#world.recipe.stopSignal);
+    killIdentity(this.identity, isReady ? this.#world.recipe.stopSignal : 'SIGKILL');
     if ((await within(this.exited, stopMs)) === null) this.kill();
     await this.exited;
   }

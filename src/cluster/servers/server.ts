@@ -120,6 +120,8 @@ export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
   begin?(node: ServerNode): Promise<void>;
   /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options, the members or the pace. */
   configure(): Promise<void>;
+  /** Runs before the signal for an orderly end. If it fails, the server is killed instead. */
+  prepareStop?(): Promise<void>;
   readonly baseline?: BaselineControl;
   /** At a leader: repeats a read of a replica, and compares the rows. It writes nothing, and keeps no lock. */
   repeatRead?(read: SuspectRead): Promise<Repeated>;

@@ -4,6 +4,7 @@ import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import { formatGtidSet, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 import { FamilyControl, type BinlogFork, type FamilyProbe } from '../mysql-family/control.ts';
 import { MysqlAdmin } from './admin.ts';
 import { readBinlogTail } from './binlog-tail.ts';
@@ -29,14 +30,19 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     await this.probe();
   }
 
-  /** An orderly end would acknowledge the commits that wait for a follower, so their clients go first. */
-  override async follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
-    if ((await super.follow(source, isForked)) === 'done') return 'done';
-    if (!this.leads) return 'restart';
-    await this.admin.ask('SET GLOBAL offline_mode = ON');
-    await this.admin.closeClients();
-    await this.setSemiSync(false);
-    return 'restart';
+  /** In an orderly end, MySQL acknowledges the commits that wait for a follower. So their clients go first. */
+  async prepareStop(): Promise<void> {
+    const { options, members } = this.node.readSetting();
+    if (!this.leads || countSyncFollowers(options, members) === 0) return;
+    // The connection for orders may wait for such a commit itself.
+    const admin = new MysqlAdmin(this.node);
+    try {
+      await admin.ask('SET GLOBAL offline_mode = ON');
+      await admin.closeClients();
+      await admin.ask('SET GLOBAL rpl_semi_sync_source_enabled = OFF');
+    } finally {
+      admin.close();
+    }
   }
 
   async skip(): Promise<void> {

@@ -3,7 +3,7 @@ import { shortenHalt, type Channel } from '../mysql-family/admin.ts';
 import type { FamilyProbe } from '../mysql-family/control.ts';
 import { isOff } from '../mysql-family/sql-text.ts';
 import type { MysqlAdmin } from './admin.ts';
-import { findLogEnd, findOffset, findWriter, listAncestors } from './lineage.ts';
+import { findLogEnd, findOffset, findWriter, isBranchOf, isMark, listAncestors } from './lineage.ts';
 import { loginCounters } from './logins.ts';
 
 export interface MysqlProbe extends FamilyProbe {
@@ -41,9 +41,12 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
     applied: findOffset(executed, uuid),
     gtids: { all: formatGtidSet(all), uuid },
   };
+  const ofLeader = [...executed].filter(
+    ([origin]) => !isMark(origin) && isBranchOf(log.branch ?? '', origin),
+  );
   return {
     log,
-    gtid: formatGtidSet(executed),
+    gtid: formatGtidSet(new Map(ofLeader)) || 'none',
     channel,
     isReadOnly: !isOff(readOnly),
     hasFallenBack: waits!.rows[0]?.[1] === 'ON' && counter(`${semiSync}status`) === 'OFF',

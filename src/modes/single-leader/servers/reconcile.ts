@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
+import { findErrant, judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
 import { readLeaderRecord, recordFollower } from './chosen-leader.ts';
@@ -52,7 +52,9 @@ export class Reconciler {
     const situation = [...facts, options['rejoin'], options['fencing']].join();
     const last = this.#last.get(id);
     const isNew = last?.situation !== situation;
-    const follows = hasRightSource && (status.hearsSource || status.copy !== null || status.stopped !== null);
+    const isAtWork = status.hearsSource || status.copy !== null || status.stopped !== null;
+    // MySQL goes on copying although its log has forked.
+    const follows = hasRightSource && isAtWork && findErrant(leader!.status, status) === null;
     // Another order would interrupt a handshake on a slow link.
     const isSlow = hasRightSource && !isForked && this.#world.faults.pacer.paceOf(id).isPatient === true;
     if (!follows && !isNew && (isSlow || performance.now() - last.atMs < repeatMs)) return false;

@@ -194,7 +194,7 @@ function measureLag(
 /** Logs also grow without writes, so equal digests count even at different offsets, unless a node lacks entries. */
 function judgeContents(views: Views, nodes: number): Agreement {
   const all = [...views.values()];
-  const digests = all.flatMap(({ digest }) => digest ?? []);
+  const digests = all.flatMap(({ digest, errant }) => (errant === undefined && digest) || []);
   if (digests.some((a) => digests.some((b) => a.at === b.at && a.value !== b.value))) return 'diverged';
   if (all.some(({ lag }) => lag.forked === true)) return 'forked';
   if (all.length < nodes || all.length === 0) return 'unknown';
