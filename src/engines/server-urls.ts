@@ -29,6 +29,22 @@ export async function parseServerUrls(text: string, env: NodeJS.ProcessEnv): Pro
   return { engine: first.engine, servers };
 }
 
+/** Asks the servers if their scheme fits several engines. If none answers, the first contact reports why. */
+export async function identifyEngine(
+  { engine, servers }: EngineServers,
+  signal: AbortSignal,
+): Promise<ServerEngine> {
+  const { attaching } = engine;
+  if (attaching?.identifyServer === undefined) return engine;
+  const answered = new AbortController();
+  const limit = AbortSignal.any([signal, answered.signal]);
+  const name = await Promise.any(
+    servers.map(({ endpoint }) => attaching.identifyServer!(endpoint, limit)),
+  ).catch(() => null);
+  answered.abort();
+  return databases.find((one) => one.name === name) ?? engine;
+}
+
 function refuse(sentence: string): Error {
   return usageError('attach', `${sentence}.`);
 }
@@ -56,5 +72,5 @@ function findUrlEngine(text: string): ServerEngine {
   if (engine?.attaching !== undefined) return engine;
   if (engine !== undefined) throw new UrlError(`names ${engine.title}, which replab cannot attach`);
   const known = databases.flatMap(({ attaching, schemes }) => (attaching === undefined ? [] : schemes));
-  throw new UrlError(`begins with none of ${known.map((one) => `${one}://`).join(', ')}`);
+  throw new UrlError(`begins with none of ${[...new Set(known)].map((one) => `${one}://`).join(', ')}`);
 }

@@ -22,6 +22,8 @@ export interface ServerEngine
     loadUrlReader(): Promise<UrlReader>;
     /** Rejects if the server is of a kind that replab cannot watch. */
     checkServer?(endpoint: Endpoint, signal: AbortSignal): Promise<void>;
+    /** For engines that share a scheme: the name of the server's engine. It may reject as `checkServer` does. */
+    identifyServer?(endpoint: Endpoint, signal: AbortSignal): Promise<string>;
   };
   /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */
   nameHost?(password: string): string;

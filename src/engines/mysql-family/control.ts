@@ -85,7 +85,10 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     const probe = await this.probe();
     // Nobody has told an attached server its role. Many replicas run without `read_only`.
     const leads = this.node.isAttached ? !probe.isReadOnly && !isCopying(probe.channel) : this.leads;
-    const status = buildStatus(probe, leads);
+    const status = {
+      ...buildStatus(probe, leads),
+      ...(this.node.isAttached && { reusesBranches: true as const }),
+    };
     if (leads && status.degraded !== (this.last?.degraded ?? false))
       this.node.note(status.degraded ? 'sync-degraded' : 'sync-restored', { gtid: probe.gtid });
     this.#hasResetLog ||= leads && status.applied < this.#highest;

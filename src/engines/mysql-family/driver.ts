@@ -19,7 +19,7 @@ import type {
 import { MysqlError, type MysqlConnection } from './connection.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
 import { runMysqlSql } from './run-sql.ts';
-import { listMysqlTables, readMysqlData } from './tables.ts';
+import { createKeyTable, hasKeyTable, listMysqlTables, readMysqlData } from './tables.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -75,9 +75,15 @@ export abstract class FamilyDriver implements Driver {
     return isWrite(op) ? this.#write(op, context) : this.#read(op);
   }
 
-  async readContents(): Promise<EngineContents> {
+  async readContents(isAttached = false): Promise<EngineContents> {
     const { point } = await this.locate();
-    return { point, ...(await readMysqlData(this.connection)) };
+    return { point, ...(await readMysqlData(this.connection, isAttached)) };
+  }
+
+  async createKeyTable(): Promise<void> {
+    // Even with IF NOT EXISTS, each of these goes into the binary log, and needs the right to create.
+    if (!(await hasKeyTable(this.connection)))
+      await this.connection.ask(`CREATE DATABASE IF NOT EXISTS replab; ${createKeyTable}`);
   }
 
   isOpen(): boolean {

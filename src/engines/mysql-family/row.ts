@@ -12,8 +12,12 @@ import { binlogFilters, binlogOption } from './options.ts';
 
 export const familyFacts: Pick<
   ServerEngine,
-  'databaseNames' | 'login' | 'adminUser' | 'variables' | 'isLoginRefusal' | 'sql' | 'filters'
+  'attaching' | 'databaseNames' | 'login' | 'adminUser' | 'variables' | 'isLoginRefusal' | 'sql' | 'filters'
 > = {
+  attaching: {
+    loadUrlReader: async () => (await import('./url.ts')).readMysqlUrl,
+    identifyServer: async (...args) => (await import('./attaching.ts')).identifyServer(...args),
+  },
   databaseNames: {
     pattern: /^(?!(?:mysql|sys|(?:information|performance)_schema)$)\w[\w-]{0,62}$/i,
     expected:

@@ -178,15 +178,15 @@ interface MysqlSchema {
   readonly definitions: TableDefinition[];
 }
 
-/** All databases and accounts of users. A name outside the connection's database begins with that of its own. */
-async function readSchema(connection: MysqlConnection): Promise<MysqlSchema> {
+/** All databases and accounts of users, or `only` some databases. A name outside the connection's database begins with that of its own. */
+async function readSchema(connection: MysqlConnection, only?: readonly string[]): Promise<MysqlSchema> {
   const home = await findHomeDatabase(connection);
   const all: MysqlSchema = {
     tables: [],
-    objects: [...(await describeOwnAccounts(connection))],
+    objects: only === undefined ? [...(await describeOwnAccounts(connection))] : [],
     definitions: [],
   };
-  for (const database of await listOwnDatabases(connection)) {
+  for (const database of only ?? (await listOwnDatabases(connection))) {
     const prefix = database === home ? '' : `${database}.`;
     const shapes = await listShapes(connection, database);
     const select = await selectExactly(connection, database);
@@ -203,14 +203,37 @@ async function readSchema(connection: MysqlConnection): Promise<MysqlSchema> {
   return all;
 }
 
-export function readMysqlData(connection: MysqlConnection): Promise<Omit<EngineContents, 'point'>> {
+export async function hasKeyTable(connection: MysqlConnection): Promise<boolean> {
+  const sql =
+    "SELECT 1 FROM information_schema.tables WHERE table_schema = 'replab' AND table_name = 'replab_kv'";
+  return (await connection.readRows(sql)).length > 0;
+}
+
+/** The server hides all that a user has no right on, and attached servers may rightly differ in their accounts. */
+async function findAttachedScope(
+  connection: MysqlConnection,
+): Promise<{ readonly only: readonly string[]; readonly scope: string }> {
+  const [[named] = []] = await connection.readRows('SELECT DATABASE()');
+  if (typeof named === 'string')
+    return { only: [named], scope: `the part of the database ${named} that the user may read` };
+  return { only: await listOwnDatabases(connection), scope: 'the part that the user may read' };
+}
+
+export function readMysqlData(
+  connection: MysqlConnection,
+  isAttached: boolean,
+): Promise<Omit<EngineContents, 'point'>> {
   return inSnapshot(connection, async () => {
-    const schema = await readSchema(connection);
+    const { only, ...scope } = isAttached ? await findAttachedScope(connection) : { only: undefined };
+    const schema = await readSchema(connection, only);
     const tables = [];
     for (const { path, values, ...shape } of schema.tables)
       tables.push({ ...shape, rows: await walkRows(connection, `SELECT ${values.join(', ')} FROM ${path}`) });
-    const pairs = await walkRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
-    return { ...schema, pairs: pairs as EngineContents['pairs'], tables };
+    const pairs =
+      isAttached && !(await hasKeyTable(connection))
+        ? new PagePacker().finish()
+        : await walkRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
+    return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
   });
 }
 

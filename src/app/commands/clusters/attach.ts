@@ -3,7 +3,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
 import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
-import { parseServerUrls } from '../../../engines/server-urls.ts';
+import { identifyEngine, parseServerUrls } from '../../../engines/server-urls.ts';
 import { launchCluster } from '../../../cluster/supervisor/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
@@ -20,7 +20,7 @@ export const attachCommand = defineCommand({
   name: 'attach',
   summary: 'watch and test a database cluster that runs elsewhere',
   notes: [
-    `Name each server, in URLs as psql, redis-cli and etcdctl take them: postgres://, redis://, or http:// for etcd. The servers become n1, n2 and so on. Without -c NAME, the cluster is called ${defaultName}. The variables of these clients count, such as PGPASSWORD, PGSSLMODE, REDISCLI_AUTH and ETCDCTL_USER, and so does ~/.pgpass. PostgreSQL uses TLS if the server has it; Redis and etcd do so with rediss:// and https://.`,
+    `Name each server, in URLs as the usual clients take them: postgres://, mysql:// for MySQL and MariaDB, redis://, or http:// for etcd. The servers become n1, n2 and so on. Without -c NAME, the cluster is called ${defaultName}. The variables of these clients count, such as PGPASSWORD, PGSSLMODE, MYSQL_PWD, REDISCLI_AUTH and ETCDCTL_USER, and so does ~/.pgpass. PostgreSQL, MySQL and MariaDB use TLS if the server has it; Redis and etcd do so with rediss:// and https://.`,
     'Other users of this machine can see the arguments of a command. Give URLs with passwords in the variable REPLAB_ATTACH, or with --from. replab keeps them in a file that only you can read, and never prints them.',
     `\`status\`, \`watch\`, \`wait\`, \`expect\`, \`diff\`, \`get\` and \`log\` work, and change nothing. With --write, \`put\`, \`load\` and \`check\` work too. They write only to the table replab_kv, or to keys that begin with \`${ownKeyPrefix}\`. Faults act only on the links of clients. \`down\` only detaches. \`replab help attaching\` says more.`,
   ],
@@ -42,16 +42,19 @@ export const attachCommand = defineCommand({
   async run(context, { args, options }) {
     const { root, signal } = context;
     const name = context.cluster ?? defaultName;
-    const { engine, servers } = await parseServerUrls(
-      await readUrls(context, args.urls, options.from),
-      process.env,
-    );
+    const read = await parseServerUrls(await readUrls(context, args.urls, options.from), process.env);
     if (readRecord(clusterDir(root, name)).type !== 'missing')
       throw new ReplabError('attach-failed', {
         cluster: name,
         isTaken: true,
         detail: `There is a cluster ${name} already`,
       });
+    const { servers } = read;
+    const fromMs = performance.now();
+    const engine = await identifyEngine(
+      read,
+      AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(context.timeoutMs / 3))]),
+    );
     const nodes = servers.map((_, i) => `n${i + 1}`);
     const mode = Object.keys(engine.modes)[0]!;
     const spec: ClusterSpec = {
@@ -67,7 +70,7 @@ export const attachCommand = defineCommand({
       engine,
       spec,
       mayWrite: options.write,
-      timeoutMs: context.timeoutMs,
+      timeoutMs: context.timeoutMs - (performance.now() - fromMs),
       signal,
     });
     const { client, snapshot, event } = await launchCluster({

@@ -131,6 +131,8 @@ async function visitServer(
   try {
     const endpoint = await logInAt(server, async (tried) => {
       await engine.attaching!.checkServer?.(tried, signal);
+      const found = (await engine.attaching!.identifyServer?.(tried, signal)) ?? engine.name;
+      if (found !== engine.name) throw new Error(`it runs ${found}, and another server runs ${engine.name}`);
       await useAndClose(await open(tried, signal), signal, use);
       return tried;
     });

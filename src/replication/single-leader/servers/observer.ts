@@ -79,12 +79,14 @@ export class ServerObserver implements Observer<ServerStatus> {
       inDoubt.includes(true) ||
       answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
     )
-      this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
+      this.#noteRewrite();
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
     // The source of a follower may be another follower, so only the leader's own answer gives an epoch its name.
     for (const { status } of answered)
       if (status.hearsSource && !this.#knows(status.branch)) this.#learnBranch(status, noDisk);
     const [leader] = this.#listLeading(answered);
+    if (leader?.status.reusesBranches === true && leader.id !== (this.#lastLeader ?? leader.id))
+      this.#noteRewrite();
     const end = leader === undefined ? null : endOfServer(leader.status);
     const hasGrown =
       end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
@@ -165,6 +167,10 @@ export class ServerObserver implements Observer<ServerStatus> {
       summary: shard.summary,
       shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastLeader : null }],
     };
+  }
+
+  #noteRewrite(): void {
+    this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
   }
 
   #listLeading(answered: readonly AnsweredServer[]): readonly AnsweredServer[] {

@@ -33,6 +33,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly degraded: boolean;
   /** Under its settings, a kill can take its last commits, and its offset after a start does not show that. */
   readonly losesAtKill?: boolean;
+  /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */
+  readonly reusesBranches?: true;
   /** The engine cannot turn this follower into a leader. */
   readonly cannotLead?: true;
   /** The server's own part of `stopped`, if it has halted at a transaction. */
