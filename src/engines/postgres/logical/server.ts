@@ -79,7 +79,7 @@ export class LogicalServer {
   }
 
   /** The methods that are the same in all modes. */
-  get common(): Required<Omit<ServerControl, 'status' | 'repeatRead'>> {
+  get common(): Required<Omit<ServerControl, 'status' | 'prepareStop' | 'repeatRead'>> {
     return {
       begin: async (node) => {
         this.#started = node;
