@@ -43,6 +43,8 @@ export async function prepareFamilyServer(node: ServerNode, plan: StartPlan): Pr
   // Each server runs these itself. In its binary log, they would be transactions that no other server has.
   const statements = [
     'SET sql_log_bin = 0',
+    // MySQL runs this file with the character set of its build, and not with that of its settings.
+    'SET collation_server = @@global.collation_server',
     'CREATE DATABASE IF NOT EXISTS replab',
     `CREATE DATABASE IF NOT EXISTS \`${endpoint.database}\``,
     createKeyTable,

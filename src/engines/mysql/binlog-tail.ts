@@ -76,11 +76,11 @@ function splitTransactions(text: string): readonly PrintedTransaction[] {
     .slice(1)
     .map((transaction) => {
       const [head, ...events] = transaction.split(/^# at \d+\n/m);
-      const first = events[0] ?? '';
+      const isCommitted = events.some((event) => /^XA COMMIT X'.* ONE PHASE$/m.test(event));
       return {
         gtid: /^SET @@SESSION.GTID_NEXT= '(.*)'/m.exec(head!)?.[1] ?? '',
         events,
-        xid: /^XA START (X'\w*',X'\w*',\d+)/m.exec(first)?.[1],
+        xid: isCommitted ? undefined : /^XA START (X'\w*',X'\w*',\d+)/m.exec(events[0] ?? '')?.[1],
         isOpened: events.slice(0, 2).some((event) => /^BEGIN\n\/\*!\*\/;$/m.test(event)),
       };
     });

@@ -7,10 +7,12 @@ import { tempDir, until } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
 import { dial } from '../../cluster/proxy/support.ts';
 import { isEngineInstalled } from './installed.ts';
-import { startOutsideEtcd, startOutsidePostgres, startOutsideRedis } from './outside.ts';
+import { startOutsideEtcd, startOutsideMysql, startOutsidePostgres, startOutsideRedis } from './outside.ts';
 
 const engines = [
   { name: 'postgres', start: startOutsidePostgres, own: /^replab_kv$/ },
+  { name: 'mysql', start: () => startOutsideMysql('mysql'), own: /^replab_kv$/ },
+  { name: 'mariadb', start: () => startOutsideMysql('mariadb'), own: /^replab_kv$/ },
   { name: 'redis', start: startOutsideRedis, own: /^replab:/ },
   { name: 'etcd', start: startOutsideEtcd, own: /^replab:/ },
 ];
@@ -71,6 +73,7 @@ for (const { name, start, own } of engines) {
         writeFileSync(file, outside.urls.join('\n'));
 
         const said = [wrong.stderr, await ok('attach', '--from', file), await ok('wait', 'caught-up')];
+        expect((await json<Snapshot>('status')).engine).toBe(name);
         expect((await json<Snapshot>('status')).nodes).toMatchObject([
           { role: 'leader', pid: null },
           { role: 'follower', pid: null, leader: 'n1' },
@@ -82,7 +85,7 @@ for (const { name, start, own } of engines) {
           await ok('ls', '--json'),
         );
         said.push((await say(['log'])).stdout);
-        if (name !== 'postgres') expect(await ok('get', 'theirs')).toBe('1\n');
+        if (!own.test('replab_kv')) expect(await ok('get', 'theirs')).toBe('1\n');
         for (const line of refused) {
           const { exit, stderr } = await say(line.split(' '));
           expect({ line, exit, stderr }).toMatchObject({
@@ -97,7 +100,7 @@ for (const { name, start, own } of engines) {
 
         await ok('attach', '--from', file, '--write');
         await ok('put', 'replab:x', '1');
-        if (name !== 'postgres') expect((await say(['put', 'theirs', '2'])).exit).toBe(8);
+        if (!own.test('replab_kv')) expect((await say(['put', 'theirs', '2'])).exit).toBe(8);
         await ok('load', 'register', '--ops', '60', '--rate', 'max');
         await ok('check', 'l1', '--as', 'linearizable');
         expect((await outside.list()).filter((one) => !own.test(one))).toEqual(['theirs']);

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { findEngine } from '../../../src/engines/engines.ts';
@@ -94,6 +95,92 @@ export async function startOutsidePostgres(): Promise<Outside> {
     describe: () => Promise.all([sql(0, facts), sql(1, facts)]),
     list: async () => (await sql(0, 'select relname from pg_stat_user_tables')).split('\n'),
     failOver: async () => void (await sql(1, 'select pg_promote()')),
+    killSecond,
+  };
+}
+
+/** MySQL makes a certificate of its own, and the user needs TLS there. MariaDB has none. */
+export async function startOutsideMysql(engine: 'mysql' | 'mariadb'): Promise<Outside> {
+  const { server, programs } = (await findEngine(engine)!.database!.find(process.env))!;
+  const [dir, ports, isMysql] = [tempDir(), await reservePorts(2), engine === 'mysql'];
+  const data = (i: number) => join(dir, `${i}`);
+  const small = [
+    '--no-defaults',
+    `--user=${userInfo().username}`,
+    '--innodb-buffer-pool-size=16M',
+    '--innodb-doublewrite=OFF',
+    '--performance-schema=OFF',
+  ];
+  const own = isMysql
+    ? ['--mysqlx=OFF', '--innodb-redo-log-capacity=8M', '--gtid-mode=ON', '--enforce-gtid-consistency=ON']
+    : ['--innodb-log-file-size=8M', '--log-slave-updates'];
+  await (isMysql
+    ? execa(server, [...small, ...own, '--initialize-insecure', `--datadir=${data(0)}`])
+    : execa(programs['mariadb-install-db']!, [...small, ...own, '--skip-test-db', `--datadir=${data(0)}`]));
+  rmSync(join(data(0), 'auto.cnf'), { force: true });
+  cpSync(data(0), data(1), { recursive: true });
+  const account = `boss@'127.0.0.1'`;
+  writeFileSync(
+    join(dir, 'init.sql'),
+    `SET sql_log_bin = 0;\nCREATE USER IF NOT EXISTS ${account} IDENTIFIED BY '${outsidePassword}' ${isMysql ? 'REQUIRE SSL' : ''};\nGRANT ALL ON *.* TO ${account};\n`,
+  );
+  const start = (i: number) =>
+    serve([
+      server,
+      ...small,
+      ...own,
+      ...[
+        `--datadir=${data(i)}`,
+        '--bind-address=127.0.0.1',
+        `--port=${ports[i]}`,
+        '--socket=',
+        '--skip-name-resolve',
+      ],
+      ...[
+        `--server-id=${i + 1}`,
+        '--log-bin=log',
+        `--read-only=${i}`,
+        `--init-file=${join(dir, 'init.sql')}`,
+      ],
+    ]);
+  const sql = async (i: number, text: string) => {
+    const login = ['--no-defaults', '-h127.0.0.1', `-P${ports[i]}`, '-uboss'];
+    return (await execa(programs[engine]!, [...login, '-Ne', text], { env: { MYSQL_PWD: outsidePassword } }))
+      .stdout;
+  };
+  const [source, replica] = isMysql ? ['SOURCE', 'REPLICA'] : ['MASTER', 'SLAVE'];
+  const follow = (i: number) =>
+    sql(
+      i,
+      `CHANGE ${isMysql ? 'REPLICATION SOURCE' : 'MASTER'} TO ${source}_HOST = '127.0.0.1', ${source}_PORT = ${ports[1 - i]},
+        ${source}_USER = 'boss', ${source}_PASSWORD = '${outsidePassword}',
+        ${isMysql ? 'SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1' : 'MASTER_USE_GTID = current_pos'}; START ${replica}`,
+    );
+  start(0);
+  const killSecond = start(1);
+  await until(
+    'the source',
+    () => sql(0, 'create database shop; create table shop.theirs (id int primary key)'),
+    slowly,
+  );
+  await until('the replica', () => follow(1), slowly);
+  await until('its table', () => sql(1, 'select 1 from shop.theirs'), slowly);
+  const facts = `select @@read_only, ${isMysql ? '@@gtid_executed' : '@@gtid_current_pos'}; show databases`;
+  return {
+    urls: ports.map((port) => `mysql://boss:${login}@127.0.0.1:${port}`),
+    describe: () => Promise.all([sql(0, facts), sql(1, facts)]),
+    list: async () =>
+      (
+        await sql(
+          0,
+          "select table_name from information_schema.tables where table_schema in ('shop', 'replab')",
+        )
+      ).split('\n'),
+    async failOver() {
+      await sql(0, 'set global read_only = 1');
+      await sql(1, `stop ${replica}; reset ${replica} all; set global read_only = 0`);
+      await follow(0);
+    },
     killSecond,
   };
 }

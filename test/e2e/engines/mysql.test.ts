@@ -1,0 +1,132 @@
+import { execa } from 'execa';
+import mysql from 'mysql2/promise';
+import { describe, expect, test } from 'vitest';
+import type { LostReport } from '../../../src/model/lost-report.ts';
+import { atEnd, until } from '../../support/until.ts';
+import { cluster, type Shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const slow = { timeout: 240_000 };
+
+/** A driver with its defaults, which fetches no RSA key. */
+async function connect({ ok }: Shell, ...words: string[]) {
+  const connection = await mysql.createConnection({
+    uri: (await ok('url', ...words)).trim(),
+    multipleStatements: true,
+  });
+  connection.on('error', () => {});
+  atEnd(() => connection.destroy());
+  return connection;
+}
+
+function awaitStatus({ ok }: Shell, text: RegExp): Promise<unknown> {
+  return until(`status says ${text}`, async () => text.test(await ok('status')), { deadlineMs: 60_000 });
+}
+
+async function readDrops({ say }: Shell) {
+  return (JSON.parse((await say(['lost', '--json'])).stdout) as LostReport).dropped!;
+}
+
+/** Starts a commit, and resolves when it waits for a follower. */
+async function leaveWaiting(shell: Shell, node: string, id: number) {
+  const outcome = (await connect(shell, node)).query(`insert into t values (${id})`).then(
+    () => 'acknowledged',
+    () => 'broken',
+  );
+  await until(`${node} waits`, async () => {
+    const { nodes } = await shell.json<{ nodes: { id: string; pending: number }[] }>('status');
+    return nodes.find((one) => one.id === node)!.pending > 0;
+  });
+  return { outcome };
+}
+
+describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
+  test(
+    'transactions that the leader lacks are shown, named as dropped, and discarded only on request',
+    slow,
+    async () => {
+      const shell = await cluster('--engine', 'mysql', '--nodes', '2', '--rejoin', 'refuse');
+      const { ok, say, json } = shell;
+      const old = await connect(shell, 'n1');
+      await old.query(`create table t (id int primary key, v text, j json, check (id > 0), key ((id + 1)));
+      create table m (a int) engine = MyISAM; create user app identified by 'x'; create view w as select id from t`);
+      expect((await say(['sql', 'create table half (v text); wrong'])).exit).toBe(9);
+      expect((await say(['sql', 'insert into m values (1); wrong'])).exit).toBe(9);
+      expect((await say(['sql', 'insert into half values (1); wrong'])).exit).toBe(8);
+      await ok('wait', 'caught-up');
+
+      const { nodes } = await json<{ nodes: { pid: number }[] }>('status');
+      const sockets = await execa('ss', ['-Hltnp'], { reject: false });
+      const own = (sockets.stdout ?? '').split('\n').filter((line) => line.includes(`pid=${nodes[0]!.pid},`));
+      if (sockets.exitCode === 0) expect(own).toEqual([expect.stringContaining(' 127.0.0.1:')]);
+
+      await ok('isolate', 'n1');
+      await ok('failover');
+      const text = "O'B \\x41 \\ ü\n\0😀";
+      await old.query('insert into t values (1, ?, ?)', [text, '{"a": "x\\"y"}']);
+      await old.query(`begin; insert into t (id) values (2); savepoint s; insert into t (id) values (9); rollback to s; commit;
+      xa start 'x'; insert into t (id) values (8); xa end 'x'; xa prepare 'x'; xa rollback 'x';
+      xa start 'x'; insert into t (id) values (3); xa end 'x'; xa prepare 'x'; xa commit 'x';
+      xa start 'x'; insert into t (id) values (4); xa end 'x'; xa commit 'x' one phase`);
+      await ok('heal');
+      await ok('restart', 'n1');
+      const gtids = /leader lacks.*: 00000001-[\da-f-]+:\d+-\d+/;
+      await awaitStatus(shell, gtids);
+      expect(await say(['diff'])).toMatchObject({ exit: 1, stdout: expect.stringMatching(gtids) });
+      expect((await readDrops(shell))[0]!.rows.map(({ values }) => values)).toEqual([
+        { id: '1', v: text, j: '{"a": "x\\"y"}' },
+        ...['2', '3', '4'].map((id) => ({ id, v: null, j: null })),
+      ]);
+      await ok('set', 'rejoin=discard');
+      await awaitStatus(shell, /contents equal/);
+
+      // A follower goes on copying after a write of its own, without an error.
+      await expect((await connect(shell, 'n1')).query('delete from m')).rejects.toMatchObject({
+        errno: 1290,
+      });
+      await (await connect(shell, 'n1', '--admin')).query('insert into t (id) values (5)');
+      await until('n1 has discarded it', async () => (await ok('events')).match(/rewound/g)?.length === 2, {
+        deadlineMs: 60_000,
+      });
+      await awaitStatus(shell, /contents equal/);
+
+      await (
+        await connect(shell, 'n1', '--admin')
+      ).query('set sql_log_bin = 0; insert into t (id) values (6)');
+      await ok('sql', 'insert into t (id) values (6)');
+      await awaitStatus(shell, /halted at .*Duplicate entry '6'/);
+      await ok('skip', 'n1');
+      await awaitStatus(shell, /contents equal/);
+      expect(await ok('log', 'n1')).toMatch(/\(00000002-[\da-f-]+:1\)/);
+    },
+  );
+
+  test('a commit that waits for a follower is never acknowledged without one', slow, async () => {
+    const shell = await cluster(
+      '--engine',
+      'mysql',
+      '--nodes',
+      '2',
+      '--sync',
+      '1',
+      '--on-sync-lost',
+      'block',
+    );
+    const { ok, json } = shell;
+    expect(await json('sql', 'create table t (id int primary key)')).toMatchObject({ copies: 2 });
+    await ok('isolate', 'n1');
+    const atOld = await leaveWaiting(shell, 'n1', 1);
+    await ok('failover');
+    // This commit waits for n1, which first needs a dump of n2.
+    const atNew = await leaveWaiting(shell, 'n2', 2);
+    await ok('heal');
+    expect([await atOld.outcome, await atNew.outcome]).toEqual(['broken', 'acknowledged']);
+    expect(await readDrops(shell)).toMatchObject([{ acknowledged: 'no', rows: [{ values: { id: '1' } }] }]);
+    await awaitStatus(shell, /contents equal/);
+
+    await ok('isolate', 'n2');
+    const atStop = await leaveWaiting(shell, 'n2', 3);
+    await ok('stop', 'n2');
+    expect(await atStop.outcome).toBe('broken');
+  });
+});
