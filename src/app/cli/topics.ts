@@ -52,6 +52,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['databases', 'what all real databases share, and what diff compares', 'comparing'],
     ['postgres', 'PostgreSQL: versions, settings and limits'],
     ['redis', 'Redis or Valkey: versions, settings and limits', 'redis-server'],
+    ['mysql', 'MySQL: versions, settings, errant transactions and limits'],
     ['mariadb', 'MariaDB: versions, settings and limits'],
     ['etcd', 'etcd: versions, settings and limits'],
     ['redis-clients', 'the built-in nodes: connect any Redis client'],
