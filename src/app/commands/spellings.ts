@@ -51,6 +51,9 @@ const ownWords: Spelling = (typed, { of }) => {
     .join(',');
 };
 
+/** Only the name before the version has other spellings. */
+const engineWord: Spelling = (typed, slot) => typed.replace(/^[^@]+/, (name) => ownWords(name, slot));
+
 /** A file keeps its name, also if that looks like a word of replab. */
 function wordOrFile(words: RegExp): Spelling {
   return (typed) => (words.test(typed) && !existsSync(typed) ? respellWords(typed) : typed);
@@ -90,6 +93,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
+  ...each('up.engine engines.engine engines.server', engineWord),
   ['NAME=VALUE', setting],
   ['[NODE:]NAME=VALUE', lowerPart(/^n\d+:/i)],
   ['FACTOR', (typed) => typed.replace(/,(?=\d{1,2}$)/, '.')],
@@ -138,5 +142,5 @@ export function respell(command: string, name: string, typed: string, slot: Slot
 export function hasOnlyOwnWords(command: string, name: string, typed: string, { of, before }: Slot): boolean {
   const spelling = findSpelling(command, name, of);
   if (spelling === setting) return !/^(?:homes|publish|conflict)=/i.test(typed);
-  return spelling === ownWords || (command === 'disk' && before[1] === 'slow');
+  return spelling === ownWords || spelling === engineWord || (command === 'disk' && before[1] === 'slow');
 }

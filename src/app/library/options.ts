@@ -63,7 +63,7 @@ interface ClusterFields {
   readonly file?: string;
   /** If absent, the cluster gets a new name, so that several clusters can run at the same time. */
   readonly name?: string;
-  /** A real database instead of the built-in nodes, such as `postgres` or `redis`. It must be installed. */
+  /** A real database instead of the built-in nodes, such as `redis`, or `postgres@18` for one version. It must be installed. */
   readonly engine?: string;
   /** The database that clients get; on Redis, its number. */
   readonly database?: string | number;

@@ -76,6 +76,8 @@ export interface ClusterRecord {
   readonly reaper?: ProcessIdentity;
   /** The server program of a real engine at the last start. */
   readonly serverProgram?: string;
+  /** Its major version, such as `postgres@18`. Earlier releases did not record it. */
+  readonly serverMajor?: string;
   /** The servers and their logins, if the cluster runs elsewhere. */
   readonly attached?: Attachment;
   /** The processes of loads in the background. */
@@ -305,6 +307,7 @@ const recordFields: FieldSchemas<ClusterRecord> = {
   writers: v.optional(v.object({ node: v.string(), former: v.array(jsonCount) })),
   reaper: v.optional(identity),
   serverProgram: v.optional(v.string()),
+  serverMajor: v.optional(v.string()),
   attached: v.optional(v.object({ servers: jsonObject })),
   recording: v.optional(v.object({ version: v.string(), originMs: instant, zeroMs: instant })),
   loads: v.optional(v.array(identity)),

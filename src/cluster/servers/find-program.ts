@@ -3,6 +3,7 @@ import { basename, delimiter, dirname, isAbsolute, join, resolve as resolvePath 
 import { isProgram } from '../control/is-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Installation } from './kind.ts';
+import { compareVersions } from './server-choice.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
 const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
@@ -52,7 +53,7 @@ export function listVersionedDirs(patterns: readonly string[]): readonly string[
         .map((name) => ({ version: name.slice(prefix.length), dir: join(parent, name, 'bin') }));
     })
     .filter(({ version }) => /^[\d.]+$/.test(version))
-    .toSorted((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }))
+    .toSorted(compareVersions)
     .map(({ dir }) => dir);
 }
 

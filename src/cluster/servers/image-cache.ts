@@ -3,15 +3,14 @@
  * so no lock and no sync is needed. A cache that cannot be used is like an empty one.
  */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { tryOr } from '../../lib/try-or.ts';
-import { makePrivateDir } from '../control/state-dir.ts';
 import { whyNotPrivate } from '../control/trust.ts';
-import { findCacheRoot } from './cache-root.ts';
+import { findCacheRoot, openCacheDir } from './cache-root.ts';
 import type { DirImage } from './dir-image.ts';
 
 /** The drafts of killed processes count too, so they leave in their turn. */
@@ -50,14 +49,7 @@ export async function cacheImage(name: string, image: DirImage): Promise<void> {
 /** Throws unless only this user can have written there: an image decides who may log in. */
 function openCache(): string {
   const cache = join(findCacheRoot(process.env), 'data');
-  let existing = cache;
-  while (!existsSync(existing)) existing = dirname(existing);
-  // Under sudo, a folder of root would lock the user out of their own cache.
-  if (process.getuid?.() === 0 && statSync(existing).uid !== 0)
-    throw new Error(`${existing} belongs to another user`);
-  if (existing !== cache) makePrivateDir(cache);
-  const reason = whyNotPrivate(cache);
-  if (reason !== null) throw new Error(`${cache}: ${reason}`);
+  openCacheDir(cache, whyNotPrivate);
   return cache;
 }
 

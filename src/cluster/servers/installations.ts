@@ -1,33 +1,33 @@
 /** Finds the installations of a database: those of the system first, and then those of `engines install`. */
 import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
-import { findCacheRoot } from './cache-root.ts';
+import { listDownloads } from './downloads.ts';
 import { listPrograms, listVersionedDirs, readEnginePath } from './find-program.ts';
-import type { Database, Installation, Product } from './kind.ts';
+import type { Database, Installation } from './kind.ts';
+import {
+  compareVersions,
+  includesChoice,
+  listProducts,
+  nameInstallation,
+  type ServerChoice,
+} from './server-choice.ts';
 
-type Searchable = Pick<Database, 'name' | 'title' | 'packages' | 'variant' | 'search'>;
+type Searchable = Omit<Database, 'find'>;
 
-/** Contains a link such as `postgres-18.1` for each complete installation of `engines install`. */
-export function findDownloadsDir(env: NodeJS.ProcessEnv): string {
-  return join(findCacheRoot(env), 'engines');
-}
-
-export function listProducts(database: Searchable): readonly Product[] {
-  return database.variant === undefined ? [database] : [database, database.variant];
-}
-
-/** Yields the default first. It runs each server to learn its version, so take only as many as you need. */
-export async function* walkInstallations(
+/**
+ * Yields the default first, or else `last`, the server of a kept cluster. It runs each server to learn its version, so
+ * take only as many as you need.
+ */
+async function* walkInstallations(
   database: Searchable,
   env: NodeJS.ProcessEnv,
-  from: string = process.cwd(),
-): AsyncGenerator<Installation> {
+  last?: string,
+): AsyncGenerator<Installation, void> {
   const seen = new Set<string>();
-  for (const server of walkServers(database, env, from)) {
-    const file = realpathSync(server);
-    if (seen.has(file)) continue;
-    seen.add(file);
+  for (const server of walkServers(database, env, last)) {
+    if (!isProgram(server) || seen.has(realpathSync(server))) continue;
+    seen.add(realpathSync(server));
     const installation = await database.search.inspect(server, env);
     if (installation !== null) yield installation;
   }
@@ -40,13 +40,44 @@ export async function findDefaultInstallation(
   return (await walkInstallations(database, env).next()).value ?? null;
 }
 
-function* walkServers(database: Searchable, env: NodeJS.ProcessEnv, from: string): Generator<string> {
+/** The default comes first. */
+export async function findInstallations(
+  database: Database,
+  env: NodeJS.ProcessEnv,
+): Promise<readonly Installation[]> {
+  const all: Installation[] = [];
+  for await (const one of walkInstallations(database, env)) all.push(one);
+  return all;
+}
+
+/** Takes `last` if that fits. Otherwise a version gets the newest that fits, and a bare name the first. */
+export async function chooseInstallation(
+  database: Database,
+  env: NodeJS.ProcessEnv,
+  choice: ServerChoice,
+  last?: string,
+): Promise<Installation | null> {
+  const fitting: Installation[] = [];
+  for await (const one of walkInstallations(database, env, last)) {
+    if (!includesChoice(database, choice, nameInstallation(database, one))) continue;
+    if (choice.version === null || one.server === last) return one;
+    fitting.push(one);
+  }
+  return fitting.toSorted(compareVersions)[0] ?? null;
+}
+
+function* walkServers(database: Searchable, env: NodeJS.ProcessEnv, last?: string): Generator<string> {
   const { names, versionedDirs, findInProject } = database.search;
+  const looksEverywhere = readEnginePath(env) === null;
+  if (last !== undefined && looksEverywhere) yield last;
   yield* listPrograms(names, env, listVersionedDirs(versionedDirs));
-  const inProject = findInProject?.(from) ?? null;
-  if (inProject !== null) yield inProject;
-  if (readEnginePath(env) !== null) return;
-  for (const { name } of listProducts(database))
-    for (const dir of listVersionedDirs([join(findDownloadsDir(env), `${name}-*`)]))
-      yield* names.map((one) => join(dir, one)).filter(isProgram);
+  // A kept cluster may come from another project.
+  for (const from of last === undefined ? ['.'] : [last, '.']) {
+    const inProject = findInProject?.(resolve(from)) ?? null;
+    if (inProject !== null) yield inProject;
+  }
+  if (!looksEverywhere) return;
+  for (const product of listProducts(database))
+    for (const { dir } of listDownloads(product.name, env))
+      yield* names.map((name) => join(dir, 'bin', name));
 }

@@ -13,8 +13,7 @@ import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
 import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
-import type { Installation, Engine } from '../servers/kind.ts';
-import { requireInstallation } from '../servers/require-engine.ts';
+import type { Installation } from '../servers/kind.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
 import type { AddressChoice } from '../../model/address.ts';
@@ -28,8 +27,8 @@ export interface LaunchOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
-  /** The engine whose programs the launch must find on this machine. */
-  readonly engine?: Engine;
+  /** The programs of a real engine. Their search depends on the working directory, so the supervisor cannot make it. */
+  readonly installation?: Installation | undefined;
   /** The servers of a cluster that runs elsewhere. */
   readonly attached?: Attachment;
   /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
@@ -69,7 +68,6 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   const dir = clusterDir(options.root, options.name);
   const before = readRecord(dir);
   refuseTooLowLimits(nodesOf(before, options));
-  const installation = await findInstallation(before, options);
   options.signal?.throwIfAborted();
   const child = spawnSupervisor(dir);
   const exited = once(child, 'exit').catch(() => {});
@@ -79,7 +77,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   options.signal?.addEventListener('abort', onAbort, { once: true });
   let client: ControlClient | null = null;
   try {
-    const listening = await Promise.race([greet(child, dir, options, installation), abort.promise]);
+    const listening = await Promise.race([greet(child, dir, options), abort.promise]);
     const { spec, kept, migrated, reaped, event } = listening;
     client = await connectControl({
       socketPath: listening.socket,
@@ -138,16 +136,6 @@ function nodesOf(read: ReadRecord, { spec }: LaunchOptions): number {
   return spec?.nodes.length ?? kept;
 }
 
-/** The search depends on the working directory, so the supervisor cannot make it. */
-async function findInstallation(
-  read: ReadRecord,
-  { engine }: LaunchOptions,
-): Promise<Installation | undefined> {
-  const kept = read.type === 'record' ? read.record : null;
-  if (engine === undefined || kept?.attached !== undefined) return undefined;
-  return await requireInstallation(engine, process.env, kept?.serverProgram);
-}
-
 function spawnSupervisor(dir: string): ChildProcess {
   const logFile = paths.supervisorLog(dir);
   refuseForeignDirectory(dir);
@@ -175,8 +163,17 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, attached, address, settings, isRecorded, onProgress, bound = false }: LaunchOptions,
-  installation: Installation | undefined,
+  {
+    name,
+    spec,
+    installation,
+    attached,
+    address,
+    settings,
+    isRecorded,
+    onProgress,
+    bound = false,
+  }: LaunchOptions,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
     const failed = (): void => {

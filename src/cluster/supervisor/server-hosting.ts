@@ -3,6 +3,8 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import { buildEndpoint } from '../servers/login.ts';
 import type { Installation } from '../servers/kind.ts';
+import type { ClusterRecord } from '../control/cluster-record.ts';
+import { formatChoice, nameMajorVersion } from '../servers/server-choice.ts';
 import { requireFit } from '../servers/require-engine.ts';
 import { createServerRunner } from '../servers/server-runner.ts';
 import { chooseServerUser } from '../servers/server-user.ts';
@@ -19,12 +21,26 @@ export function createServerHosting(engine: ServerEngine): EngineHosting {
   return {
     loadRunner: async (record, installation, cluster) => ({
       ...(await loadRunner(engine, record, installation, cluster)),
-      onServing: () => record.change({ servedLife: record.now.life }),
+      onServing: () =>
+        record.change({
+          servedLife: record.now.life,
+          ...(installation && describeServer(engine, installation)),
+        }),
     }),
     async cleanUp(spec, dir) {
       const recipe = await engine.modes[spec.mode as ModeName]!.loadRecipe(spec.options);
       await recipe.cleanUp?.(dir);
     },
+  };
+}
+
+function describeServer(
+  engine: ServerEngine,
+  installation: Installation,
+): Pick<ClusterRecord, 'serverProgram' | 'serverMajor'> {
+  return {
+    serverProgram: installation.server,
+    serverMajor: formatChoice(nameMajorVersion(engine, installation)),
   };
 }
 
@@ -40,7 +56,9 @@ async function loadRunner(
   if (attached !== undefined) return createAttachedRunner(recipe, spec, attached);
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');
   requireFit(mode, installation, spec);
-  record.tryChange({ serverProgram: installation.server });
+  // Kept data get their entry when they serve, because a wrong version that fails to open them must not become theirs.
+  if (record.now.serverProgram === undefined && record.now.servedLife === undefined)
+    record.tryChange(describeServer(engine, installation));
   return createServerRunner({
     recipe,
     installation,

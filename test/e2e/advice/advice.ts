@@ -4,7 +4,14 @@ import { clusterAdvice } from './cluster-advice.ts';
 import { conflictAdvice } from './conflict-advice.ts';
 import { memberAdvice } from './member-advice.ts';
 import { nodeAdvice } from './node-advice.ts';
-import { labAdvice, loadAdvice, sessionAdvice, sinkAdvice, versionAdvice } from './other-advice.ts';
+import {
+  labAdvice,
+  loadAdvice,
+  sessionAdvice,
+  installAdvice,
+  sinkAdvice,
+  versionAdvice,
+} from './other-advice.ts';
 import type { Advice } from './recipe.ts';
 
 /** Compiles only with an entry for every error there is. */
@@ -18,5 +25,6 @@ export const advice: Readonly<Record<ErrorCode, Advice>> = {
   ...nodeAdvice,
   ...sessionAdvice,
   ...sinkAdvice,
+  ...installAdvice,
   ...versionAdvice,
 };

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { installErrors } from '../../../src/cluster/control/errors/install-errors.ts';
 import type { labErrors } from '../../../src/cluster/control/errors/lab-errors.ts';
 import type { loadErrors } from '../../../src/cluster/control/errors/load-errors.ts';
 import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
@@ -35,7 +36,16 @@ export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {
   'sink-misfit': { forPeople: 'what the documents should contain' },
   'no-such-document': { forPeople: 'which document is meant' },
   'bad-rule': { forPeople: 'what the rule is to do' },
+};
+
+export const installAdvice: Readonly<Record<keyof typeof installErrors, Advice>> = {
   'not-installed': { forPeople: 'installing a program' },
+  'no-installer': { forPeople: 'installing a program' },
+  'no-package': { forPeople: 'which version is meant' },
+  'install-failed': { forPeople: 'the state of the network and of the disk' },
+  'cache-unusable': { forPeople: 'where the cache is to be' },
+  'not-downloaded': { forPeople: 'which server is meant' },
+  'server-in-use': { forPeople: 'whether the cluster is still needed' },
 };
 
 async function killLoad(user: User): Promise<void> {

@@ -1,44 +1,85 @@
-import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { engineNames, findEngine } from '../../../engines/engines.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { adviseInstall, nameServer } from '../../../cluster/control/errors/install-errors.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { engineNames, engines } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
+import { isInDownload, listDownloads } from '../../../cluster/servers/downloads.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
+import { chooseInstallation, findInstallations } from '../../../cluster/servers/installations.ts';
+import { listInstallFacts } from '../../../cluster/servers/require-engine.ts';
+import {
+  findProduct,
+  formatChoice,
+  nameInstallation,
+  readChoice,
+  type ServerChoice,
+} from '../../../cluster/servers/server-choice.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { ModeFace } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
-import { defineCommand } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
-import { findEngineByAlias } from '../shared/engine-names.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed, wordFrom, type Candidate } from '../shared/completes.ts';
+import {
+  engineWords,
+  findEngineByAlias,
+  findEngineOf,
+  listDownloadWords,
+  parseEngineWord,
+} from '../shared/engine-names.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
-import { withCompletion, optional } from '../params.ts';
+import { withCompletion, optional, UsageError } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { listEngineFeatures, type EngineFeature } from './engine-features.ts';
 import { describeChangedSettings, listChangedSettings, type ChangedSetting } from './server-settings.ts';
 
+const actions: readonly string[] = ['install', 'remove'];
+
 export const enginesCommand = defineCommand({
   name: 'engines',
-  summary: 'list the databases that can run on the nodes, their versions, and what each can do',
+  summary: 'list the databases that can run on the nodes and what each can do, or install a version',
   notes: [
-    'replab looks for the programs on the PATH and in the usual folders of servers. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `replab help databases` says more.',
+    'replab looks for the programs on the PATH, in the usual folders of servers, and last in its cache. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `--engine postgres@18` chooses the newest installed version that begins with these numbers.',
+    "`install` downloads conda-forge's build of a server into replab's cache, and needs no root. It uses micromamba, mamba or conda from the PATH. Without a version, it takes the newest. `remove` deletes such a server, unless a running or kept cluster uses it. `replab help databases` says more.",
   ],
   args: {
     engine: withCompletion(
-      fixed(...engineNames),
-      optional('ENGINE', 'show the modes, settings and limits of this engine'),
+      fixed(...engineWords, ...actions),
+      optional('ENGINE|ACTION', 'show the modes, settings and limits of this engine; or install, or remove'),
+    ),
+    server: withCompletion(
+      wordFrom((_known, before) => listServerWords(before)),
+      optional('NAME[@VERSION]', 'the server to install or remove'),
     ),
   },
   options: {},
   examples: [
-    { run: 'replab engines', does: 'list the engines for `replab up --engine`' },
+    {
+      run: 'replab engines',
+      does: 'list the engines for `replab up --engine`, and their installed versions',
+    },
     {
       run: 'replab engines etcd',
       does: 'show what one engine can do, and which settings of its server replab changes',
     },
+    { run: 'replab engines install postgres@18', does: 'download a server for `--engine postgres@18`' },
+    { run: 'replab engines remove postgres@18', does: 'delete it again' },
   ],
-  async run(_context, { args: { engine } }) {
-    if (engine !== null && !engineNames.includes(engine)) throw noSuchEngine(engine);
-    const found = await Promise.all((engine === null ? engineNames : [engine]).map(examineEngine));
+  // A download takes as long as it needs, and a removal waits for it.
+  waitMs: ({ args }) => (args.server === null ? 0 : Infinity),
+  unwindMs: 5000,
+  async run(context, { args: { engine, server } }) {
+    if (engine !== null && actions.includes(engine)) return await changeServer(context, engine, server);
+    const choice = engine === null ? null : requireChoice(engine, actions);
+    if (server !== null)
+      throw usageError(
+        'engines',
+        `\`engines\` shows one engine or all, so ${JSON.stringify(server)} is a word too many.`,
+      );
+    const found = await Promise.all(
+      (engine === null ? engines : [findEngineOf(engine)]).map((one) => examineEngine(one, choice)),
+    );
     return {
       kind: 'document',
       json: { schema: 'replab.engines/1', engines: found.map(jsonOf) },
@@ -47,30 +88,90 @@ export const enginesCommand = defineCommand({
   },
 });
 
+function listServerWords(before: readonly string[]): readonly Candidate[] {
+  if (before.includes('remove')) return listDownloadWords(engineWords);
+  const canInstall = (word: string): boolean => {
+    const { database } = findEngineOf(word);
+    return database !== null && findProduct(database, word).packages.conda !== undefined;
+  };
+  return before.some((word) => engineWords.includes(word))
+    ? []
+    : engineWords.filter(canInstall).map((word) => ({ word }));
+}
+
+async function changeServer(context: Context, action: string, word: string | null): Promise<DocumentResult> {
+  if (!context.startsPrograms) throw usageError('engines', `A lab or an answer cannot ${action} a server.`);
+  if (word === null)
+    throw usageError('engines', `\`engines ${action}\` needs a server, such as postgres@18.`);
+  const choice = requireChoice(word);
+  const { database } = findEngineOf(word);
+  if (database === null)
+    throw usageError('engines', `The engine ${word} is a part of replab, so there is nothing to ${action}.`);
+  const { installServer, removeServer } = await import('./change-engines.ts');
+  return await (action === 'install' ? installServer : removeServer)(context, database, choice);
+}
+
+/** `others`: more words that the user may have meant. */
+function requireChoice(word: string, others: readonly string[] = []): ServerChoice {
+  const { product, version } = readChoice(word);
+  if (!engineWords.includes(product)) {
+    const meant = findEngineByAlias(product) ?? closestWord(product, [...engineWords, ...others]);
+    const message = `There is no engine ${JSON.stringify(product)}; the engines are: ${engineNames.join(', ')}.${didYouMean(meant && formatChoice({ product: meant, version }))}`;
+    throw usageError('engines', message);
+  }
+  try {
+    return readChoice(parseEngineWord(word));
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw usageError('engines', `The engine is ${JSON.stringify(word)}; expected ${error.message}.`);
+  }
+}
+
 interface FoundEngine {
   readonly engine: Engine;
+  readonly choice: ServerChoice;
+  /** The one that `choice` leads to. */
   readonly installation: Installation | null;
+  /** The default comes first. */
+  readonly installations: readonly Installation[];
   readonly faces: readonly ModeFace[];
   readonly features: readonly EngineFeature[];
   readonly serverSettings: readonly ChangedSetting[];
 }
 
-function noSuchEngine(name: string): ReplabError {
-  const meant = findEngineByAlias(name) ?? closestWord(name, engineNames);
-  const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${didYouMean(meant)}`;
-  return usageError('engines', message);
-}
-
-async function examineEngine(name: string): Promise<FoundEngine> {
-  const engine = findEngine(name)!;
-  const faces = Object.values(engine.modes).map(({ face }) => face);
+async function examineEngine(engine: EngineRow, asked: ServerChoice | null): Promise<FoundEngine> {
+  const { name, database, modes } = engine;
+  const choice = asked ?? readChoice(name);
   return {
     engine,
-    installation: (await engine.database?.find(process.env)) ?? null,
-    faces,
+    choice,
+    installation: database && (await chooseInstallation(database, process.env, choice)),
+    installations: database === null ? [] : await findInstallations(database, process.env),
+    faces: Object.values(modes).map(({ face }) => face),
     features: listEngineFeatures(engine),
     serverSettings: await listChangedSettings(engine),
   };
+}
+
+interface ListedInstallation extends ServerChoice {
+  readonly server: string;
+  /** It runs if `--engine` names no version. */
+  readonly default: boolean;
+  /** `engines install` has installed it. */
+  readonly downloaded: boolean;
+}
+
+function listInstallations({
+  engine: { database },
+  installations,
+}: FoundEngine): readonly ListedInstallation[] {
+  const downloads = listDownloads(null, process.env);
+  return installations.map((one, at) => ({
+    ...nameInstallation(database!, one),
+    server: one.server,
+    default: at === 0,
+    downloaded: downloads.some((download) => isInDownload(one.server, download)),
+  }));
 }
 
 function jsonOf(found: FoundEngine) {
@@ -82,6 +183,7 @@ function jsonOf(found: FoundEngine) {
     installed: readVersion(found) !== null,
     version: readVersion(found),
     server: installation?.server ?? null,
+    installations: listInstallations(found),
     install: database && listInstallCommands(database),
     modes: faces.map((face) => ({
       name: face.name,
@@ -105,12 +207,15 @@ function readVersion({ engine, installation }: FoundEngine): string | null {
   return engine.database === null ? packageJson.version : (installation?.version ?? null);
 }
 
-function listInstallCommands({ packages }: Database): {
-  readonly debian: string | null;
+function listInstallCommands({ name, packages }: Database): {
+  readonly replab: string | null;
+  readonly debian: string;
   readonly macos: string;
 } {
+  const download = `replab engines install ${name}`;
   return {
-    debian: packages.debian === undefined ? null : `apt-get install ${packages.debian}`,
+    replab: packages.conda === undefined ? null : download,
+    debian: packages.debian === undefined ? download : `apt-get install ${packages.debian}`,
     macos: `brew install ${packages.brew}`,
   };
 }
@@ -139,13 +244,20 @@ function findMisfit({ engine, installation }: FoundEngine, face: ModeFace): stri
 }
 
 function listEngines(all: readonly FoundEngine[], style: Style): string {
-  const rows = all.map((found) => [
-    found.engine.name,
-    readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
-    found.faces.map(({ name }) => name).join(', '),
+  const rows = all.flatMap((found) => [
+    [
+      found.engine.name,
+      readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
+      found.faces.map(({ name }) => name).join(', '),
+    ],
+    ...listInstallations(found)
+      .filter((one) => !one.default || one.product !== found.engine.name)
+      .map((one) => [`  ${formatChoice(one)}`, one.version!, '']),
   ]);
-  const missing = all.flatMap(({ engine: { database }, installation }) =>
-    database !== null && installation === null ? [adviseInstall(database, process.env)] : [],
+  const missing = all.flatMap(({ engine: { database }, installation, choice }) =>
+    database !== null && installation === null
+      ? [adviseInstall(listInstallFacts(database, choice, process.env))]
+      : [],
   );
   return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing].join('\n');
 }
@@ -153,14 +265,6 @@ function listEngines(all: readonly FoundEngine[], style: Style): string {
 /** With REPLAB_ENGINE_PATH, an engine may be installed in a folder where replab does not look. */
 export function describeAbsence(env: NodeJS.ProcessEnv): string {
   return readEnginePath(env) === null ? 'not installed' : 'not in REPLAB_ENGINE_PATH';
-}
-
-export function adviseInstall(engine: Database, env: NodeJS.ProcessEnv): string {
-  const only = readEnginePath(env);
-  const { debian, macos } = listInstallCommands(engine);
-  const ways = `with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS`;
-  if (only === null) return `Install ${engine.title} ${ways}.`;
-  return `Add the folder of ${engine.title} to REPLAB_ENGINE_PATH, which is ${only}, or unset the variable. If the machine lacks it, install it ${ways}.`;
 }
 
 function describeEngine(found: FoundEngine, style: Style): string {
@@ -184,11 +288,21 @@ function describeEngine(found: FoundEngine, style: Style): string {
   ].join('\n\n');
 }
 
-function describeInstallation({ engine: { title, database }, installation }: FoundEngine): string {
+function describeInstallation({
+  engine: { database },
+  choice,
+  installation,
+  installations,
+}: FoundEngine): string {
   if (database === null) return 'The built-in engine needs no installation, and has every fault.';
-  return installation === null
-    ? `${title} is ${describeAbsence(process.env)}. ${adviseInstall(database, process.env)}`
-    : `${title} ${installation.version} is installed: ${installation.server}`;
+  const facts = listInstallFacts(database, choice, process.env);
+  const others = installations.filter(({ server }) => server !== installation?.server);
+  return [
+    installation === null
+      ? `${nameServer(facts)} is ${describeAbsence(process.env)}. ${adviseInstall(facts)}`
+      : `${findProduct(database, installation.variant).title} ${installation.version} is installed: ${installation.server}`,
+    ...others.map((one) => `  also ${formatChoice(nameInstallation(database, one))}: ${one.server}`),
+  ].join('\n');
 }
 
 /** Only replab's own commands send these operations, so their names say nothing to a user. */

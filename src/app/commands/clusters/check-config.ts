@@ -25,6 +25,7 @@ export async function addServerConfig(
   spec: ClusterSpec,
   kept: ClusterRecord | null,
   given: readonly GivenConfig[],
+  engineWord: string | null = null,
 ): Promise<ClusterSpec> {
   const table = await engine.database?.loadSettingTable?.();
   if (table === undefined || kept?.attached !== undefined) throw refuseEngine(engine);
@@ -37,7 +38,7 @@ export async function addServerConfig(
     config[prefix + name] = one.value;
   }
   refuseSharedValues(table, config);
-  const installation = (await requireInstallation(engine, process.env, kept?.serverProgram))!;
+  const installation = (await requireInstallation(engine, process.env, engineWord, kept))!;
   // The last stands for the nodes that `node add` makes.
   const sets = new Map(
     [...spec.nodes, 'later'].map((id) => [JSON.stringify(pickNodeConfig(config, id)), id]),

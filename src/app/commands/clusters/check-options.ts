@@ -1,10 +1,10 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findKind } from '../../../engines/engines.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { checkedEngines, requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
 import { choice, repeated, text, UsageError } from '../params.ts';
+import { findEngineOf } from '../shared/engine-names.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
 import type { StartValues } from './up-options.ts';
@@ -37,6 +37,6 @@ export function requireCheckable(
       '--accept needs --check stale-reads, because a run has no other results to accept.',
     );
   if (options.check !== 'stale-reads' || typeof context.typedCluster === 'string') return;
-  const kind = findKind({ engine: options.engine ?? builtInEngine, mode: options.mode ?? modeNames[0]! });
+  const kind = findKind({ engine: findEngineOf(options.engine).name, mode: options.mode ?? modeNames[0]! });
   if (kind !== null) requireStandbys(kind, pickModeOptions(options));
 }

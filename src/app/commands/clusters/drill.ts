@@ -1,10 +1,10 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { findEngine } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
 import { choice, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
+import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions } from './serve-options.ts';
@@ -79,11 +79,11 @@ export const drillCommand = defineCommand({
       await import('./program-cluster.ts')
     ).hostProgram(context, 'drill', command[0]!, start);
     const { drillOnNewCluster } = await import('../../programs/drill/drill-on-cluster.ts');
-    return drillOnNewCluster(host, command, { ...start, serve });
+    return drillOnNewCluster(host, command, { ...start, engine: findEngineOf(start.engine).name, serve });
   },
 });
 
-function shapeCluster<T extends StartValues>(options: T): T & { readonly engine: string } {
+function shapeCluster<T extends StartValues>(options: T): T {
   const { shards, nodes } = options;
   if ((options.mode ?? mode) !== mode)
     throw usageError(
@@ -94,8 +94,13 @@ function shapeCluster<T extends StartValues>(options: T): T & { readonly engine:
     throw usageError('drill', 'A drill needs a single leader, so it does not work with --shards.');
   if (nodes === 1)
     throw usageError('drill', 'A failover needs a second node, so --nodes has to be at least 2.');
-  const engine = options.engine ?? builtInEngine;
-  const failover = findEngine(engine)!.modes[mode]?.face.options.find(({ name }) => name === 'failover');
+  const failover = findEngineOf(options.engine).modes[mode]?.face.options.find(
+    ({ name }) => name === 'failover',
+  );
   // An election needs a third node.
-  return { ...options, engine, nodes: failover?.fallback === 'manual' ? chooseNodeCount(options) : nodes };
+  return {
+    ...options,
+    engine: options.engine ?? builtInEngine,
+    nodes: failover?.fallback === 'manual' ? chooseNodeCount(options) : nodes,
+  };
 }

@@ -7,7 +7,7 @@ import { summarizeClusters, type ClusterSummary } from '../../../cluster/control
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
-import { type ClusterSpec, type Durability, builtInEngine } from '../../../model/spec.ts';
+import { type ClusterSpec, type Durability } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
@@ -15,6 +15,7 @@ import { launchCluster, type Launched } from '../../../cluster/supervisor/launch
 import { renewKeptOptions } from '../../../replication/check-options.ts';
 import type { Context } from '../command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
+import { findEngineOf } from '../shared/engine-names.ts';
 import { expandPreset } from '../shared/presets.ts';
 import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
@@ -53,7 +54,8 @@ export async function startCluster(
   const kept = read.type === 'record' ? read.record : null;
   // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
   if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
-  const kind = await chooseKind(name, options, kept?.spec ?? null);
+  const kind = chooseKind(name, options, kept?.spec ?? null);
+  const installation = await requireInstallation(kind.engine, process.env, options.engine, kept);
   const preset = expandPreset(options.preset, kind, 'up');
   const given = { ...preset, ...pickModeOptions(options) };
   const { nodes, durability, shards, regions, latency } = options;
@@ -64,8 +66,14 @@ export async function startCluster(
   checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);
   const configs = options.config.length === 0 ? null : await import('./check-config.ts');
   const spec =
-    (await configs?.addServerConfig(context, kind.engine, plain ?? kept!.spec, kept, options.config)) ??
-    plain;
+    (await configs?.addServerConfig(
+      context,
+      kind.engine,
+      plain ?? kept!.spec,
+      kept,
+      options.config,
+      options.engine,
+    )) ?? plain;
   const baseline =
     asksForBaseline(options) || options.isResetOften === true
       ? await (
@@ -76,7 +84,7 @@ export async function startCluster(
     root: context.root,
     name,
     spec: options.lag === null ? spec : addLag(spec ?? kept!.spec, options.lag),
-    engine: kind.engine,
+    installation,
     bound: true,
     address: {
       behaviour: options.address ?? undefined,
@@ -187,16 +195,16 @@ function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): Rep
   });
 }
 
-/** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
-async function chooseKind(
+/** Kept data decide what the user does not name. Throws if the engine lacks the mode. */
+function chooseKind(
   cluster: string,
   asked: Readonly<Record<keyof EngineAndMode, string | null>>,
   kept: EngineAndMode | null,
-): Promise<ClusterKind> {
+): ClusterKind {
   if (kept !== null) refuseNewerKind(cluster, kept);
   const chosen = {
     mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
-    engine: asked.engine ?? kept?.engine ?? builtInEngine,
+    engine: findEngineOf(asked.engine ?? kept?.engine ?? null).name,
   };
   for (const field of ['mode', 'engine'] as const) {
     if (kept !== null && kept[field] !== chosen[field])
@@ -207,7 +215,5 @@ async function chooseKind(
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
     throw usageError('up', message);
   }
-  // For kept data, the launch also looks where the server was last time.
-  if (kept === null) await requireInstallation(engine, process.env);
   return requireKind(chosen);
 }

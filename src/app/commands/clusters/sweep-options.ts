@@ -4,7 +4,6 @@ import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { findSpelled } from '../../../lib/spelling.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import {
   flag,
   integerOr,
@@ -16,6 +15,7 @@ import {
   withCompletion,
 } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
+import { findEngineOf } from '../shared/engine-names.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
 import type { StartValues } from './up-options.ts';
@@ -68,7 +68,7 @@ export const sweepOptions = {
 };
 
 export function requireSweepable({ engine }: StartValues): void {
-  if (!sweptEngines.includes(engine ?? builtInEngine))
+  if (!sweptEngines.includes(findEngineOf(engine).name))
     throw usageError(
       'sweep',
       `A sweep does not work with --engine ${engine}, because replab cannot find commits in its protocol. It works with the engines ${joinWithAnd(sweptEngines)}.`,

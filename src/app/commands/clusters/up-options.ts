@@ -3,25 +3,26 @@ import { maxNodes, type Durability, builtInEngine } from '../../../model/spec.ts
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { Option, ValuesOf } from '../command.ts';
-import { files, fixed } from '../shared/completes.ts';
-import { withCompletion, oneOf, repeated, text, notOneOf, UsageError, choice, integer } from '../params.ts';
+import { files, fixed, fixedAnd } from '../shared/completes.ts';
+import { withCompletion, oneOf, repeated, text, choice, integer } from '../params.ts';
 import { presetOption } from '../shared/presets.ts';
 import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
-import { engineNames } from '../../../engines/engines.ts';
-import { findEngineByAlias } from '../shared/engine-names.ts';
+import { engineNames, engines } from '../../../engines/engines.ts';
+import { listDownloadWords, listEngineWords, parseEngineWord } from '../shared/engine-names.ts';
 import { addressOptions } from './address-options.ts';
 import { lagOption } from './start-lag.ts';
 import { configOption } from './config-option.ts';
 
 /** `--engine`, with these names in help and completion. It parses all engines, so that a command can say why it refuses one. */
 export function offerEngines(names: readonly string[]): Option<string | null> {
+  const words = engines.filter(({ name }) => names.includes(name)).flatMap(listEngineWords);
   return withCompletion(
-    fixed(...names),
+    fixedAnd(words, () => listDownloadWords(words)),
     text(
       'ENGINE',
-      `the program that runs on the nodes: ${names.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
-      parseEngine,
+      `the program that runs on the nodes: ${words.join(', ')}; postgres@18 chooses a version; the default is ${builtInEngine}, which needs no installation`,
+      parseEngineWord,
     ),
   );
 }
@@ -92,8 +93,3 @@ export type StartValues = ValuesOf<typeof startOptions> & {
   /** The last step before that baseline is saved. */
   readonly prepare?: (cluster: ClusterConnection) => Promise<void>;
 };
-
-function parseEngine(given: string): string {
-  if (engineNames.includes(given)) return given;
-  throw new UsageError(notOneOf(engineNames).message, engineNames, findEngineByAlias(given));
-}

@@ -60,6 +60,16 @@ export function fixed(...words: readonly string[]): Completes {
   return { kind: 'words', separators: '', words: () => words.map((word) => ({ word })), fixed: words };
 }
 
+/** As `fixed`, and completion also offers the words that `more` finds. */
+export function fixedAnd(words: readonly string[], more: () => readonly Candidate[]): Completes {
+  return {
+    kind: 'words',
+    separators: '',
+    words: () => [...words.map((word) => ({ word })), ...more()],
+    fixed: words,
+  };
+}
+
 /** The plain words in a placeholder: `normal` and `full` in `normal|full`, `none` and `all` in `none|K|all`. */
 export function wordsOfPlaceholder(placeholder: string | null): readonly string[] {
   return (placeholder ?? '').split('|').filter((word) => /^[a-z][a-z-]*$/.test(word));

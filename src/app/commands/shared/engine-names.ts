@@ -1,6 +1,51 @@
+import { listDownloads } from '../../../cluster/servers/downloads.ts';
+import { formatChoice, listProducts, readChoice } from '../../../cluster/servers/server-choice.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import { notOneOf, UsageError } from '../params.ts';
+import type { Candidate } from './completes.ts';
 
-/** The engine that a user means by its name or by another one, in any case; null if there is none. */
+/** The name of the engine that a word such as `postgresql` means. */
 export function findEngineByAlias(word: string): string | null {
   return engines.find(({ name, aliases }) => [name, ...aliases].includes(word.toLowerCase()))?.name ?? null;
+}
+
+/** The name of an engine, and that of its variant. */
+export function listEngineWords({ name, database }: EngineRow): readonly string[] {
+  return database === null ? [name] : listProducts(database).map((product) => product.name);
+}
+
+export const engineWords: readonly string[] = engines.flatMap(listEngineWords);
+
+/** The engine for a value of `--engine` that `parseEngineWord` has accepted. */
+export function findEngineOf(word: string | null): EngineRow {
+  const { product } = readChoice(word ?? builtInEngine);
+  return engines.find((engine) => listEngineWords(engine).includes(product))!;
+}
+
+/** Accepts `NAME` and `NAME@VERSION`. */
+export function parseEngineWord(given: string): string {
+  const { product, version } = readChoice(given);
+  if (!engineWords.includes(product)) {
+    const meant = findEngineByAlias(product) ?? (version === null ? null : closestWord(product, engineWords));
+    throw new UsageError(
+      notOneOf(engineWords).message,
+      engineWords,
+      meant && formatChoice({ product: meant, version }),
+    );
+  }
+  if (version === null) return given;
+  if (findEngineOf(product).database === null)
+    throw new UsageError(`${product} without a version, because the built-in engine has only one`);
+  if (/^\d+(?:\.\d+)*$/.test(version)) return given;
+  throw new UsageError(`${product} alone, or with a version of numbers and dots after the @`);
+}
+
+/** Only the versions in replab's cache, because completion runs no program. */
+export function listDownloadWords(names: readonly string[]): readonly Candidate[] {
+  return names
+    .flatMap((name) => listDownloads(name, process.env))
+    .map((download) => ({ word: formatChoice(download), means: "in replab's cache" }));
 }

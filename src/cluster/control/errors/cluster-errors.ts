@@ -235,7 +235,7 @@ export const clusterErrors = {
     (f) =>
       `${detail(f, 'A server has a direct connection to another one.')} Faults would not reach that traffic.`,
     (f) =>
-      `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the program that it runs; set REPLAB_ENGINE_PATH to use another one.`,
+      `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the installed versions; choose another one with \`--engine ${f.engine}@VERSION\`.`,
   ),
   'not-ready': row<'failedNode' | 'freeKiB' | 'path'>(
     refused,

@@ -3,6 +3,7 @@ import { changeErrors } from './change-errors.ts';
 import { clusterErrors } from './cluster-errors.ts';
 import type { ErrorRow } from './error-row.ts';
 import { fileErrors } from './file-errors.ts';
+import { installErrors } from './install-errors.ts';
 import { labErrors } from './lab-errors.ts';
 import { versionErrors } from './leaderless-errors.ts';
 import { loadErrors } from './load-errors.ts';
@@ -19,6 +20,7 @@ export const errorTable = {
   ...clusterErrors,
   ...conflictErrors,
   ...fileErrors,
+  ...installErrors,
   ...labErrors,
   ...loadErrors,
   ...leaderErrors,

@@ -1,7 +1,7 @@
 import { detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
-const { usage, notFound, notInstalled, refused, unknown } = exitCodes;
+const { usage, notFound, refused, unknown } = exitCodes;
 
 function withRule(file: unknown): string {
   return typeof file === 'string' ? `with the rule ${file}` : 'without `--rule`';
@@ -69,15 +69,5 @@ export const sinkErrors = {
     (f) => `The rule ${f.file} does not work.`,
     (f) => detail(f, 'It cannot be loaded, or one of its functions failed.'),
     'Correct the file, and repeat the command: it goes on where it stopped. `replab help sink` explains rules.',
-  ),
-  'not-installed': row<'database' | 'program' | 'onlyIn' | 'debian' | 'brew'>(
-    notInstalled,
-    (f) => `${f.database ?? `The program ${f.program}`} ${f.onlyIn ? 'was not found' : 'is not installed'}.`,
-    (f) =>
-      f.onlyIn
-        ? `REPLAB_ENGINE_PATH is set, so replab looks only in ${f.onlyIn}, and the programs of ${f.database} are not there.`
-        : 'The command needs it, and cannot start it from any folder of the PATH.',
-    (f) =>
-      `${f.onlyIn ? 'Add the folder of its programs to REPLAB_ENGINE_PATH, or unset the variable. If the machine lacks it, install' : 'Install'} it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
   ),
 };

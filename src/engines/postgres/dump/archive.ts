@@ -4,7 +4,8 @@ import type { DumpText } from '../../../cluster/client/dumps/contract.ts';
 import { listBytes } from '../../../cluster/client/dumps/text.ts';
 import { isProgram } from '../../../cluster/control/is-program.ts';
 import { loadExeca } from '../../../cluster/control/load-execa.ts';
-import { findProgram } from '../../../cluster/servers/find-program.ts';
+import { listPrograms } from '../../../cluster/servers/find-program.ts';
+import { findInstallations } from '../../../cluster/servers/installations.ts';
 import { postgresEngine } from '../postgres.ts';
 
 /** Without a database, pg_restore only prints the script of an archive. */
@@ -15,10 +16,28 @@ export async function unpackPgArchive(
 ): Promise<string | null> {
   const head = file.read(0, 8);
   if (!head.startsWith('PGDMP') && head !== 'toc.dat\0') return null;
-  const installation = await postgresEngine.find(process.env);
-  const beside = installation && join(dirname(installation.server), 'pg_restore');
-  const program = beside !== null && isProgram(beside) ? beside : findProgram(['pg_restore'], process.env);
-  if (program === null) throw new Error('an archive of pg_dump needs pg_restore, which is not installed');
+  const beside = (await findInstallations(postgresEngine, process.env)).map(({ server }) =>
+    join(dirname(server), 'pg_restore'),
+  );
+  const programs = [...beside.filter(isProgram), ...listPrograms(['pg_restore'], process.env)];
+  let said = 'an archive of pg_dump needs pg_restore, which is not installed';
+  // The default may be too old for the archive, which it finds before it prints anything.
+  for (const program of programs) {
+    const failure = await printScript(program, file, write, signal);
+    if (failure === null) return 'pg_restore';
+    if (!failure.includes('unsupported version')) throw new Error(failure);
+    said = `${failure}. A newer pg_dump has written it; its plain format works here`;
+  }
+  throw new Error(said);
+}
+
+/** Returns the message of a failure, or null. */
+async function printScript(
+  program: string,
+  file: DumpText,
+  write: (bytes: Buffer) => void,
+  signal: AbortSignal,
+): Promise<string | null> {
   const execa = await loadExeca();
   const running = execa(program, ['--file=-'], {
     input: Readable.from(listBytes(file)),
@@ -34,11 +53,5 @@ export async function unpackPgArchive(
     throw error;
   }
   const { stderr, exitCode } = await running;
-  if (exitCode === 0) return 'pg_restore';
-  const said = stderr.trim() || 'pg_restore has failed';
-  throw new Error(
-    said.includes('unsupported version')
-      ? `${said}. A newer pg_dump has written it; its plain format works here`
-      : said,
-  );
+  return exitCode === 0 ? null : stderr.trim() || 'pg_restore has failed';
 }

@@ -1,5 +1,8 @@
+import { adviseInstall } from '../../../../cluster/control/errors/install-errors.ts';
+import { listInstallFacts } from '../../../../cluster/servers/require-engine.ts';
+import { readChoice } from '../../../../cluster/servers/server-choice.ts';
 import { engines } from '../../../../engines/engines.ts';
-import { adviseInstall, describeAbsence } from '../engines.ts';
+import { describeAbsence } from '../engines.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 export const enginesCheck: Check = {
@@ -13,7 +16,7 @@ export const enginesCheck: Check = {
         ? {
             level: 'note',
             what: `${name} is ${describeAbsence(env)}.`,
-            fix: adviseInstall(database, env),
+            fix: adviseInstall(listInstallFacts(database, readChoice(name), env)),
           }
         : { level: 'ok', what: `${name} ${found.version} is installed: ${found.server}.` };
     });
