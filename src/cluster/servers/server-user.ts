@@ -27,6 +27,9 @@ const asNobody = [
   '--ambient-caps=+dac_override',
 ];
 
+/** access(2) ignores the capability without this bit. PostgreSQL calls it on its programs, which may be in root's cache. */
+const keepingAccess = [...asNobody, '--securebits=+no_setuid_fixup'];
+
 export async function chooseServerUser({
   refusesRoot,
 }: Pick<ServerRecipe, 'refusesRoot'>): Promise<ServerUser> {
@@ -34,11 +37,11 @@ export async function chooseServerUser({
   const mortal = parentDeathCommand() ?? [];
   if (refusesRoot !== true || process.getuid?.() !== 0) return { prefix: mortal, adopt: async () => {} };
   if (await runs(inNamespace)) return { prefix: [...inNamespace, ...mortal], adopt: async () => {} };
-  if (await runs(asNobody))
-    return {
-      prefix: [...asNobody, ...mortal],
-      adopt: async (dir) => void (await runProgram(['chown', '-R', `${id}:${id}`, dir])),
-    };
+  const adopt = async (dir: string): Promise<void> =>
+    void (await runProgram(['chown', '-R', `${id}:${id}`, dir]));
+  // A container may forbid the bit, and still run a server of the system.
+  for (const words of [keepingAccess, asNobody])
+    if (await runs(words)) return { prefix: [...words, ...mortal], adopt };
   throw new ReplabError('unsupported', {
     detail:
       'This engine refuses to run as root, and neither `unshare` nor `setpriv` can change the user here',
