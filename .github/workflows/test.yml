@@ -21,6 +21,10 @@ jobs:
       - uses: actions/checkout@v4
       # Some tests run git, which refuses a clone of another user.
       - run: chown -R root:root .
+      # `replab engines install` needs it for MySQL and the newest PostgreSQL.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
 
   # replab is untested on macOS until this job has passed.

@@ -192,6 +192,8 @@ describe('examples work as they stand', () => {
   test.for(alone)('%s, alone', { timeout: 120_000 }, async (name) => {
     enterNewFolder();
     for (const example of await examplesOf([name])) {
+      // engines/versions.test.ts runs these commands without a download.
+      if (/^replab engines (install|remove) /.test(example.run)) continue;
       const own = shell();
       if (before[example.run] !== undefined) await own.ok(...before[example.run]!);
       await expectDone(example, own);

@@ -49,6 +49,8 @@ export async function addDownload(
     mkdirSync(job.scratch);
     const lack = await createEnvironment(job, env, watch);
     if (lack !== null) throw refuse(lack);
+    // The server has to run without the archives.
+    removeTree(job.scratch);
     const installation = await inspectEnvironment(database, prefix, env);
     if (installation === null) {
       const detail = 'The server of its package does not run on this machine, or lacks a tool';

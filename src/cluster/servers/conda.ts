@@ -69,6 +69,7 @@ export async function createEnvironment(
       CONDA_PKGS_DIRS: scratch,
       // A soft link would lead into `scratch`, which does not stay.
       CONDA_ALWAYS_SOFTLINK: 'false',
+      MAMBA_ALWAYS_SOFTLINK: 'false',
       NO_COLOR: '1',
     },
   });
@@ -91,13 +92,27 @@ export async function createEnvironment(
   }
 }
 
-/** The installers print their progress in different ways, and only to a terminal. All put their archives into one folder. */
+/** The installers print their progress in different ways, and only to a terminal. So replab measures their downloads. */
 function describeStep({ title }: Product, scratch: string): string {
-  const archives = tryOr(() => readdirSync(scratch), []).filter((name) => /\.(conda|tar\.bz2)\b/.test(name));
-  const bytes = archives.reduce((sum, name) => sum + tryOr(() => statSync(join(scratch, name)).size, 0), 0);
+  const bytes = tryOr(() => sumArchives(scratch), 0);
   return bytes === 0
     ? `looks for ${title} in conda-forge`
     : `installs ${title}, and has downloaded ${describeBytes(bytes)}`;
+}
+
+/** micromamba sorts the archives into folders by their URL. A folder beside its archive has the unpacked files. */
+function sumArchives(dir: string): number {
+  const entries = readdirSync(dir, { withFileTypes: true });
+  const archives = entries
+    .map(({ name }) => name)
+    .filter((name) => /\.(?:conda|tar\.bz2)(?:\.partial)?$/.test(name));
+  const folders = entries.filter(
+    (one) => one.isDirectory() && !archives.some((name) => name.startsWith(`${one.name}.`)),
+  );
+  return [
+    ...archives.map((name) => statSync(join(dir, name), { throwIfNoEntry: false })?.size ?? 0),
+    ...folders.map(({ name }) => sumArchives(join(dir, name))),
+  ].reduce((sum, bytes) => sum + bytes, 0);
 }
 
 function pickLastWords(output: string): string {

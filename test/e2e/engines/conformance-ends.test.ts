@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { chmodSync, cpSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { waitGone } from '../../../src/cluster/control/process-identity.ts';
+import { isInDownload, listDownloads } from '../../../src/cluster/servers/downloads.ts';
 import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
@@ -27,11 +28,16 @@ function findRecord(stateHome: string): ClusterRecord {
 }
 
 /** Runs replab as a user who is not root. That user may be unable to read the repository, so it gets a copy. */
-function openUserShell() {
+function openUserShell(server: string | undefined) {
   const home = tempDir();
   chmodSync(home, 0o777);
   copyPackage(home);
+  // Neither can that user enter the cache of this one.
+  const download = listDownloads(null, process.env).find((one) => isInDownload(server ?? '', one));
+  if (download !== undefined)
+    cpSync(download.dir, join(home, 'server'), { recursive: true, verbatimSymlinks: true });
   const env = {
+    PATH: `${join(home, 'server/bin')}:${process.env['PATH']}`,
     XDG_STATE_HOME: join(home, 'my state'),
     HOME: home,
     XDG_CACHE_HOME: undefined,
@@ -47,8 +53,8 @@ function openUserShell() {
   return { run, stateHome: env.XDG_STATE_HOME };
 }
 
-async function expectCleanDeath({ name }: Engine): Promise<void> {
-  const { run, stateHome } = openUserShell();
+async function expectCleanDeath({ name, database }: Engine): Promise<void> {
+  const { run, stateHome } = openUserShell((await database?.find(process.env))?.server);
   await run('up', '--engine', name, '--nodes', '2');
   await run('pause', 'n2');
   const { supervisor, nodes } = findRecord(stateHome);
@@ -111,7 +117,10 @@ for (const engine of databases) {
       run(['engines', engine.name], { env }),
     ]);
     for (const text of [up.stderr, listed.stdout]) expect(text).toContain('REPLAB_ENGINE_PATH');
-    const command = expect.stringContaining(`apt-get install ${engine.packages.debian}`);
+    const { debian } = engine.packages;
+    const command = expect.stringContaining(
+      debian === undefined ? `engines install ${engine.name}` : `apt-get install ${debian}`,
+    );
     expect(up).toMatchObject({ exit: 7, stderr: command });
     expect(listed).toMatchObject({ exit: 0, stdout: command });
   });

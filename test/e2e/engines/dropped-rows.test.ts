@@ -5,7 +5,7 @@ import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';
 import { cluster } from '../replab.ts';
-import { isEngineInstalled } from './installed.ts';
+import { isEngineInstalled, listPostgresVersions } from './installed.ts';
 
 type Shell = Awaited<ReturnType<typeof cluster>>;
 
@@ -82,12 +82,17 @@ const stranded = [
   'begin; insert into z values (-3); checkpoint',
 ];
 
-test.skipIf(!(await isEngineInstalled('postgres')))(
-  'lost names the committed rows of a PostgreSQL leader that was rewound',
+// The records of the WAL differ between major versions.
+const postgresWords = (await listPostgresVersions()).map(({ word }) => word);
+
+test
+  .skipIf(!(await isEngineInstalled('postgres')))
+  .for(postgresWords.length > 0 ? postgresWords : ['postgres'])(
+  'lost names the committed rows of a leader of %s that was rewound',
   { timeout: 180_000 },
-  async () => {
+  async (engine) => {
     const config = ['--config', 'max_prepared_transactions=2', '--config', 'n2:wal_level=replica'];
-    const shell = await cluster('--engine', 'postgres', '--nodes', '2', ...config);
+    const shell = await cluster('--engine', engine, '--nodes', '2', ...config);
     const { ok } = shell;
     const client = await PgConnection.open(await findEndpoint(shell), AbortSignal.timeout(60_000));
     await client.query(`create table o (id int primary key, gone int, item text, price numeric, at timestamp);

@@ -1,3 +1,8 @@
+import { isInDownload, listDownloads } from '../../../src/cluster/servers/downloads.ts';
+import { findInstallations } from '../../../src/cluster/servers/installations.ts';
+import { compareVersions } from '../../../src/cluster/servers/server-choice.ts';
+import { readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
+import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { findEngine } from '../../../src/engines/engines.ts';
 
 /** For `describe.skipIf(!(await isEngineInstalled('redis')))`. If the engine is missing, it prints why tests are skipped. */
@@ -6,8 +11,26 @@ export async function isEngineInstalled(name: string): Promise<boolean> {
   if (engine === null) throw new Error(`the table of engines has no row ${name}`);
   const { database } = engine;
   if (database === null || (await database.find(process.env)) !== null) return true;
-  console.warn(
-    `tests are skipped because ${engine.title} is missing (apt install ${database.packages.debian})`,
-  );
+  const { conda, debian } = database.packages;
+  const advice = conda === undefined ? `apt install ${debian}` : `replab engines install ${name}`;
+  console.warn(`tests are skipped because ${engine.title} is missing (${advice})`);
   return false;
+}
+
+interface PostgresVersion {
+  /** The value for `--engine`. */
+  readonly word: string;
+  readonly major: number;
+  readonly isDownloaded: boolean;
+}
+
+/** The default PostgreSQL, and then the newest if that is another one. Empty if there is none. */
+export async function listPostgresVersions(): Promise<readonly PostgresVersion[]> {
+  const all = await findInstallations(postgresEngine, process.env);
+  const downloads = listDownloads('postgres', process.env);
+  return [...new Set([...all.slice(0, 1), ...all.toSorted(compareVersions).slice(0, 1)])].map((one) => ({
+    word: `postgres@${one.version}`,
+    major: readMajorVersion(one),
+    isDownloaded: downloads.some((download) => isInDownload(one.server, download)),
+  }));
 }

@@ -1,19 +1,20 @@
 import { describe, expect, test } from 'vitest';
-import { readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
-import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
-import { isEngineInstalled } from './installed.ts';
+import { isEngineInstalled, listPostgresVersions } from './installed.ts';
 import { connectAsApp } from './postgres-access.ts';
 
-const installation = (await isEngineInstalled('postgres')) ? await postgresEngine.find(process.env) : null;
-const version = installation === null ? 0 : readMajorVersion(installation);
-if (installation !== null && version < 16)
-  console.warn(`tests of the mesh are skipped because PostgreSQL ${installation.version} is older than 16`);
+const versions = (await isEngineInstalled('postgres')) ? await listPostgresVersions() : [];
+const version = versions[0]?.major ?? 0;
+const newest = versions.findLast(({ major }) => major >= 16);
+if (version > 0 && newest === undefined)
+  console.warn(
+    'tests of the mesh are skipped because they need PostgreSQL 16 (replab engines install postgres)',
+  );
 
 const slow = { timeout: 180_000 };
-const mesh = ['--engine', 'postgres', '--mode', 'multi-leader', '--nodes', '2'];
+const mesh = ['--mode', 'multi-leader', '--nodes', '2'];
 const createTable = 'create table t (id int primary key, v text)';
 
 function awaitStatus({ json }: Shell, text: RegExp): Promise<unknown> {
@@ -99,8 +100,8 @@ async function expectOnlyDataToCount(replab: Shell): Promise<void> {
   for (const app of [first, second]) await app.query('drop schema s cascade');
 }
 
-describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
-  test(
+describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
+  test.skipIf(version < 15)(
     'a subscriber differs by an index, waits for its table, halts at a duplicate, and never leads',
     slow,
     async () => {
@@ -130,32 +131,36 @@ describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
   );
 
   test.skipIf(version >= 16)('a mesh is refused if the version lacks origin = none', async () => {
-    const { exit, stderr } = await shell().say(['up', ...mesh]);
+    const { exit, stderr } = await shell().say(['up', '--engine', 'postgres', ...mesh]);
     expect([exit, stderr]).toEqual([8, expect.stringContaining('version 16 or newer')]);
   });
 
-  test.skipIf(version < 16)('in a mesh, updates diverge in silence, and inserts halt', slow, async () => {
-    const replab = await cluster(...mesh);
-    const { ok } = replab;
-    const nodes = ['n1', 'n2'];
-    const writeApart = async (sql: string): Promise<void> => {
-      await ok('isolate', 'n2');
-      for (const node of nodes) await ok('sql', sql.replace('NODE', node), '--at', node);
-      await ok('heal');
-    };
-    for (const node of nodes) await ok('sql', createTable, '--at', node);
-    await ok('sql', "insert into t values (1, 'a')", '--at', 'n2');
-    await ok('wait', 'converged', '--timeout', '60s');
+  test.skipIf(newest === undefined)(
+    'in a mesh, updates diverge in silence, and inserts halt',
+    slow,
+    async () => {
+      const replab = await cluster('--engine', newest!.word, ...mesh);
+      const { ok } = replab;
+      const nodes = ['n1', 'n2'];
+      const writeApart = async (sql: string): Promise<void> => {
+        await ok('isolate', 'n2');
+        for (const node of nodes) await ok('sql', sql.replace('NODE', node), '--at', node);
+        await ok('heal');
+      };
+      for (const node of nodes) await ok('sql', createTable, '--at', node);
+      await ok('sql', "insert into t values (1, 'a')", '--at', 'n2');
+      await ok('wait', 'converged', '--timeout', '60s');
 
-    await writeApart("update t set v = 'NODE'");
-    await awaitStatus(replab, /diverged/);
-    expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
+      await writeApart("update t set v = 'NODE'");
+      await awaitStatus(replab, /diverged/);
+      expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
 
-    await writeApart("insert into t values (2, 'NODE')");
-    await awaitStatus(replab, /halted.*halted/);
-    expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
-    for (const node of nodes) await ok('skip', node);
-    await ok('wait', 'caught-up', '--timeout', '60s');
-    expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2 2n1', '1n1 2n2']);
-  });
+      await writeApart("insert into t values (2, 'NODE')");
+      await awaitStatus(replab, /halted.*halted/);
+      expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
+      for (const node of nodes) await ok('skip', node);
+      await ok('wait', 'caught-up', '--timeout', '60s');
+      expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2 2n1', '1n1 2n2']);
+    },
+  );
 });
