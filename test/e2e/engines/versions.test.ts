@@ -141,10 +141,14 @@ test('without an installer it exits 7, and a lab cannot install or remove', asyn
   });
   for (const action of ['install', 'remove']) {
     const lab = join(tempDir(), 'mine.md');
-    writeFileSync(
-      lab,
-      `---\ntitle: Mine\nminutes: 1\n---\n\n## Step\n\n\`\`\`replab\nup --nodes 1\nengines ${action} etcd\n\`\`\`\n`,
-    );
+    const blocks = [
+      'replab\nup --nodes 1',
+      `replab weak\nengines ${action} etcd\nexpect true`,
+      'replab fix\nheal',
+      'replab\nexpect true',
+    ];
+    const body = blocks.map((block) => `\`\`\`${block}\n\`\`\`\n`).join('\nText.\n\n');
+    writeFileSync(lab, `---\ntitle: Mine\nminutes: 1\n---\n\n## Step\n\n${body}`);
     const { stdout, stderr } = await run(['lab', 'run', lab], { env });
     expect(stdout + stderr).toContain(`A lab or an answer cannot ${action} a server`);
   }

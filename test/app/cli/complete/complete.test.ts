@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { replicationModes } from '../../../../src/replication/modes.ts';
 import { complete } from '../../../../src/app/cli/complete/complete.ts';
 import { commandNames } from '../../../../src/app/commands/commands.ts';
@@ -28,6 +28,12 @@ async function offered(line: readonly string[], about = known): Promise<readonly
   const completion = await complete(line, about);
   return completion.kind === 'files' ? ['(files)'] : completion.candidates.map(({ word }) => word);
 }
+
+// Completion also offers the servers in the cache, which differ between machines.
+beforeEach(() => {
+  vi.stubEnv('XDG_CACHE_HOME', tempDir());
+  return () => void vi.unstubAllEnvs();
+});
 
 test('commands', async () => {
   expect(await offered([''])).toEqual([...commandNames, 'help']);
