@@ -1,6 +1,6 @@
 import { assert } from '../../lib/assert.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
-import { PgBuffer } from './buffers.ts';
+import { ByteBuffer } from '../buffers.ts';
 import { PgExchange, type PgSteps } from './exchange.ts';
 import { passPgExecute, passPgSync } from './extended.ts';
 import { maxPgGathered, PgFrames } from './frames.ts';
@@ -26,14 +26,14 @@ const noEncryption = Uint8Array.of('N'.charCodeAt(0));
 /** Finds the commits on a connection to PostgreSQL. README.md has the rules. */
 export class PgConversation implements Conversation {
   readonly #host: ConversationHost;
-  readonly #startup = new PgBuffer();
+  readonly #startup = new ByteBuffer();
   readonly #frames = new PgFrames();
   /** Null until the startup packet is complete. */
   #exchange: PgExchange | null = null;
   /** The waiting bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
   #chunk: Uint8Array | null = null;
   #at = 0;
-  readonly #later = new PgBuffer();
+  readonly #later = new ByteBuffer();
   #isGathering = false;
   #steps: PgSteps | null = null;
   #canGoOn: () => boolean = () => true;

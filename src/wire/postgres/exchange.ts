@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.ts';
 import type { Commit } from '../../model/commit.ts';
 import type { ConversationHost, PendingCommit } from '../conversation.ts';
-import { PgOutbox } from './buffers.ts';
+import { ByteOutbox } from '../buffers.ts';
 import { buildPgMessage } from './messages.ts';
 import { PgReplies } from './replies.ts';
 import type { PgRequest, PgView } from './requests.ts';
@@ -25,7 +25,7 @@ export class PgExchange {
   readonly host: ConversationHost;
   readonly session: PgSessionState;
   readonly replies: PgReplies;
-  readonly toServer: PgOutbox;
+  readonly toServer: ByteOutbox;
   readonly probe: PgReadProbe = new PgReadProbe(this);
   /** Lets steps go on whose condition has become true without new bytes. */
   readonly wake: () => void;
@@ -33,7 +33,7 @@ export class PgExchange {
   unsent: Uint8Array | null = null;
   /** A trap has taken the connection. */
   isOver = false;
-  readonly #toClient: PgOutbox;
+  readonly #toClient: ByteOutbox;
   #pending: PendingCommit | null = null;
   /** The client has got an error for the message at which the steps work. */
   #hasShownError = false;
@@ -41,8 +41,8 @@ export class PgExchange {
   constructor(host: ConversationHost, startup: ReadonlyMap<string, string>, wake: () => void) {
     this.wake = wake;
     this.host = host;
-    this.toServer = new PgOutbox((bytes) => host.toServer(bytes));
-    this.#toClient = new PgOutbox((bytes) => host.toClient(bytes));
+    this.toServer = new ByteOutbox((bytes) => host.toServer(bytes));
+    this.#toClient = new ByteOutbox((bytes) => host.toClient(bytes));
     this.session = new PgSessionState(startup, host);
     this.replies = new PgReplies(this.session, this.#toClient);
   }

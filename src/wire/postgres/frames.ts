@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.ts';
-import { PgBuffer } from './buffers.ts';
+import { ByteBuffer } from '../buffers.ts';
 import { pgHeaderBytes } from './messages.ts';
 
 /** A longer message is never gathered. */
@@ -14,7 +14,7 @@ export class PgFrames {
   isBetween = true;
   /** A length is impossible, so the next message cannot be found. */
   isBroken = false;
-  readonly kept = new PgBuffer();
+  readonly kept = new ByteBuffer();
   #keep = 0;
   #seen = 0;
   #length = 0;

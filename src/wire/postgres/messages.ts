@@ -1,11 +1,5 @@
 import { readLatin1 } from '../latin1.ts';
-
-/** Every runtime has these classes, and they are pure. Only their types come with those of the platform. */
-declare const TextDecoder: new (encoding: string) => { decode(bytes: Uint8Array): string };
-declare const TextEncoder: new () => { encode(text: string): Uint8Array };
-
-const utf8 = new TextDecoder('utf-8');
-const encoder = new TextEncoder();
+import { readUtf8, writeUtf8 } from '../utf8.ts';
 
 /** The type and the length, with which each message begins. */
 export const pgHeaderBytes = 5;
@@ -30,7 +24,7 @@ export function slicePgText(message: Uint8Array, from: number): Uint8Array {
 
 /** For people to read. `encoding` is a value of `client_encoding`. */
 export function decodePgText(bytes: Uint8Array, encoding = 'UTF8'): string {
-  return encoding === 'LATIN1' ? readLatin1(bytes) : utf8.decode(bytes);
+  return encoding === 'LATIN1' ? readLatin1(bytes) : readUtf8(bytes);
 }
 
 /** A string gets its closing zero, and a number stands for that many zeros. */
@@ -39,7 +33,7 @@ export function buildPgMessage(
   ...fields: readonly (string | number | Uint8Array)[]
 ): Uint8Array {
   const parts = fields.map((field) => {
-    if (typeof field === 'string') return encoder.encode(`${field}\0`);
+    if (typeof field === 'string') return writeUtf8(`${field}\0`);
     return typeof field === 'number' ? new Uint8Array(field) : field;
   });
   const length = parts.reduce((sum, part) => sum + part.length, 4);

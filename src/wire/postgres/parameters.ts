@@ -1,4 +1,4 @@
-import { escapeControls, hasControls } from '../../lib/controls.ts';
+import { quoteParameter } from '../wording.ts';
 import { decodePgText, pgHeaderBytes, readPgInt } from './messages.ts';
 
 /** The values of a Bind. The message may be cut, and then a value may have fewer bytes than its `length`. */
@@ -35,13 +35,5 @@ export function readPgParameters(
 function formatParameter(bytes: Uint8Array, isBinary: boolean, encoding: string): string {
   // Drivers send a small integer in two bytes, and no other common type has that size.
   if (isBinary && bytes.length === 2 && bytes[0]! < 32) return String((bytes[0]! << 8) | bytes[1]!);
-  const text = decodePgText(bytes, encoding);
-  if (isBinary && (bytes.some((byte) => byte < 32) || hasControls(text) || text.includes('\uFFFD')))
-    return `0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
-  return `'${escapeControls(text.replaceAll(/\s/g, ' '))}'`;
-}
-
-/** The parameters of such a statement stay hidden. A SELECT's columns do not count, because an ORM lists them all. */
-export function mayBindSecret(pattern: string): boolean {
-  return /passw|secret|token|crypt/i.test(pattern.replace(/^select [^$]*? from /i, ''));
+  return quoteParameter(bytes, decodePgText(bytes, encoding), isBinary);
 }

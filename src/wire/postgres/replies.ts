@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.ts';
-import { PgBuffer, type PgOutbox } from './buffers.ts';
+import { ByteBuffer, type ByteOutbox } from '../buffers.ts';
 import { maxPgGathered, PgFrames } from './frames.ts';
 import { readPgDataRow, readPgField, shiftPgPosition } from './messages.ts';
 import type { PgRequest } from './requests.ts';
@@ -19,19 +19,19 @@ export class PgReplies {
   /** A reply fits no request, or has an impossible length. */
   isLost = false;
   readonly #session: PgSessionState;
-  readonly #out: PgOutbox;
+  readonly #out: ByteOutbox;
   #route: 'pass' | 'gather' | 'drop' = 'pass';
   /** The current message answers a hidden request. */
   #isHidden = false;
   #holding: 'no' | 'results' | 'outcome' | 'all' = 'no';
-  readonly #held = new PgBuffer();
+  readonly #held = new ByteBuffer();
   #holdsNotice = false;
   #overflows = false;
   /** The last result of an `uncommitted` request. */
   #uncommitted: Uint8Array | null = null;
   #hiddenBytes = 0;
 
-  constructor(session: PgSessionState, out: PgOutbox) {
+  constructor(session: PgSessionState, out: ByteOutbox) {
     this.#session = session;
     this.#out = out;
   }

@@ -5,7 +5,7 @@ import { PgNames } from './names.ts';
 import { PgRequest, PgRequests, type PgView } from './requests.ts';
 import { PgSql, type PgLexing } from './statements.ts';
 import { PgTransaction } from './transaction.ts';
-import type { PgWording } from './wording.ts';
+import type { Wording } from '../wording.ts';
 
 /** For each reply that can end an answer, the types of the requests that it fits. */
 const endings: Readonly<Record<string, string>> = {
@@ -195,7 +195,7 @@ export class PgSessionState {
       this.statements.set(name, tag === 'PREPARE' ? { sql, index, bind: null, isDone: true } : undefined);
   }
 
-  #findPrepared(word: string): PgWording | undefined {
+  #findPrepared(word: string): Wording | undefined {
     const prepared = this.statements.get(unquote(word));
     return prepared?.sql?.statements[prepared.index]?.wording;
   }

@@ -1,8 +1,9 @@
 import { findPgGrammar } from '../../lib/sql/postgres.ts';
 import { listWords, scanStatement } from '../../lib/sql/split.ts';
 import { readLatin1 } from '../latin1.ts';
+import type { Wording } from '../wording.ts';
 import { decodePgText, slicePgText } from './messages.ts';
-import { wordPgStatement, type PgWording } from './wording.ts';
+import { wordPgStatement } from './wording.ts';
 
 /** `data` can read or write rows, and works the same inside a transaction. A `procedure` may commit by itself. */
 export type PgStatementKind = (typeof kinds)[number][0] | 'other';
@@ -39,7 +40,7 @@ export class PgStatement {
   /** Its offset in the bytes of the whole text. */
   readonly from: number;
   readonly #lexing: PgLexing;
-  #wording: PgWording | undefined;
+  #wording: Wording | undefined;
 
   constructor(words: readonly string[], bytes: Uint8Array, from: number, lexing: PgLexing) {
     const head = `${words.join(' ')} `;
@@ -56,7 +57,7 @@ export class PgStatement {
     return this.words.join(' ').endsWith(' and chain');
   }
 
-  get wording(): PgWording {
+  get wording(): Wording {
     return (this.#wording ??= wordPgStatement(
       decodePgText(this.bytes.subarray(0, maxWordedBytes), this.#lexing.encoding),
       this.#lexing.hasEscapes,

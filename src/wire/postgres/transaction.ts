@@ -1,11 +1,10 @@
-import { hash48 } from '../../lib/hash.ts';
-import { SpelledWrites, spellingLimits, spellValues } from '../../model/commit-values.ts';
+import { SpelledWrites, spellingLimits } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
 import { readLatin1 } from '../latin1.ts';
-import { mayBindSecret, readPgParameters } from './parameters.ts';
+import { hideParameter, mayBindSecret, unknownWording, type Wording } from '../wording.ts';
+import { readPgParameters } from './parameters.ts';
 import type { PgSql, PgStatement } from './statements.ts';
-import type { PgWording } from './wording.ts';
 
 /** A statement that the server has run without an error. */
 export interface PgRun {
@@ -25,7 +24,6 @@ const writingTag = /^(?:(?:INSERT \d+|UPDATE|DELETE|MERGE) [1-9]|TRUNCATE)/;
 const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
 
-const unknown: PgWording = { text: '(a request without a text)', pattern: '(a request without a text)' };
 const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
 
 /** With an escape, a comment or a dollar quote, only the tokenizer can tell where a value ends. */
@@ -37,7 +35,7 @@ export function mayPgWrite(statement: PgStatement): boolean {
   return statement.words[0] === 'execute' || weigh(statement.wording, '') > evidence.data;
 }
 
-function weigh({ pattern }: PgWording, tag: string): number {
+function weigh({ pattern }: Wording, tag: string): number {
   if (writingTag.test(tag)) return evidence.tag;
   if (writingText.test(pattern))
     return /^(?:INSERT|UPDATE|DELETE|MERGE)/.test(tag) ? evidence.call : evidence.text;
@@ -50,12 +48,12 @@ export class PgTransaction {
   hasTruncated = false;
   /** The server has said that it is a commit for traps. */
   isCounted = false;
-  readonly #findPrepared: (word: string) => PgWording | undefined;
+  readonly #findPrepared: (word: string) => Wording | undefined;
   readonly #traceEncoding: string | null;
   #deferred: PgRun[] = [];
   #deferredBytes = 0;
   readonly #entries: {
-    readonly wording: PgWording;
+    readonly wording: Wording;
     weight: number;
     readonly parameters: readonly string[];
   }[] = [];
@@ -66,7 +64,7 @@ export class PgTransaction {
   readonly #spelledWrites = new SpelledWrites();
 
   /** `traceEncoding`: the encoding of the session, if a trace is on. */
-  constructor(findPrepared: (word: string) => PgWording | undefined, traceEncoding: string | null) {
+  constructor(findPrepared: (word: string) => Wording | undefined, traceEncoding: string | null) {
     this.#traceEncoding = traceEncoding;
     this.#findPrepared = findPrepared;
   }
@@ -109,7 +107,7 @@ export class PgTransaction {
       return weight >= evidence.text && names.some((name) => words.has(name)) ? evidence.tag + 1 : weight;
     });
     const main = this.#entries[scores.indexOf(Math.max(...scores))];
-    const { text, pattern: fullPattern } = main?.wording ?? unknown;
+    const { text, pattern: fullPattern } = main?.wording ?? unknownWording;
     // Django names the tables of its TRUNCATE in another order in each run.
     const pattern = fullPattern.replace(/^(truncate) .*,.*/i, '$1 *');
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
@@ -131,7 +129,7 @@ export class PgTransaction {
       if (key !== null && this.#known.has(key)) continue;
       const { sql, index, tag } = run;
       const statement = sql?.statements[index];
-      if (statement === undefined) this.#list(unknown, evidence.call);
+      if (statement === undefined) this.#list(unknownWording, evidence.call);
       else if (statement.kind === 'other' && (statement.words[0] !== 'prepare' || tag === 'PREPARE'))
         this.#list(statement.wording, evidence.none);
       else if (statement.kind !== 'savepoint') {
@@ -158,22 +156,19 @@ export class PgTransaction {
   }
 
   #spell({ sql, index, bind }: PgRun, encoding: string): void {
-    const { text, pattern } = sql?.statements[index]?.wording ?? unknown;
+    const { text, pattern } = sql?.statements[index]?.wording ?? unknownWording;
     const parameters =
       bind === null ? [] : readPgParameters(bind, encoding, Infinity, spellingLimits.valueBytes);
-    // A hash stands for each parameter that may be secret. Small numbers stay, so that a shifted id shows as such.
-    const hide = (value: string): string =>
-      /^'?(?:\d{1,3}|0x0+\w{1,3})'?$/.test(value) ? value : `0x${hash48(spellValues(value)).toString(16)}`;
-    this.#spelledWrites.add(text, mayBindSecret(pattern) ? parameters.map(hide) : parameters);
+    this.#spelledWrites.add(text, mayBindSecret(pattern) ? parameters.map(hideParameter) : parameters);
   }
 
-  #readParameters({ pattern }: PgWording, bind: Uint8Array | null): readonly string[] {
+  #readParameters({ pattern }: Wording, bind: Uint8Array | null): readonly string[] {
     return bind === null || this.#traceEncoding === null || mayBindSecret(pattern)
       ? []
       : readPgParameters(bind, this.#traceEncoding);
   }
 
-  #list(wording: PgWording, weight: number, bind: Uint8Array | null = null): void {
+  #list(wording: Wording, weight: number, bind: Uint8Array | null = null): void {
     const key = this.#entries.length < limits.texts ? 'text' : 'pattern';
     const same = this.#entries.find((entry) => entry.wording[key] === wording[key]);
     if (same !== undefined) same.weight = Math.max(same.weight, weight);

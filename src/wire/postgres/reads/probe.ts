@@ -7,7 +7,7 @@ import {
   type ReadWatch,
   type ReplicaRead,
 } from '../../reads/read.ts';
-import { PgBuffer } from '../buffers.ts';
+import { ByteBuffer } from '../../buffers.ts';
 import type { PgExchange, PgSteps } from '../exchange.ts';
 import { pgHeaderBytes, readPgField, readPgName } from '../messages.ts';
 import type { PgNamed } from '../names.ts';
@@ -72,7 +72,7 @@ export class PgReadProbe {
   #last: OpenRead | null = null;
   #isOff = false;
   /** The replies to the request that the probe has sent. */
-  #answer: PgBuffer | null = null;
+  #answer: ByteBuffer | null = null;
   /** A question that has failed, and with it the client's statement. */
   #failed: PgRequest | null = null;
 
@@ -212,7 +212,7 @@ export class PgReadProbe {
   /** Sends a request of the read, and holds the end of its answer until the verdict. */
   *#follow(read: OpenRead, send: () => PgRequest, limit?: Uint8Array): PgSteps<PgRequest> {
     const exchange = this.#exchange;
-    const answer = (this.#answer = new PgBuffer());
+    const answer = (this.#answer = new ByteBuffer());
     exchange.replies.hold('outcome');
     const request = yield* exchange.finish(send());
     this.#answer = null;

@@ -1,6 +1,6 @@
 /** Decides from its text whether the leader can repeat a read, and builds the messages for that. */
 import type { ReadName } from '../../reads/read.ts';
-import { PgBuffer } from '../buffers.ts';
+import { ByteBuffer } from '../../buffers.ts';
 import { buildPgMessage, pgHeaderBytes, readPgInt } from '../messages.ts';
 import type { PgRequest } from '../requests.ts';
 import type { PgStatement } from '../statements.ts';
@@ -78,7 +78,7 @@ export function buildPgRepeat(
   limit: Uint8Array | undefined,
 ): Uint8Array | string {
   if ([sql!.message, bind].some(isPgMessageCut)) return 'it is too long';
-  const messages = new PgBuffer();
+  const messages = new ByteBuffer();
   messages.add(
     type === 'Q'
       ? buildPgMessage('P', '', sql!.bytes, 3)

@@ -1,7 +1,7 @@
 const none = new Uint8Array(0);
 
 /** Gathers copies of bytes, so that a few of them do not keep a large chunk alive. */
-export class PgBuffer {
+export class ByteBuffer {
   length = 0;
   #bytes = none;
 
@@ -31,9 +31,9 @@ export class PgBuffer {
 }
 
 /** Joins the output of one turn into one write. A chunk that passes unchanged is not copied. */
-export class PgOutbox {
+export class ByteOutbox {
   readonly #write: (bytes: Uint8Array) => void;
-  readonly #earlier = new PgBuffer();
+  readonly #earlier = new ByteBuffer();
   #chunk: Uint8Array = none;
   #from = 0;
   #to = 0;
