@@ -31,6 +31,7 @@ export const processes: readonly Precompiled[] = [
     source: 'src/cluster/proxy/worker.ts',
     core: ['src/cluster/proxy/worker.ts'],
     deferred: [
+      'src/wire/mysql/conversation.ts',
       'src/wire/postgres/conversation.ts',
       'src/wire/reads/read-check.ts',
       'src/wire/resp/conversation.ts',

@@ -23,23 +23,29 @@ export const harmlessSqlCall =
 const sqlKinds: readonly (readonly [RegExp, StatementEffect])[] = [
   [/^(?:truncate|drop (?:table|schema|database|owned))\b/, 'erase'],
   [/^create (?:\w+ )?temp(?:orary)? /, 'other'],
-  [/^(?:create|alter|drop|grant|revoke|comment|refresh)\b/, 'schema'],
+  [/^(?:create|alter|drop|rename|grant|revoke|comment|refresh)\b/, 'schema'],
   [/^(?:call|do|execute)\b/, 'call'],
   [/\bdelete from\b.*\b(?:skip locked|insert into|limit\b.*\breturning)\b/, 'take'],
-  [/\bdelete from\b|\bthen delete\b/, 'erase'],
+  [/\bdelete from\b|\bthen delete\b|^delete\b/, 'erase'],
   // A column gets a value that grows from its old one: `n = n + 1`, and then `n = 1 + n` or `n = array_append(n, 1)`.
-  [/\bset\b.*?\b(\w+) ?= ?(?:\w*\()*(?:\w+\.)*\1(?:, ?\S+\))? ?(?:[-+/]|\* [*$]|\|\|)/, 'add'],
-  [/\bset\b.*?\b(\w+) ?= ?(?:\S+ ?\+ ?|array_append\(|concat\()(?:\w+\.)*\1\b/, 'add'],
-  [/\bon conflict\b|\binsert into\b.*\bnot exists\b|^(?:merge|replace|insert or)\b/, 'set'],
-  [/\binsert into\b|^copy [^(].* from /, 'add'],
+  [
+    /\b(?:set|key update)\b.*?\b(\w+) ?= ?(?:\w*\()*(?:\w+\.)*\1(?:, ?\S+\))? ?(?:[-+/]|\* [*$?]|\|\|)/,
+    'add',
+  ],
+  [/\b(?:set|key update)\b.*?\b(\w+) ?= ?(?:\S+ ?\+ ?|array_append\(|concat\()(?:\w+\.)*\1\b/, 'add'],
+  [
+    /\bon (?:conflict|duplicate key)\b|\binsert into\b.*\bnot exists\b|^(?:merge|replace|insert (?:or|ignore))\b/,
+    'set',
+  ],
+  [/\binsert into\b|^(?:insert|load (?:data|xml))\b|^copy [^(].* from /, 'add'],
   [/(?<!for |key )\bupdate .*\bset\b/, 'set'],
 ];
 
 export function traceSql(pattern: string): TracedStatement {
   const text = pattern
     .toLowerCase()
-    .replaceAll('"', '')
-    .replace(/^prepare .*? as /, '');
+    .replaceAll(/["`]/g, '')
+    .replace(/^(?:prepare .*? as|set statement .*? for) /, '');
   return { pattern, kind: sqlKinds.find(([form]) => form.test(text))?.[1] ?? classifyQuery(text) };
 }
 
@@ -57,9 +63,9 @@ export function mayChangeData({ kind }: TracedStatement): boolean {
 export function usesOldValue({ pattern, keys }: TracedStatement): boolean {
   const text = pattern
     .toLowerCase()
-    .replaceAll('"', '')
-    .replaceAll(/\bexcluded\.\w+/g, '*');
-  const [, rest] = /\bupdate\b.*?\bset\b(.*)/.exec(text) ?? [];
+    .replaceAll(/["`]/g, '')
+    .replaceAll(/\b(?:excluded|new)\.\w+|\bvalues ?\(\w+\)/g, '*');
+  const [, rest] = /(?:\bupdate\b.*?\bset|\bkey update)\b(.*)/.exec(text) ?? [];
   // A worker of a queue has to claim its job again after a lost reply.
   if (keys !== undefined || rest === undefined || text.includes('skip locked')) return false;
   const assignments = rest.replace(/\breturning\b.*/, '').replace(/(.*)\bwhere\b.*/, '$1');

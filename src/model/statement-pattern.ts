@@ -8,7 +8,7 @@ export function matchesStatement(pattern: string, statement: string): boolean {
   const text = foldStatement(statement);
   const parts = foldStatement(pattern).split(/\*| ?… ?/);
   // An ORM writes `"public"."Users"` for `users`. The pattern keeps its quotes, so that `"user"` does not match `"users"`.
-  const bare = text.replaceAll('"', '');
+  const bare = text.replaceAll(/["`]/g, '');
   return [...new Set([text, bare, bare.replaceAll(/\bpublic\./g, '')])].some((one) => hasInOrder(one, parts));
 }
 

@@ -159,11 +159,19 @@ export class CommitWatch {
     };
     return {
       fail: () => land(false),
-      succeed: () => {
+      succeed: (transaction) => {
         land(true);
-        return this.#succeed(matches, connection, commit);
+        return this.#succeed(
+          matches,
+          connection,
+          transaction === undefined ? commit : { ...commit, transaction },
+        );
       },
     };
+  }
+
+  wouldLoseRequest(commit: Commit): boolean {
+    return findDueRequest(this.#match(commit)) !== undefined;
   }
 
   /** As `ConversationHost.passBlocking`. Such a commit is never in flight, because it may wait for ever. */
@@ -196,10 +204,7 @@ export class CommitWatch {
   }
 
   #passRequest(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
-    // Without the commits in flight, concurrent clients could all pass before the first of them has counted.
-    const due = matches.find(
-      ({ trap }) => trap.takes === 'request' && trap.passed + trap.inFlight + 1 >= trap.nth,
-    );
+    const due = findDueRequest(matches);
     if (due !== undefined) this.#fire(due, connection, commit);
     return due === undefined;
   }
@@ -228,4 +233,9 @@ export class CommitWatch {
     if (trap.pipeline === true) connection.mutePipeline(finish);
     else finish();
   }
+}
+
+/** Without the commits in flight, concurrent clients could all pass before the first of them has counted. */
+function findDueRequest(matches: readonly Match[]): Match | undefined {
+  return matches.find(({ trap }) => trap.takes === 'request' && trap.passed + trap.inFlight + 1 >= trap.nth);
 }

@@ -3,7 +3,7 @@ import type { TraceStep } from '../model/trace.ts';
 import type { ReadWatch } from './reads/read.ts';
 
 /** The protocols in which the proxy can find commits. */
-export type WireProtocol = 'postgres' | 'resp';
+export type WireProtocol = 'postgres' | 'resp' | 'mysql';
 
 /**
  * Follows one connection between a client and a server from its first byte, and finds its commits. It gets all bytes of both
@@ -34,7 +34,7 @@ export interface ConversationHost {
   toClient(bytes: Uint8Array): void;
   /**
    * A trap or a check is on. This can change at any time. While it is false, a conversation finishes the commit that it is
-   * working on, and then passes all bytes at once and unchanged.
+   * working on, and then passes all bytes at once and unchanged, unless it has changed the form of the server's replies.
    */
   readonly wantsCommits: boolean;
   /** Present while the check for stale reads is on. `wantsCommits` is true then. */
@@ -46,9 +46,12 @@ export interface ConversationHost {
    * commits. Send nothing behind that request until it is settled. Null: a trap takes the request, and the conversation is over.
    */
   beginCommit(commit: Commit): PendingCommit | null;
+  /** Whether `beginCommit` would now give this commit to a trap. */
+  wouldLoseRequest(commit: Commit): boolean;
   /**
    * Takes the place of `beginCommit` for a commit that `isBlocking`. Call it before the request passes, and before a reply
    * passes that shows a write, also if the request is older than the trap. False: a trap takes it, and the conversation is over.
+   * A commit that only its reply has shown takes the same way.
    */
   passBlocking(commit: Commit, part: 'request' | 'reply'): boolean;
   /** A commit may pass unseen. `reason` is a clause without data of the user, such as `a client speaks TLS`. */
@@ -62,8 +65,11 @@ export interface ConversationHost {
 
 /** If the connection ends first, the host settles the commit itself. */
 export interface PendingCommit {
-  /** Call this before the client gets the answer. False: a trap takes the answer, and the conversation is over. */
-  succeed(): boolean;
+  /**
+   * Call this before the client gets the answer, with `Commit.transaction` if only the answer tells it. False: a trap takes
+   * the answer, and the conversation is over.
+   */
+  succeed(transaction?: string): boolean;
   /** The server has refused the commit, or says that it has written nothing. */
   fail(): void;
 }

@@ -39,13 +39,15 @@ export function wordTokens(
     const open = isText && isSecret ? "'…'" : token.replace(innerPassword, '$1…');
     const shown = escapeControls(open.replaceAll(/\s+/g, ' '));
     // Two spaces mark the end of a line comment for `listStatementComments`.
-    text += token.startsWith('--') ? `${shown.trimEnd()} ` : shown;
+    text += /^(?:--|#)/.test(token) && isSpace ? `${shown.trimEnd()} ` : shown;
     if (text.length > maxLength) break;
     const isConstant = /^(?:null|true|false)$/i.test(token) && /^[(,=[]$/.test(previous);
     // Comments often hold the id of a request.
-    pattern += isText || isConstant || /^(?:\d|--|\/\*)/.test(token) ? '*' : shown;
+    pattern += isText || isConstant || (isSpace ? /^\S/ : /^(?:\d|\/\*)/).test(token) ? '*' : shown;
     if (isSpace) continue;
-    isSecret = /^"?password"?$/i.test(token) || (isSecret && (isText || /^[=u&]$/i.test(token)));
+    isSecret =
+      /^["`]?password["`]?$|^identified$/i.test(token) ||
+      (isSecret && (isText || /^(?:[=u&(]|by)$/i.test(token)));
     previous = token;
   }
   if (!isCut && text.length <= maxLength) return { text: text.trim(), pattern: foldLists(pattern) };

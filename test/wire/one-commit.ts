@@ -5,7 +5,7 @@ import type { PendingCommit } from '../../src/wire/conversation.ts';
 export class OneCommit {
   #open: PendingCommit | null = null;
 
-  begin(succeed: () => boolean): PendingCommit {
+  begin(succeed: PendingCommit['succeed']): PendingCommit {
     assert(this.#open === null, 'one commit is in flight');
     const fail = (): void => {
       assert(this.#open === pending, 'a commit is settled once');
@@ -13,9 +13,9 @@ export class OneCommit {
     };
     const pending: PendingCommit = {
       fail,
-      succeed() {
+      succeed(transaction) {
         fail();
-        return succeed();
+        return succeed(transaction);
       },
     };
     this.#open = pending;

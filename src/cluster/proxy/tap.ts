@@ -188,13 +188,17 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
       return pending;
     };
     return {
-      succeed: () => {
-        const passes = take().succeed();
+      succeed: (transaction) => {
+        const passes = take().succeed(transaction);
         this.#gate.noteCommit();
         return passes;
       },
       fail: () => take().fail(),
     };
+  }
+
+  wouldLoseRequest(commit: Commit): boolean {
+    return this.#link.commits.wouldLoseRequest(commit);
   }
 
   passBlocking(commit: Commit, part: 'request' | 'reply'): boolean {

@@ -3,6 +3,7 @@ import mysql, { type Connection, type FieldPacket, type QueryError, type ResultS
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import type { LongText } from '../../cluster/servers/long-text.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { ownMysqlAttribute } from '../../wire/mysql/handshake.ts';
 import { prepareLongQuery } from './long-query.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
@@ -43,7 +44,7 @@ export class MysqlConnection {
   #ending: Error | null = null;
 
   /** `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. */
-  constructor({ host, port, user, password, database }: Endpoint, { sendsBytes = false } = {}) {
+  constructor({ host, port, user, password, database, asApp }: Endpoint, { sendsBytes = false } = {}) {
     this.#socket = connect({ host, port, noDelay: true });
     this.#client = mysql.createConnection({
       stream: this.#socket,
@@ -59,6 +60,7 @@ export class MysqlConnection {
       bigNumberStrings: true,
       dateStrings: true,
       jsonStrings: true,
+      connectAttributes: asApp ? {} : { [ownMysqlAttribute]: '1' },
       flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
     });
     if (sendsBytes) {

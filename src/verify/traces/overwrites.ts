@@ -65,7 +65,7 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
 function leavesValues(commit: Commit, later: string, { statements }: Commit): boolean {
   const { writes = [], tables } = commit;
   if (onlyErases(commit) || statements.some((text) => text.endsWith('…'))) return false;
-  if (/^insert .* do nothing\b/i.test(later)) return true;
+  if (/^insert (?:ignore|.* do nothing)\b/i.test(later)) return true;
   const listColumns = (pattern: string): readonly string[] =>
     /^update .*?\bset ([^(].*?)(?:\bwhere\b[^,]*)?$/
       .exec(pattern.toLowerCase().trim())?.[1]!
@@ -91,7 +91,8 @@ function listHidingEffects({ isOpaque, writes = [] }: Commit): readonly Statemen
   // The scripts of a queue follow each other on the same keys, and each may write nothing.
   if (isOpaque) return ['set'];
   const addsRows = writes.every(
-    ({ kind, pattern }) => kind === 'add' && /^(?:insert|copy) (?!.* on conflict)/i.test(pattern),
+    ({ kind, pattern }) =>
+      kind === 'add' && /^(?:insert|copy) (?!.* on (?:conflict|duplicate key))/i.test(pattern),
   );
   return ['erase', 'take', 'call', ...(addsRows ? [] : ['set' as const])];
 }

@@ -54,7 +54,7 @@ export function prepareSteadyValues(site: TrapSite, { start, end, ignore }: RunF
     };
     return spellCommit(commit)
       .map((text) => (origin === run ? text : text.replaceAll(/\w+/g, markRandom)))
-      .map((text) => (mayShift ? dropIds(text, columns) : text))
+      .map((text) => (mayShift ? dropIds(text.replaceAll('`', '"'), columns) : text))
       .flatMap((text) => [text, ...text.split(',')])
       .map((value) => (value.includes(unknownMark) ? '' : value));
   };

@@ -1,7 +1,6 @@
 import { PgConversation } from '../../../src/wire/postgres/conversation.ts';
 import { buildPgMessage as message } from '../../../src/wire/postgres/messages.ts';
-import type { Commit } from '../../../src/model/commit.ts';
-import { OneCommit } from '../one-commit.ts';
+import { NotingHost } from '../noting-host.ts';
 
 export { message };
 export const join = (...parts: Uint8Array[]) => Buffer.concat(parts);
@@ -30,41 +29,6 @@ export function listMessages(bytes: Buffer): string[] {
   return messages;
 }
 
-/** A host that notes all that its conversation does. */
-export class Talk {
-  wantsCommits = true;
-  trap: { readonly loses: 'request' | 'reply'; readonly nth: number } | null = null;
-  hasFired = false;
-  aside: string | null | undefined;
-  readonly commits: Commit[] = [];
-  readonly unread: string[] = [];
-  readonly sent: Uint8Array[] = [];
-  readonly received: Uint8Array[] = [];
+export class Talk extends NotingHost {
   readonly conversation = new PgConversation(this);
-  readonly #inFlight = new OneCommit();
-
-  toServer = (bytes: Uint8Array) => void this.sent.push(bytes);
-  toClient = (bytes: Uint8Array) => void this.received.push(bytes);
-  noteUnread = (reason: string) => void this.unread.push(reason);
-  stepAside = (reason: string | null) => void (this.aside = reason);
-  passBlocking = () => true;
-
-  beginCommit(commit: Commit) {
-    const loses = this.trap?.nth === this.commits.length + 1 ? this.trap.loses : null;
-    this.hasFired = loses === 'request';
-    const succeed = () => {
-      this.commits.push(commit);
-      this.hasFired = loses === 'reply';
-      return !this.hasFired;
-    };
-    return this.hasFired ? null : this.#inFlight.begin(succeed);
-  }
-
-  get outcome() {
-    const { commits, unread, aside, hasFired } = this;
-    const [sent, received] = [this.sent, this.received].map((parts) =>
-      Buffer.concat(parts).toString('latin1'),
-    );
-    return { commits, unread, aside, hasFired, sent, received };
-  }
 }

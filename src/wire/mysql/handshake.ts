@@ -1,0 +1,114 @@
+import { readLatin1 } from '../latin1.ts';
+import { readUtf8 } from '../utf8.ts';
+import { MysqlFields } from './protocol.ts';
+
+/** The connections of replab itself have this attribute. */
+export const ownMysqlAttribute = 'replab_own_connection';
+export const notMysqlProtocol = 'a connection does not follow the protocol of MySQL';
+
+const flags = {
+  /** MariaDB clears it, and then has more flags. */
+  mysql: 1 << 0,
+  database: 1 << 3,
+  zlib: 1 << 5,
+  protocol41: 1 << 9,
+  tls: 1 << 11,
+  multiStatements: 1 << 16,
+  longAuthData: 1 << 21,
+  sessionTrack: 1 << 23,
+  deprecateEof: 1 << 24,
+  optionalMetadata: 1 << 25,
+  zstd: 1 << 26,
+  queryAttributes: 1 << 27,
+};
+const mariaCacheMetadata = 1 << 4;
+const unreadable = flags.tls | flags.zlib | flags.zstd;
+/** Only with both does each reply report its commit. */
+const reporting = flags.sessionTrack | flags.deprecateEof;
+
+/** What the two sides have agreed on. The reader may have asked the server for more than the client has. */
+export class MysqlHandshake {
+  isMaria = false;
+  database = '';
+  allowsMultiStatements = false;
+  #offered = 0;
+  #offeredByMaria = 0;
+  #client = 0;
+  #server = 0;
+  #maria = 0;
+
+  get isChanged(): boolean {
+    return this.#client !== this.#server;
+  }
+
+  get serverTracks(): boolean {
+    return (this.#server & flags.sessionTrack) !== 0;
+  }
+
+  get clientTracks(): boolean {
+    return (this.#client & flags.sessionTrack) !== 0;
+  }
+
+  get serverSendsEof(): boolean {
+    return (this.#server & flags.deprecateEof) === 0;
+  }
+
+  get clientWantsEof(): boolean {
+    return (this.#client & flags.deprecateEof) === 0;
+  }
+
+  get hasQueryAttributes(): boolean {
+    return (this.#client & flags.queryAttributes) !== 0;
+  }
+
+  /** A byte behind the number of columns says whether their definitions follow. */
+  get maySkipColumns(): boolean {
+    return (this.#client & flags.optionalMetadata) !== 0 || (this.#maria & mariaCacheMetadata) !== 0;
+  }
+
+  /** With `prepares`, it takes TLS and compression out of the payload, so that the client does without them. */
+  readGreeting(payload: Uint8Array, prepares: boolean): void {
+    const fields = new MysqlFields(payload, 1);
+    fields.readUntilZero();
+    const at = fields.at + 13;
+    const places = [at, at + 1, at + 5, at + 6];
+    this.#offered = places.reduce((all, place, i) => all | ((payload[place] ?? 0) << (8 * i)), 0);
+    this.isMaria = (this.#offered & flags.mysql) === 0;
+    if (this.isMaria) this.#offeredByMaria = payload[at + 14] ?? 0;
+    if (!prepares) return;
+    this.#offered &= ~unreadable;
+    writeFlags(payload, places, this.#offered);
+  }
+
+  /**
+   * Reads the client's answer to the greeting. With `prepares`, it changes the payload so that the server reports all commits.
+   * Returns a reason to step aside, as for `stepAside`, or else undefined.
+   */
+  readLogin(payload: Uint8Array, prepares: boolean): string | null | undefined {
+    const asked = new MysqlFields(payload).readInt(4);
+    if (readLatin1(payload).includes(ownMysqlAttribute)) return null;
+    if (payload.length < 32 || !(asked & flags.protocol41)) return notMysqlProtocol;
+    if (asked & flags.tls) return 'a client speaks TLS';
+    this.#client = this.#server = asked & this.#offered;
+    if (this.#client & unreadable) return 'a client compresses its traffic';
+    this.#maria = asked & flags.mysql ? 0 : payload[28]! & this.#offeredByMaria;
+    this.allowsMultiStatements = (asked & flags.multiStatements) !== 0;
+    if (asked & flags.database) this.readDatabase(payload, 32, (asked & flags.longAuthData) !== 0);
+    if (!prepares) return undefined;
+    this.#server |= reporting & this.#offered;
+    writeFlags(payload, [0, 1, 2, 3], (asked & ~unreadable) | this.#server);
+    return undefined;
+  }
+
+  /** In a login and in COM_CHANGE_USER, the database follows the user and the proof of the password. */
+  readDatabase(payload: Uint8Array, userAt: number, isProofLong = false): void {
+    const fields = new MysqlFields(payload, userAt);
+    fields.readUntilZero();
+    fields.readBytes(isProofLong ? fields.readLength() : fields.readInt(1));
+    this.database = readUtf8(fields.readUntilZero());
+  }
+}
+
+function writeFlags(payload: Uint8Array, places: readonly number[], value: number): void {
+  for (const [i, place] of places.entries()) payload[place] = value >> (8 * i);
+}

@@ -1,0 +1,111 @@
+import { spellingLimits } from '../../model/commit-values.ts';
+import { readUtf8 } from '../utf8.ts';
+import { quoteParameter } from '../wording.ts';
+import { mysqlCommands, MysqlFields } from './protocol.ts';
+import type { MysqlStatement } from './statement.ts';
+
+/** A statement that the server has prepared. */
+export interface MysqlPrepared {
+  readonly statement: MysqlStatement;
+  readonly parameterCount: number;
+  /** A client may leave the types out if they are those of the last use. The high byte marks an unsigned number. */
+  types: readonly number[];
+  /** The parameters whose values have come in messages of their own. */
+  readonly longData: Set<number>;
+}
+
+/** By the number of the type. */
+const integerBytes: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
+const types = { float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, dateTime: 12 };
+const mostValues = 10_000;
+
+/** The index at which the text of a COM_QUERY begins, behind its attributes. */
+export function skipMysqlAttributes(payload: Uint8Array): number {
+  const fields = new MysqlFields(payload, 1);
+  const count = fields.readLength();
+  fields.readLength();
+  readValues(fields, count, true, { types: [], longData: new Set() });
+  return fields.at;
+}
+
+/** The values with which a payload runs a prepared statement, as literals. A bulk has those of all its rows. */
+export function readMysqlParameters(
+  payload: Uint8Array,
+  prepared: MysqlPrepared,
+  hasAttributes: boolean,
+): readonly string[] {
+  const { parameterCount } = prepared;
+  if (parameterCount === 0) return [];
+  if (payload[0] === mysqlCommands.executeBulk) return readBulk(new MysqlFields(payload, 5), prepared);
+  const fields = new MysqlFields(payload, 10);
+  const count = hasAttributes ? fields.readLength() : parameterCount;
+  return readValues(fields, count, hasAttributes, prepared).slice(0, parameterCount);
+}
+
+function readValues(
+  fields: MysqlFields,
+  count: number,
+  hasNames: boolean,
+  known: Pick<MysqlPrepared, 'types' | 'longData'>,
+): readonly string[] {
+  if (count === 0 || count > 0xffff) return [];
+  const nulls = fields.readBytes(Math.ceil(count / 8));
+  if (fields.readInt(1) === 1) known.types = readTypes(fields, count, hasNames);
+  return known.types.map((type, i) => {
+    if (known.longData.has(i)) return '…';
+    return nulls[i >> 3]! & (1 << (i & 7)) ? 'null' : readValue(fields, type);
+  });
+}
+
+function readBulk(fields: MysqlFields, prepared: MysqlPrepared): readonly string[] {
+  if (fields.readInt(2) & 0x80) prepared.types = readTypes(fields, prepared.parameterCount, false);
+  const values: string[] = [];
+  while (!fields.isAtEnd && values.length < mostValues && prepared.types.length > 0)
+    for (const type of prepared.types) {
+      const indicator = fields.readInt(1);
+      values.push(indicator === 0 ? readValue(fields, type) : indicator === 1 ? 'null' : 'default');
+    }
+  return values;
+}
+
+function readTypes(fields: MysqlFields, count: number, hasNames: boolean): readonly number[] {
+  return Array.from({ length: count }, () => {
+    const type = fields.readInt(2);
+    if (hasNames) fields.readBytes();
+    return type;
+  });
+}
+
+function readValue(fields: MysqlFields, typeAndSign: number): string {
+  const type = typeAndSign & 0xff;
+  const size = integerBytes[type];
+  if (size !== undefined) {
+    const value = fields.readBytes(size).reduceRight((all, byte) => (all << 8n) | BigInt(byte), 0n);
+    return String(typeAndSign & 0x8000 ? value : BigInt.asIntN(8 * size, value));
+  }
+  if (type === types.float || type === types.double) {
+    const bytes = new Uint8Array(8);
+    bytes.set(fields.readBytes(type === types.float ? 4 : 8));
+    const view = new DataView(bytes.buffer);
+    return String(type === types.float ? view.getFloat32(0, true) : view.getFloat64(0, true));
+  }
+  if (type === types.null) return 'null';
+  const all = fields.readBytes();
+  if ([types.timestamp, types.date, types.time, types.dateTime].includes(type))
+    return `'${formatTime(new MysqlFields(all), type)}'`;
+  const bytes = all.subarray(0, spellingLimits.valueBytes);
+  const text = readUtf8(bytes);
+  // Drivers send texts and blobs with the same types.
+  const isText = !/[^\t\n\r -\uFFFC]/.test(text);
+  return quoteParameter(bytes, text, !isText) + (bytes.length < all.length ? '…' : '');
+}
+
+/** Without the fraction of a second. */
+function formatTime(fields: MysqlFields, type: number): string {
+  const read = (size = 1): string => String(fields.readInt(size)).padStart(2, '0');
+  const day =
+    type === types.time
+      ? `${fields.readInt(1) ? '-' : ''}${fields.readInt(4)}`
+      : `${read(2)}-${read()}-${read()}`;
+  return type === types.date ? day : `${day} ${read()}:${read()}:${read()}`;
+}

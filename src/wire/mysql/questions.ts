@@ -1,0 +1,63 @@
+import { MysqlCatalog, mysqlCatalogQuestions } from './catalog.ts';
+import type { MysqlExchange, MysqlSteps } from './exchange.ts';
+import type { MysqlStatement } from './statement.ts';
+
+/** Such a statement reads what the last one has left, and a question would replace that. */
+const readsDiagnostics =
+  /\b(?:row_count|found_rows|warning_count|error_count|warnings|errors|diagnostics)\b/i;
+
+/** MySQL has a tracker of GTIDs, and MariaDB can track the variable `last_gtid`. */
+const trackers = {
+  maria: {
+    variable: 'session_track_system_variables',
+    isOn: /last_gtid|\*/,
+    value: (old: string): string => `'${[...(old.match(/\w+/g) ?? []), 'last_gtid'].join()}'`,
+  },
+  mysql: { variable: 'session_track_gtids', isOn: /GTID/, value: (): string => 'OWN_GTID' },
+};
+
+/**
+ * Asks for the settings and the catalog if they may be out of date, and if the client cannot notice. Inside a transaction, a
+ * question could take the snapshot too early, so it waits for the commit.
+ */
+export function* askBeforeMysqlStatement(exchange: MysqlExchange, statement: MysqlStatement): MysqlSteps {
+  const { session } = exchange;
+  const { isInTransaction, clock } = session;
+  const needsCatalog =
+    session.catalogAt !== clock.changes && (isInTransaction || statement.kind !== 'schema');
+  const needsSettings = session.settings === null && !isInTransaction;
+  if (!needsCatalog && !needsSettings) return;
+  if (isInTransaction ? !session.wouldCommit(statement) : session.awaitsTransaction) return;
+  if (readsDiagnostics.test(statement.wording.pattern)) return;
+  if (needsSettings) yield* askForSettings(exchange);
+  if (needsCatalog) yield* askForCatalog(exchange);
+  // Without autocommit, a question begins a transaction.
+  if (session.isInTransaction && !isInTransaction) yield* exchange.ask('ROLLBACK AND NO CHAIN NO RELEASE');
+}
+
+function* askForSettings(exchange: MysqlExchange): MysqlSteps {
+  const { session } = exchange;
+  const { variable, isOn, value } = session.handshake.isMaria ? trackers.maria : trackers.mysql;
+  const { rows } = yield* exchange.ask(`SELECT @@sql_mode, @@binlog_format, @@${variable} LIMIT 1`);
+  const [sqlMode = '', logFormat, tracked] = rows[0] ?? [];
+  if (tracked === undefined) return;
+  session.hasAnsiQuotes = sqlMode.includes('ANSI_QUOTES');
+  session.settings = { logsRows: logFormat === 'ROW' };
+  if (!session.handshake.serverTracks || isOn.test(tracked)) return;
+  session.hidesGtids = true;
+  yield* exchange.ask(`SET SESSION ${variable} = ${value(tracked)}`);
+}
+
+function* askForCatalog(exchange: MysqlExchange): MysqlSteps {
+  const { session } = exchange;
+  const { changes } = session.clock;
+  const answers = [];
+  for (const question of mysqlCatalogQuestions) {
+    const { errno, rows } = yield* exchange.ask(question);
+    if (errno !== null)
+      return exchange.host.noteUnread('the server refused to list its tables, triggers and routines');
+    answers.push(rows);
+  }
+  session.catalog = new MysqlCatalog(answers.flat());
+  session.catalogAt = changes;
+}

@@ -1,0 +1,123 @@
+import { SqlLexer } from '../../lib/sql/lexer.ts';
+import { outlineSql, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
+import { readLatin1 } from '../latin1.ts';
+import { readUtf8 } from '../utf8.ts';
+import { unknownWording, wordTokens, type Wording } from '../wording.ts';
+
+/**
+ * - `read` writes only through a function, and `write` only if it finds a row. Both work the same inside a transaction.
+ * - `call` runs other statements.
+ * - `commit` and `schema` commit the open transaction, and `commit-write` also writes by itself.
+ */
+export type MysqlStatementKind = (typeof kinds)[number][0] | 'other';
+
+/** The first row that fits an outline counts. */
+const kinds = [
+  ['write', /^(?:insert|update|delete|replace|load (?:data|xml))\b|^with\b.*\) ?(?:update|delete)\b/],
+  ['schema', /^set (?:password|default role)\b/],
+  ['read', /^(?:select|with|do|set|values|table)\b|^\(/],
+  ['call', /^(?:call|execute|begin not|if|case|loop|while|repeat|for|declare)\b/],
+  ['savepoint', /^(?:savepoint|release|rollback(?: work)? to)\b/],
+  // After XA PREPARE, any session can commit the transaction.
+  ['rollback', /^(?:rollback|xa (?:rollback|prepare))\b/],
+  ['commit-write', /^(?:truncate|xa commit)\b/],
+  ['temporary', /^(?:create(?: or replace)?|drop) temporary\b/],
+  ['schema', /^(?:create|alter|drop(?! prepare)|rename|grant|revoke|install|uninstall)\b/],
+  [
+    'commit',
+    /^(?:commit|begin|start transaction|lock tables?|flush|(?:analyze|check|optimize|repair)(?: \w+)? tables?)\b/,
+  ],
+] as const;
+
+/** The settings of a session that decide what a text means. */
+export interface MysqlLexing {
+  readonly grammar: SqlGrammar;
+  /** Double quotes enclose a name. */
+  readonly hasAnsiQuotes: boolean;
+  readonly database: string;
+}
+
+const keptBytes = 16_384;
+/** These need no lexer, which is what keeps an unarmed connection fast. */
+const plainStart = /^(?:select|insert|update|delete)(?= )/i;
+
+export class MysqlStatement {
+  readonly kind: MysqlStatementKind;
+  /** Its start as `outlineSql` gives it, or only its first word. */
+  readonly outline: string;
+  readonly lexing: MysqlLexing;
+  readonly #bytes: Uint8Array | null;
+  #wording: Wording | undefined;
+
+  /** Without bytes, the statement may do anything. */
+  constructor(bytes: Uint8Array | null, lexing: MysqlLexing, kind?: MysqlStatementKind) {
+    this.lexing = lexing;
+    // One more byte shows that the text is cut.
+    this.#bytes = bytes?.slice(0, Math.min(findEnd(bytes), keptBytes + 1)) ?? null;
+    this.outline =
+      bytes === null
+        ? 'execute'
+        : (plainStart.exec(readLatin1(bytes, 0, Math.min(7, bytes.length)))?.[0].toLowerCase() ??
+          outlineSql(this.sql, lexing.grammar, keptBytes).replace(/^set statement .*? for /, ''));
+    this.kind = kind ?? kinds.find(([, start]) => start.test(this.outline))?.[0] ?? 'other';
+  }
+
+  get size(): number {
+    return 256 + 2 * (this.#bytes?.length ?? 0);
+  }
+
+  /** The start of its text. */
+  get sql(): string {
+    return this.#bytes === null ? '' : readUtf8(this.#bytes);
+  }
+
+  get wording(): Wording {
+    if (this.#bytes === null) return unknownWording;
+    return (this.#wording ??= wordMysqlStatement(this.sql, this.lexing, this.#bytes.length > keptBytes));
+  }
+}
+
+export function wordMysqlStatement(
+  sql: string,
+  { grammar, hasAnsiQuotes }: Omit<MysqlLexing, 'database'>,
+  isCut: boolean,
+  maxLength?: number,
+): Wording {
+  const dialect = {
+    isText: (token: string) => token.startsWith("'") || (token.startsWith('"') && !hasAnsiQuotes),
+    isSpace: (token: string) => /^(?:[ \t-\r#]|--|\/\*|\*\/)/.test(token),
+  };
+  return wordTokens(splitTokens(sql, grammar), dialect, isCut, maxLength);
+}
+
+/** For the lexer, the dot of a number is a sign. */
+const number = /\d+(?:\.\d*)?(?:e[+-]?\d+)?(?![\w$\x80-\uFFFF])/iy;
+
+function* splitTokens(sql: string, { lexicon }: SqlGrammar): Generator<string> {
+  for (const lexer = new SqlLexer(sql, lexicon); lexer.next();) {
+    number.lastIndex = lexer.start;
+    if (lexer.kind === 'word' && number.test(sql)) lexer.end = number.lastIndex;
+    yield lexer.token;
+  }
+}
+
+/** Cuts a query into the statements that the server would run one by one. `findGrammar` follows their `SET sql_mode`. */
+export function* splitMysqlQuery(
+  bytes: Uint8Array,
+  findGrammar: () => SqlGrammar,
+): Generator<{ readonly from: number; readonly to: number; readonly isLast: boolean }> {
+  const length = findEnd(bytes);
+  const text = bytes.subarray(0, length).includes(0x3b) ? readLatin1(bytes, 0, length) : '';
+  for (let from = 0; ;) {
+    const { end } = scanStatement(text, from, findGrammar());
+    const isLast = end >= text.length;
+    yield { from, to: isLast ? bytes.length : end, isLast };
+    if (isLast) return;
+    from = end + 1;
+  }
+}
+
+/** The server drops the white space and the semicolons at the end of a query. */
+function findEnd(bytes: Uint8Array): number {
+  return bytes.findLastIndex((byte) => byte !== 0x3b && byte !== 0x20 && (byte < 9 || byte > 13)) + 1;
+}

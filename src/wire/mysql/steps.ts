@@ -1,0 +1,217 @@
+/** The steps for the commands that run SQL. */
+import type { Commit } from '../../model/commit.ts';
+import { ByteBuffer } from '../buffers.ts';
+import type { MysqlEffect } from './catalog.ts';
+import type { MysqlExchange, MysqlSteps } from './exchange.ts';
+import { readMysqlParameters } from './parameters.ts';
+import { mysqlStatus } from './protocol.ts';
+import { askBeforeMysqlStatement } from './questions.ts';
+import { MysqlRequest } from './request.ts';
+import { mysqlRollbackErrors, mysqlSyntaxError, type MysqlSession } from './session.ts';
+import { MysqlStatement, splitMysqlQuery } from './statement.ts';
+import {
+  describeMysqlCommit,
+  traceMysqlStatement,
+  type MysqlCommitParts,
+  type MysqlRun,
+  type MysqlTransaction,
+} from './transaction.ts';
+
+const emptyQueryError = 1065;
+/** After these errors, nothing of a statement has run: no rights, no such table or routine, or a read-only server. */
+const refusals: ReadonlySet<number | null> = new Set([
+  mysqlSyntaxError,
+  1142,
+  1146,
+  1243,
+  1290,
+  1305,
+  1318,
+  1370,
+]);
+
+/** Sends the statements of a query one by one, so that a trap can come between them. */
+export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): MysqlSteps {
+  const { session, replies } = exchange;
+  const start = session.findSql(payload);
+  const sql = payload.subarray(start);
+  const parts = session.handshake.allowsMultiStatements
+    ? splitMysqlQuery(sql, () => session.lexing.grammar)
+    : [{ from: 0, to: sql.length, isLast: true }];
+  const build = (from: number, to: number): MysqlRequest => {
+    if (to - from === sql.length) return new MysqlRequest(payload, 'held');
+    const part = new ByteBuffer();
+    part.add(payload, 0, start);
+    part.add(sql, from, to);
+    return new MysqlRequest(part.take(), 'held');
+  };
+  for (const { from, to, isLast } of parts) {
+    const statement = new MysqlStatement(sql.subarray(from, to), session.lexing);
+    const saved = exchange.savedWarnings;
+    if (saved !== null && isLast && statement.outline === 'show warnings') {
+      for (const message of saved) exchange.client.send(message);
+      return;
+    }
+    const request = build(from, to);
+    if (!isLast) request.addedStatus = mysqlStatus.moreResults;
+    yield* passStatement(exchange, request, statement);
+    const isUnparsed =
+      request.errno === emptyQueryError || (request.errno === mysqlSyntaxError && statement.kind !== 'call');
+    if (isUnparsed && !isLast) {
+      // The server's message quotes the rest of the query. And if the cut was wrong, the whole rest is right.
+      replies.takeHeld();
+      return yield* passStatement(
+        exchange,
+        build(from, sql.length),
+        new MysqlStatement(sql.subarray(from), session.lexing, 'call'),
+      );
+    }
+    if (request.errno !== null) return;
+    exchange.release();
+  }
+}
+
+export function* passMysqlExecute(exchange: MysqlExchange, payload: Uint8Array): MysqlSteps {
+  const { session, host } = exchange;
+  const request = new MysqlRequest(payload, 'held');
+  const prepared = session.findPrepared(payload);
+  if (prepared === undefined) {
+    if (session.hasForgotten) host.noteUnread('a session has more than 32 MiB of prepared statements');
+    return void (yield* exchange.run(request));
+  }
+  if (host.trace !== undefined)
+    request.parameters = readMysqlParameters(payload, prepared, session.handshake.hasQueryAttributes);
+  prepared.longData.clear();
+  yield* passStatement(exchange, request, prepared.statement);
+}
+
+function* passStatement(
+  exchange: MysqlExchange,
+  request: MysqlRequest,
+  statement: MysqlStatement,
+): MysqlSteps {
+  const { session, host } = exchange;
+  exchange.savedWarnings = null;
+  yield* askBeforeMysqlStatement(exchange, statement);
+  const { transaction, catalog, temporaryTables, isInAutocommit, hasLockedTables } = session;
+  const { kind } = statement;
+  const findEffect = (one: MysqlStatement): MysqlEffect | null => catalog.findEffect(one, temporaryTables);
+  const describe = (parts: Pick<MysqlCommitParts, 'transaction' | 'last' | 'isCertain'>): Commit | null =>
+    describeMysqlCommit({ ...parts, findEffect, isTraced: host.trace !== undefined });
+  const effect = findEffect(statement);
+  const run: MysqlRun = { statement, hasMatched: true, parameters: request.parameters };
+  const ends = session.wouldCommit(statement) || effect?.mayCommit === true;
+  const last = effect !== null && (ends || isInAutocommit || effect.isFinal) ? run : null;
+  const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
+  const canTry = (kind === 'read' || kind === 'write') && effect?.isFinal === false && !hasLockedTables;
+  request.statements = [statement];
+
+  if (commit !== null && host.wouldLoseRequest(commit)) {
+    if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);
+    if (transaction.runs.some((one) => one.hasMatched && findEffect(one.statement)?.isFinal))
+      host.noteUnread('a transaction has written to a table that cannot roll back, such as one of MyISAM');
+  }
+  if (commit !== null) yield* exchange.beginCommit(commit);
+  host.trace?.({ type: 'sent', statement: traceMysqlStatement(statement, effect) });
+  const { errno, gtid } = yield* exchange.run(request);
+  if (errno !== null && (ends || kind === 'call')) yield* exchange.ping();
+  const isOpen = session.isInTransaction && errno === null;
+  if (host.trace !== undefined && isOpen && effect !== null && request.hasMatched)
+    session.transaction.spell(run);
+
+  if (commit !== null) {
+    const hasCommittedEarlier =
+      ends &&
+      (errno === null ||
+        (!session.isInTransaction &&
+          !mysqlRollbackErrors.has(errno) &&
+          !/^(?:xa )?commit/.test(statement.outline))) &&
+      (last === null || describe({ transaction, last: null }) !== null);
+    // What the reader cannot try first counts in any case, so that all traps count alike.
+    const hasWritten =
+      canTry || kind === 'commit-write' ? errno === null && request.hasMatched : !refusals.has(errno);
+    const isReported = gtid !== null && session.settings?.logsRows === true;
+    yield* exchange.settleCommit(hasCommittedEarlier || (last !== null && hasWritten) || isReported, gtid);
+  } else if (kind === 'rollback') {
+    const undone =
+      host.trace && errno === null && !statement.outline.startsWith('xa prepare')
+        ? describe({ transaction, last: null })
+        : null;
+    if (undone) host.trace?.({ type: 'rollback', commit: withoutValues(undone) });
+  } else if (kind !== 'schema' && kind !== 'temporary' && errno === null) {
+    // The statement may have committed although nothing foretold it, as `SET autocommit = @old` does.
+    const isCertain = gtid !== null && isGtidOfWrite(session, statement, transaction);
+    const hasEnded = ends || !session.isInTransaction;
+    const unforeseen =
+      isCertain || (hasEnded && !isInAutocommit)
+        ? describe({ transaction: hasEnded ? transaction : null, last: hasEnded ? null : run, isCertain })
+        : null;
+    if (unforeseen !== null)
+      yield* exchange.reportCommit({ ...unforeseen, ...(gtid !== null && { transaction: gtid }) });
+  }
+  if (kind === 'schema' && errno === null && host.trace !== undefined) {
+    const { pattern } = statement.wording;
+    const { database } = statement.lexing;
+    const writes = [traceMysqlStatement(statement, null)];
+    host.trace({
+      type: 'schema',
+      commit: { statement: pattern, pattern, statements: [pattern], tables: [], database, writes },
+    });
+  }
+}
+
+function withoutValues(commit: Commit): Commit {
+  return { ...commit, statement: commit.pattern, tables: [] };
+}
+
+/** The server also logs FLUSH, the next values of a sequence, and in a log of statements the writes that find no row. */
+function isGtidOfWrite(
+  { settings, catalog }: MysqlSession,
+  statement: MysqlStatement,
+  { runs }: MysqlTransaction,
+): boolean {
+  const { kind, outline, wording } = statement;
+  if (kind === 'commit' && !/^(?:commit|begin|start|lock)/.test(outline)) return false;
+  if (
+    catalog.hasSequences &&
+    (kind === 'write' || /\b(?:nextval|setval|next value)\b/i.test(wording.pattern))
+  )
+    return false;
+  return (
+    settings?.logsRows === true ||
+    [statement, ...runs.map((run) => run.statement)].every((one) => one.kind !== 'write')
+  );
+}
+
+/**
+ * `lose-request` is due, but only the server knows whether the statement writes. So it runs in a transaction that the client
+ * does not see.
+ */
+function* tryInTransaction(
+  exchange: MysqlExchange,
+  request: MysqlRequest,
+  effect: MysqlEffect,
+  commit: Commit,
+): MysqlSteps {
+  const { host, replies, session } = exchange;
+  request.hiddenStatus = mysqlStatus.inTransaction | mysqlStatus.inReadOnlyTransaction;
+  yield* exchange.ask('START TRANSACTION');
+  host.trace?.({ type: 'sent', statement: traceMysqlStatement(request.statements![0]!, effect) });
+  const { errno, hasMatched, warnings } = yield* exchange.run(request);
+  const hasWritten = errno === null && hasMatched;
+  if (hasWritten) yield* exchange.beginCommit(commit);
+  const answer = replies.takeHeld();
+  // On MySQL, the COMMIT clears the warnings.
+  if ((errno !== null || warnings > 0) && !session.handshake.isMaria) {
+    const question = exchange.buildQuery('SHOW WARNINGS', 'held');
+    question.hiddenStatus = request.hiddenStatus;
+    yield* exchange.run(question);
+    exchange.savedWarnings = replies.takeHeld();
+  }
+  const { error, gtid } = yield* exchange.ask('COMMIT AND NO CHAIN NO RELEASE');
+  if (hasWritten) yield* exchange.settleCommit(error === null, gtid);
+  else if (gtid !== null && session.settings?.logsRows)
+    yield* exchange.reportCommit({ ...commit, transaction: gtid });
+  request.errno ??= error && 0;
+  for (const message of error === null ? answer : [error]) exchange.client.send(message);
+}
