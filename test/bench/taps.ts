@@ -1,4 +1,5 @@
 import { Redis } from 'ioredis';
+import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { startProxy, type Proxy } from '../../src/cluster/proxy/host.ts';
 import { engines } from '../../src/engines/engines.ts';
@@ -47,6 +48,23 @@ const connectors: Readonly<Record<WireProtocol, (url: string) => Promise<Client>
         // The reader cannot keep that many texts for later.
         'a transaction of 500 different inserts': () =>
           transact(500, (at) => client.query(`insert into orders values (${at})`)),
+      },
+      close: () => client.end(),
+    };
+  },
+  async mysql(url) {
+    const client = await mysql.createConnection(url);
+    await client.query('create table if not exists orders (n int)');
+    const insert = () => client.execute('insert into orders values (?)', [1]);
+    return {
+      calls: {
+        'a read': () => client.query('select 1'),
+        'an insert, prepared': insert,
+        'a transaction of 3 inserts': async () => {
+          await client.beginTransaction();
+          for (let at = 0; at < 3; at += 1) await insert();
+          await client.commit();
+        },
       },
       close: () => client.end(),
     };

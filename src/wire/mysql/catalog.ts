@@ -83,10 +83,17 @@ export class MysqlCatalog {
       const key = `${database}.${name}`;
       const [sql = '', ...more] = details;
       if (kind === 'trigger')
-        this.#findTable({ database, name })?.triggers.push({ change: more[0]!, body: { database, sql, mayWrite: true } });
+        this.#findTable({ database, name })?.triggers.push({
+          change: more[0]!,
+          body: { database, sql, mayWrite: true },
+        });
       else if (kind === 'reference') this.#addReference({ database, name }, details);
       else if (/^(?:view|FUNCTION|PROCEDURE)$/.test(kind))
-        this.#bodies.set(`${kind} ${key}`.toLowerCase(), { database, sql, mayWrite: kind !== 'view' && !/^(?:NO|READS) SQL/.test(more[0] ?? '') });
+        this.#bodies.set(`${kind} ${key}`.toLowerCase(), {
+          database,
+          sql,
+          mayWrite: kind !== 'view' && !/^(?:NO|READS) SQL/.test(more[0] ?? ''),
+        });
       else if (kind === 'SEQUENCE') this.hasSequences = true;
       else if (/^(?:BASE TABLE|SYSTEM VERSIONED|VIEW)$/.test(kind)) {
         const table = {

@@ -214,7 +214,8 @@ export class MysqlReplies {
       ({ gtid }) => handshake.clientTracks && (gtid === null || !hidesGtids),
     );
     // MySQL may set the flag although its tracker of GTIDs has nothing to report.
-    const hidesAll = trackers.length === 0 && (hidesGtids || handshake.serverTracks !== handshake.clientTracks);
+    const hidesAll =
+      trackers.length === 0 && (hidesGtids || handshake.serverTracks !== handshake.clientTracks);
     const status = request.showStatus(ok.status) & ~(hidesAll ? mysqlStatus.stateChanged : 0);
     if (asEof) this.#held[this.#held.length - 1] = buildMysqlEof({ ...ok, status });
     else if (status !== ok.status || trackers.length < ok.trackers.length)

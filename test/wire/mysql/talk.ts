@@ -38,7 +38,10 @@ export const flags = {
 
 /** For a user without a password. `maria` has the further flags of MariaDB. */
 export const login = (asked: number, plugin = 'mysql_native_password', maria = 0) =>
-  packet(1, bytes(int(asked), int(2 ** 30), 45, Buffer.alloc(19), int(maria), 'wire\0', 0, 'wire\0', plugin, 0));
+  packet(
+    1,
+    bytes(int(asked), int(2 ** 30), 45, Buffer.alloc(19), int(maria), 'wire\0', 0, 'wire\0', plugin, 0),
+  );
 
 export class Talk extends NotingHost {
   readonly conversation = new MysqlConversation(this, { changes: 0 });
