@@ -14,7 +14,7 @@ export interface Commit {
   readonly fullPattern?: string;
   /** Its different statements in their order, without those that begin or end a transaction. */
   readonly statements: readonly string[];
-  /** The tables that it has written, if the server names them. Only those outside `public` have their schema. */
+  /** The tables that it has written, if the reader can tell. Only those outside `public` have their schema. */
   readonly tables: readonly string[];
   readonly database?: string;
   /** The server's id of the transaction. */

@@ -22,7 +22,7 @@ const plain = manners['like PyMySQL']!;
 function spell(packets: readonly Buffer[]): string[] {
   return packets.map((one, at) => {
     // In a transaction, MySQL may add an empty list of trackers, or one of the transaction that nobody has switched on.
-    if (one[4] === 0 && (one[0] === 9 || one.includes('T_______')) && one[8]! & 0x40) {
+    if (one[4]! % 0xfe === 0 && (one[0] === 9 || one.includes('_______')) && one[8]! & 0x40) {
       one[8]! &= ~0x40;
       return `\u0007${one.toString('latin1', 1, 11)}`;
     }
