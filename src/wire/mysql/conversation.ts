@@ -187,10 +187,10 @@ export class MysqlConversation implements Conversation {
     }
     if (!this.#isCommand) return void (replies.wantsFile &&= client.length > 0);
     const request = new MysqlRequest(payload, view);
-    if (passage === 'gathered' && request.runsSql && this.#host.wantsCommits)
-      return void this.#step(
-        (request.command === commands.query ? passMysqlQuery : passMysqlExecute)(exchange, payload),
-      );
+    if (passage === 'gathered' && request.runsSql && this.#host.wantsCommits) {
+      this.#step((request.command === commands.query ? passMysqlQuery : passMysqlExecute)(exchange, payload));
+      return undefined;
+    }
     if (request.runsSql) exchange.savedWarnings = null;
     // Between two traps, replab's own commands may change the schema unseen.
     if (!this.#host.wantsCommits) session.catalogAt = null;

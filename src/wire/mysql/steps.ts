@@ -18,11 +18,10 @@ import {
 } from './transaction.ts';
 
 const emptyQueryError = 1065;
-/** After these errors, nothing of a statement has run: no rights, no such table or routine, or a read-only server. */
+/** After these errors, nothing of a statement has run: no such routine, no right to call it, or a read-only server. */
 const refusals: ReadonlySet<number | null> = new Set([
   mysqlSyntaxError,
-  1142,
-  1146,
+
   1243,
   1290,
   1305,

@@ -8,7 +8,7 @@ import { atEnd, until } from '../../../support/until.ts';
 import { cluster, shell } from '../../replab.ts';
 import { mysqlEngines } from './engines.ts';
 
-const locate = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+const locate = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const write = 'insert into `payments` (amount) values (?)';
 
 describe.for(mysqlEngines)('on %s', { timeout: 180_000 }, (engine) => {
