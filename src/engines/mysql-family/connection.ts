@@ -156,21 +156,3 @@ function listAnswers(results: unknown, fields: unknown): readonly MysqlAnswer[] 
 export function nameColumns({ fields, rows }: MysqlAnswer): readonly MysqlRecord[] {
   return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
 }
-
-/** The user's values of these would break replab's own statements, or fill the logs with them. */
-export const mariaOwnSession =
-  "SET autocommit = 1, sql_mode = '', max_statement_time = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1";
-
-/** Returns a function that gives an open connection of the admin, and connects again when the last one has ended. */
-export function keepAdminConnection(endpoint: Endpoint): { (): MysqlConnection; close(): void } {
-  let connection: MysqlConnection | null = null;
-  const get = (): MysqlConnection => {
-    if (connection?.isOpen !== true) {
-      connection = new MysqlConnection({ ...endpoint, user: mysqlAdmin, database: null });
-      // If the connection fails, the request of the caller says so.
-      connection.ask(mariaOwnSession).catch(() => {});
-    }
-    return connection;
-  };
-  return Object.assign(get, { close: () => connection?.close() });
-}
