@@ -1,4 +1,5 @@
 import { parseDuration } from '../../lib/duration.ts';
+import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
 import {
   isWrite,
@@ -19,6 +20,7 @@ import type {
 import { MysqlError, type MysqlConnection } from './connection.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
 import { runMysqlSql } from './run-sql.ts';
+import { readMysqlStoredData } from './stored-data.ts';
 import { createKeyTable, hasKeyTable, listMysqlTables, readMysqlData } from './tables.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 
@@ -84,6 +86,10 @@ export abstract class FamilyDriver implements Driver {
     // Even with IF NOT EXISTS, each of these goes into the binary log, and needs the right to create.
     if (!(await hasKeyTable(this.connection)))
       await this.connection.ask(`CREATE DATABASE IF NOT EXISTS replab; ${createKeyTable}`);
+  }
+
+  readStoredData(only?: DataChoice): Promise<StoredData> {
+    return readMysqlStoredData(this.connection, only);
   }
 
   isOpen(): boolean {

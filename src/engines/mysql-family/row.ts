@@ -12,7 +12,15 @@ import { binlogFilters, binlogOption } from './options.ts';
 
 export const familyFacts: Pick<
   ServerEngine,
-  'attaching' | 'databaseNames' | 'login' | 'adminUser' | 'variables' | 'isLoginRefusal' | 'sql' | 'filters'
+  | 'attaching'
+  | 'databaseNames'
+  | 'login'
+  | 'adminUser'
+  | 'variables'
+  | 'isLoginRefusal'
+  | 'sql'
+  | 'filters'
+  | 'wire'
 > = {
   attaching: {
     loadUrlReader: async () => (await import('./url.ts')).readMysqlUrl,
@@ -55,6 +63,7 @@ export const familyFacts: Pick<
       and left(table_name, 7) <> 'replab_' order by 1`,
   },
   filters: binlogFilters,
+  wire: 'mysql',
 };
 
 export function defineFamilyFace(title: string, syncOption: OptionSpec): ModeFace {

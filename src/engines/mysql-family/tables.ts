@@ -113,7 +113,7 @@ async function listObjects(connection: MysqlConnection, database: string): Promi
   return (await connection.readRows(objectQuery(quoteMysqlText(database)))).map(([text]) => String(text));
 }
 
-async function findHomeDatabase(connection: MysqlConnection): Promise<string> {
+export async function findHomeDatabase(connection: MysqlConnection): Promise<string> {
   return String(await connection.readRows("SELECT IFNULL(DATABASE(), 'replab')"));
 }
 
@@ -162,7 +162,7 @@ const pinSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = 
   SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
 
 /** The settings stay, so the connection must not run the statements of users afterwards. */
-async function inSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>): Promise<T> {
+export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>): Promise<T> {
   await connection.ask(`${pinSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
   try {
     return await read();
@@ -171,9 +171,23 @@ async function inSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>
   }
 }
 
+/** `path` and `values` are for a query. */
+type WalkedTable = TableShape & { readonly path: string; readonly values: readonly string[] };
+
+export async function listWalkedTables(
+  connection: MysqlConnection,
+  database: string,
+): Promise<readonly WalkedTable[]> {
+  const select = await selectExactly(connection, database);
+  return (await listShapes(connection, database)).map((shape) => ({
+    ...shape,
+    path: `${quoteMysqlName(database)}.${quoteMysqlName(shape.name)}`,
+    values: select(shape),
+  }));
+}
+
 interface MysqlSchema {
-  /** `path` and `values` are for a query. */
-  readonly tables: (TableShape & { readonly path: string; readonly values: readonly string[] })[];
+  readonly tables: WalkedTable[];
   readonly objects: string[];
   readonly definitions: TableDefinition[];
 }
@@ -188,12 +202,8 @@ async function readSchema(connection: MysqlConnection, only?: readonly string[])
   };
   for (const database of only ?? (await listOwnDatabases(connection))) {
     const prefix = database === home ? '' : `${database}.`;
-    const shapes = await listShapes(connection, database);
-    const select = await selectExactly(connection, database);
-    for (const shape of shapes) {
-      const path = `${quoteMysqlName(database)}.${quoteMysqlName(shape.name)}`;
-      all.tables.push({ ...shape, name: prefix + shape.name, path, values: select(shape) });
-    }
+    const shapes = await listWalkedTables(connection, database);
+    for (const shape of shapes) all.tables.push({ ...shape, name: prefix + shape.name });
     if (database !== home) all.objects.push(`database ${database}`);
     for (const object of await listObjects(connection, database))
       all.objects.push(object.replace(' ', () => ` ${prefix}`));
@@ -223,21 +233,27 @@ export function readMysqlData(
   connection: MysqlConnection,
   isAttached: boolean,
 ): Promise<Omit<EngineContents, 'point'>> {
-  return inSnapshot(connection, async () => {
+  return inMysqlSnapshot(connection, async () => {
     const { only, ...scope } = isAttached ? await findAttachedScope(connection) : { only: undefined };
     const schema = await readSchema(connection, only);
     const tables = [];
     for (const { path, values, ...shape } of schema.tables)
-      tables.push({ ...shape, rows: await walkRows(connection, `SELECT ${values.join(', ')} FROM ${path}`) });
+      tables.push({
+        ...shape,
+        rows: await walkMysqlRows(connection, `SELECT ${values.join(', ')} FROM ${path}`),
+      });
     const pairs =
       isAttached && !(await hasKeyTable(connection))
         ? new PagePacker().finish()
-        : await walkRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
+        : await walkMysqlRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
     return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
   });
 }
 
-async function walkRows(connection: MysqlConnection, query: string): Promise<Paged<readonly ColumnValue[]>> {
+export async function walkMysqlRows(
+  connection: MysqlConnection,
+  query: string,
+): Promise<Paged<readonly ColumnValue[]>> {
   const packer = new PagePacker<readonly ColumnValue[]>();
   await connection.stream(query, (row, fields) => packer.add(convertRow(row, fields)));
   return packer.finish();
@@ -247,7 +263,7 @@ async function walkRows(connection: MysqlConnection, query: string): Promise<Pag
 export function sumMysqlTables(
   connection: MysqlConnection,
 ): Promise<{ readonly text: string; readonly keys: number }> {
-  return inSnapshot(connection, async () => {
+  return inMysqlSnapshot(connection, async () => {
     const schema = await readSchema(connection);
     const queries = [{ path: mysqlKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
       ({ path, values }) => {
