@@ -98,7 +98,7 @@ describe('the baseline', { timeout: 120_000 }, () => {
   });
 });
 
-for (const engine of ['redis', 'etcd', 'mariadb']) {
+for (const engine of ['redis', 'etcd', 'mariadb', 'mysql']) {
   test.skipIf(!(await isEngineInstalled(engine)))(
     `${engine} returns to its baseline`,
     { timeout: 120_000 },

@@ -108,7 +108,7 @@ interface ClusterFields {
 export type UrlOptions = {
   readonly from?: string;
   readonly direct?: boolean;
-  /** The user with all rights. Only on MariaDB is that another one. */
+  /** The user with all rights. Only on MySQL and MariaDB is that another one. */
   readonly admin?: boolean;
   /** The address that leads to the followers. */
   readonly replicas?: boolean;

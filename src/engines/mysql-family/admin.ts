@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
-import { MysqlConnection, mysqlAdmin, nameColumns, type MysqlAnswer } from './connection.ts';
+import { MysqlConnection, MysqlError, mysqlAdmin, nameColumns, type MysqlAnswer } from './connection.ts';
 import { ChannelPace } from './pace.ts';
 import { ownSession } from './sql-text.ts';
 import { sumMysqlTables } from './tables.ts';
@@ -71,7 +71,8 @@ export abstract class FamilyAdmin {
     return nameColumns(answer).map((row) => {
       const read = (column: string): string => {
         const inMaria = column.replace('Source', 'Master').replace('Replica', 'Slave');
-        return String((row[column] ?? row[inMaria] ?? '') as string);
+        const value = (row[column] ?? row[inMaria] ?? '') as string | number;
+        return String(value);
       };
       const name = read('Connection_name') || read('Channel_Name');
       const [receiving, isApplying] = [read('Replica_IO_Running'), read('Replica_SQL_Running') === 'Yes'];
@@ -108,8 +109,8 @@ export abstract class FamilyAdmin {
     const ids = await this.acting().readRows(`SELECT id FROM information_schema.processlist
       WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler', 'unauthenticated user')`);
     for (const [id] of ids)
-      await this.ask(`KILL CONNECTION ${String(id)}`).catch((error: { readonly errno?: number }) => {
-        if (error.errno !== noSuchThread) throw error;
+      await this.ask(`KILL CONNECTION ${String(id)}`).catch((error: unknown) => {
+        if (!(error instanceof MysqlError) || error.errno !== noSuchThread) throw error;
       });
   }
 

@@ -1,6 +1,12 @@
 import { connect, type Socket } from 'node:net';
-import mysql, { type Connection, type FieldPacket, type QueryError, type ResultSetHeader } from 'mysql2';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import mysql, {
+  type Connection,
+  type ConnectionOptions,
+  type FieldPacket,
+  type QueryError,
+  type ResultSetHeader,
+} from 'mysql2';
+import type { Endpoint, TlsSettings } from '../../cluster/control/attachment.ts';
 import type { LongText } from '../../cluster/servers/long-text.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 import { ownMysqlAttribute } from '../../wire/mysql/handshake.ts';
@@ -36,6 +42,8 @@ export class MysqlError extends Error {
 /** The server sends these errors just before it closes the connection, so the outcome of the statement is unknown. */
 const endingErrors = new Set([1053, 1153, 1927]);
 
+const tlsFlag = 0x800;
+
 /** One connection. It connects at once, and runs requests in order. */
 export class MysqlConnection {
   readonly #socket: Socket;
@@ -44,10 +52,18 @@ export class MysqlConnection {
   #ending: Error | null = null;
 
   /** `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. */
-  constructor({ host, port, user, password, database, asApp }: Endpoint, { sendsBytes = false } = {}) {
+  constructor({ host, port, user, password, database, tls, asApp }: Endpoint, { sendsBytes = false } = {}) {
     this.#socket = connect({ host, port, noDelay: true });
+    // mysql2 fails at a server without TLS. This listener comes before its own, and so before it decides.
+    if (tls?.optional !== undefined)
+      this.#socket.once('data', (greeting: Buffer) => {
+        if (!offersTls(greeting)) delete this.#client.config.ssl;
+      });
     this.#client = mysql.createConnection({
       stream: this.#socket,
+      ...(tls !== undefined && listTlsOptions(tls)),
+      // Only a connection without TLS needs the key, and such a connection trusts the network anyway.
+      allowPublicKeyRetrieval: true,
       user: user ?? '',
       password: password ?? '',
       database: database ?? '',
@@ -140,6 +156,20 @@ export class MysqlConnection {
     else this.#socket.destroy();
     for (const reject of this.#waiting) reject(reason);
   }
+}
+
+/** `files` has the certificates and the key under the names that mysql2 takes. */
+function listTlsOptions({ name, verifies, takesAnyName, ...files }: TlsSettings): ConnectionOptions {
+  return {
+    host: name,
+    ssl: { ...files, rejectUnauthorized: verifies, verifyIdentity: verifies && takesAnyName !== true },
+  };
+}
+
+/** The flags follow the version, the id of the connection and the first part of the salt. */
+function offersTls(greeting: Buffer): boolean {
+  const flagsAt = greeting.indexOf(0, 5) + 14;
+  return flagsAt + 2 > greeting.length || (greeting.readUInt16LE(flagsAt) & tlsFlag) !== 0;
 }
 
 /** mysql2 wraps the results in lists only if there are several. */

@@ -59,7 +59,6 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
   }
 
   protected async probe(): Promise<FamilyProbe> {
-    if (this.#loginState === null && !this.node.isAttached) await fillLoginCache(this.node.endpoint);
     const { loginState, ...probe } = await probeMysql(this.admin);
     if (loginState !== this.#loginState && !this.node.isAttached) await fillLoginCache(this.node.endpoint);
     this.#loginState = loginState;

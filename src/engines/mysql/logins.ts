@@ -1,7 +1,6 @@
-import mysql from 'mysql2/promise';
 import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { mysqlLogins } from '../mysql-family/accounts.ts';
-import { mysqlAdmin } from '../mysql-family/connection.ts';
+import { MysqlConnection } from '../mysql-family/connection.ts';
 import { quoteMysqlText } from '../mysql-family/sql-text.ts';
 
 /** With none of these can a client write at a follower, steer replication, or act as another user who can. */
@@ -35,12 +34,9 @@ export const loginCounters: readonly string[] = [
  * Without TLS, most drivers can log in only to an account that has logged in since the server's start, because they do not
  * fetch its RSA key by default. So replab logs in first.
  */
-export async function fillLoginCache({ host, port, password }: Endpoint): Promise<void> {
-  const logIn = async (user: string): Promise<void> => {
-    const login = { host, port, user, password: password ?? '', allowPublicKeyRetrieval: true };
-    await (await mysql.createConnection(login)).end();
-  };
-  await logIn(mysqlAdmin);
-  // A client may have changed or dropped the other accounts.
-  await Promise.allSettled(mysqlLogins.filter((user) => user !== mysqlAdmin).map(logIn));
+export async function fillLoginCache(endpoint: Endpoint): Promise<void> {
+  const connections = mysqlLogins.map((user) => new MysqlConnection({ ...endpoint, user, database: null }));
+  // A client may have changed or dropped an account.
+  await Promise.allSettled(connections.map((connection) => connection.ask('DO 0')));
+  for (const connection of connections) connection.close();
 }

@@ -13,6 +13,7 @@ for (const [engine, wrong, words] of [
   ['postgres', 'n2:work_mem=x', 'invalid value for parameter "work_mem"'],
   ['redis', 'maxmemory=1mb\nhz 10', 'must be a memory value'],
   ['mariadb', 'loose_port=1', 'no option with the full name'],
+  ['mysql', 'innodb_flush_log_at_trx_commit=9', 'adjusted to'],
   ['etcd', 'max-walls=1', 'flag provided but not defined'],
 ] as const)
   test.skipIf(!(await isEngineInstalled(engine)))(

@@ -144,8 +144,8 @@ export async function startOutsideMysql(engine: 'mysql' | 'mariadb'): Promise<Ou
       ],
     ]);
   const sql = async (i: number, text: string) => {
-    const login = ['--no-defaults', '-h127.0.0.1', `-P${ports[i]}`, '-uboss'];
-    return (await execa(programs[engine]!, [...login, '-Ne', text], { env: { MYSQL_PWD: outsidePassword } }))
+    const to = ['--no-defaults', '-h127.0.0.1', `-P${ports[i]}`, '-uboss'];
+    return (await execa(programs[engine]!, [...to, '-Ne', text], { env: { MYSQL_PWD: outsidePassword } }))
       .stdout;
   };
   const [source, replica] = isMysql ? ['SOURCE', 'REPLICA'] : ['MASTER', 'SLAVE'];

@@ -34,7 +34,9 @@ export const urlCommand = defineCommand({
       urlFormats,
       'url',
     ),
-    admin: flag('log in with all rights; only on MariaDB is that another user, who can write at a follower'),
+    admin: flag(
+      'log in with all rights; only on MySQL and MariaDB is that another user, who can write at a follower',
+    ),
     direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
     sentinel: flag(
       "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",

@@ -207,7 +207,7 @@ export const nodeErrors = {
     (f) =>
       f.source
         ? 'The file is not one transaction, so statements before that line may stay in effect.'
-        : 'MariaDB commits at each change of the schema, so the statements up to the last such change stay in effect.',
+        : 'The server commits at each change of the schema, so the statements up to the last such change stay in effect.',
     'Look at the tables, and send only the statements that are missing.',
   ),
   'node-stopping': row<CauseFact | 'sql' | 'key' | 'context'>(
