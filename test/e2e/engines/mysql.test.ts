@@ -1,4 +1,3 @@
-import { execa } from 'execa';
 import mysql from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
 import type { LostReport } from '../../../src/model/lost-report.ts';
@@ -46,7 +45,7 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
     slow,
     async () => {
       const shell = await cluster('--engine', 'mysql', '--nodes', '2', '--rejoin', 'refuse');
-      const { ok, say, json } = shell;
+      const { ok, say } = shell;
       const old = await connect(shell, 'n1');
       await old.query(`create table t (id int primary key, v text, j json, check (id > 0), key ((id + 1)));
       create table m (a int) engine = MyISAM; create user app identified by 'x'; create view w as select id from t`);
@@ -55,10 +54,11 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
       expect((await say(['sql', 'insert into half values (1); wrong'])).exit).toBe(8);
       await ok('wait', 'caught-up');
 
-      const { nodes } = await json<{ nodes: { pid: number }[] }>('status');
-      const sockets = await execa('ss', ['-Hltnp'], { reject: false });
-      const own = (sockets.stdout ?? '').split('\n').filter((line) => line.includes(`pid=${nodes[0]!.pid},`));
-      if (sockets.exitCode === 0) expect(own).toEqual([expect.stringContaining(' 127.0.0.1:')]);
+      // The X plugin would listen on all addresses.
+      const [plugins] = await old.query(
+        "select plugin_status s from information_schema.plugins where plugin_name = 'mysqlx'",
+      );
+      expect(plugins).toEqual([{ s: 'DISABLED' }]);
 
       await ok('isolate', 'n1');
       await ok('failover');
