@@ -106,7 +106,7 @@ export interface Database extends Product {
   readonly majorParts: 1 | 2;
   readonly search: ServerSearch;
   /** The installation that runs if the user names no version; null if there is none. */
-  find(env: NodeJS.ProcessEnv): Promise<Installation | null>;
+  find(env: Readonly<Record<string, string | undefined>>): Promise<Installation | null>;
   /** Absent if the engine takes no `--config`. */
   loadSettingTable?(): Promise<SettingTable>;
 }
@@ -123,7 +123,7 @@ export interface ServerSearch {
    * Null if the program is another product, does not run, or lacks a tool; the search then goes on. It never talks to a
    * server that runs on the machine.
    */
-  inspect(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null>;
+  inspect(server: string, env: Readonly<Record<string, string | undefined>>): Promise<Installation | null>;
 }
 
 /** The ways in which the SQL of an engine differs from that of SQLite. */
