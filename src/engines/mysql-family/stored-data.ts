@@ -20,7 +20,7 @@ const keyQueries = (database: string): string => `
 
 const keyTable = { columns: ['key', 'value'], key: ['key'], path: mysqlKeyTable, values: ['`key`', 'value'] };
 
-/** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
+/** The tables of all databases. A name outside the connection's database begins with that of its own. */
 export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoice): Promise<StoredData> {
   return inMysqlSnapshot(connection, async () => {
     // The server counts whole seconds.

@@ -1,10 +1,13 @@
+import { within } from '../../cluster/control/poll.ts';
 import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
 import { parseGtidSet, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { FamilyAdmin, type Channel, type ChannelThread } from '../mysql-family/admin.ts';
+import { FamilyAdmin, keepAdminConnection, type Channel, type ChannelThread } from '../mysql-family/admin.ts';
 import { mysqlAdmin } from '../mysql-family/connection.ts';
 import { readSilenceSeconds } from '../mysql-family/options.ts';
 import { quoteMysqlText } from '../mysql-family/sql-text.ts';
+
+const workersMs = 1000;
 
 /** A server of replab has only the default channel. */
 export class MysqlAdmin extends FamilyAdmin {
@@ -36,11 +39,29 @@ export class MysqlAdmin extends FamilyAdmin {
       if (!isPaused) await this.setDelay({ ...channel, isReceiving: true }, delaySeconds);
       return;
     }
-    await this.ask(`STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${peers[source]},
+    await this.stopChannel();
+    await this.ask(`CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${peers[source]},
       SOURCE_USER = '${mysqlAdmin}', SOURCE_PASSWORD = ${quoteMysqlText(this.node.endpoint.password ?? '')},
       SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1, SOURCE_SSL = 0, SOURCE_CONNECT_RETRY = 1,
       SOURCE_RETRY_COUNT = 1000000, SOURCE_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5}, SOURCE_DELAY = ${delaySeconds};
       START REPLICA ${isPaused ? 'IO_THREAD' : ''}`);
+  }
+
+  /** With half a transaction in the relay log, the workers would wait a minute for its rest. A kill rolls it back. */
+  async stopChannel(): Promise<void> {
+    const stopping = this.ask('STOP REPLICA').then(() => true);
+    if (await within(stopping, workersMs)) return;
+    const other = keepAdminConnection(this.node);
+    try {
+      const threads = await other().readRows(
+        "SELECT id FROM information_schema.processlist WHERE user = 'system user'",
+      );
+      // Each thread may have ended meanwhile.
+      await Promise.allSettled(threads.map(([id]) => other().ask(`KILL ${String(id)}`)));
+    } finally {
+      other.close();
+    }
+    await stopping;
   }
 
   async readGtids(): Promise<{ readonly executed: GtidSet; readonly uuid: string }> {

@@ -144,7 +144,8 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     await this.startFollowing(source);
   }
 
-  #removeChannel(): Promise<void> {
-    return this.admin.ask('STOP REPLICA; RESET REPLICA ALL');
+  async #removeChannel(): Promise<void> {
+    await this.admin.stopChannel();
+    await this.admin.ask('RESET REPLICA ALL');
   }
 }

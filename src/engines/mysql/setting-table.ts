@@ -96,5 +96,6 @@ export const mysqlSettingTable: SettingTable = defineSettingTable(
       instead: 'the name with replica or source',
     },
   ],
-  [`--plugin-load-add=${plugins}`, '--mysqlx=OFF'],
+  // With `--help`, MySQL hides its warnings by default.
+  [`--plugin-load-add=${plugins}`, '--mysqlx=OFF', '--log-error-verbosity=2'],
 );

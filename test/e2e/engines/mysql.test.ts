@@ -101,6 +101,25 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
     },
   );
 
+  test('a follower with half a transaction can take over', slow, async () => {
+    const shell = await cluster('--engine', 'mysql', '--nodes', '2');
+    const { ok, json } = shell;
+    await ok('sql', 'create table t (v text)');
+    await ok('wait', 'caught-up');
+    await ok('link', 'n1:n2', '--bandwidth', '100KB/s');
+    const rows =
+      'with recursive s(i) as (select 1 union all select i + 1 from s where i < 900) select repeat(i, 5000) from s';
+    await ok('sql', `insert into t ${rows}`);
+    const follower = await connect(shell, 'n2');
+    await follower.query('set session transaction isolation level read uncommitted');
+    const hasRows = async () =>
+      ((await follower.query('select 1 from t limit 1'))[0] as unknown[]).length > 0;
+    await until('n2 has applied some rows', hasRows, { deadlineMs: 60_000 });
+    await ok('kill', 'n1');
+    await ok('failover');
+    expect((await json('sql', 'select count(*) from t'))['value']).toBe(0);
+  });
+
   test('a commit that waits for a follower is never acknowledged without one', slow, async () => {
     const shell = await cluster(
       '--engine',
