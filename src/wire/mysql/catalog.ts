@@ -73,6 +73,8 @@ const isDynamic = /(?<![`".@\w])(?:execute|xa commit)\b/i;
 /** The schema, as far as the user of a session may see it. */
 export class MysqlCatalog {
   hasSequences = false;
+  /** A SELECT can write through one of its functions. */
+  hasWritingFunctions = false;
   readonly #tables = new Map<string, Table>();
   /** By kind, and then by name. */
   readonly #bodies = new Map<string, Body>();
@@ -82,6 +84,9 @@ export class MysqlCatalog {
     for (const [kind = '', database = '', name = '', ...details] of rows) {
       const key = `${database}.${name}`;
       const [sql = '', ...more] = details;
+      this.hasWritingFunctions ||=
+        kind === 'FUNCTION' &&
+        (sql.length >= bodyChars || /^$|\b(?:insert|update|delete|replace|call)\b/i.test(sql));
       if (kind === 'trigger')
         this.#findTable({ database, name })?.triggers.push({
           change: more[0]!,

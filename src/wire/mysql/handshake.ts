@@ -41,6 +41,11 @@ export class MysqlHandshake {
     return this.#client !== this.#server;
   }
 
+  /** Each reply of the server can report its commit. */
+  get reportsCommits(): boolean {
+    return (this.#server & reporting) === reporting;
+  }
+
   get serverTracks(): boolean {
     return (this.#server & flags.sessionTrack) !== 0;
   }

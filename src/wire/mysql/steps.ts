@@ -19,15 +19,7 @@ import {
 
 const emptyQueryError = 1065;
 /** After these errors, nothing of a statement has run: no such routine, no right to call it, or a read-only server. */
-const refusals: ReadonlySet<number | null> = new Set([
-  mysqlSyntaxError,
-
-  1243,
-  1290,
-  1305,
-  1318,
-  1370,
-]);
+const refusals: ReadonlySet<number | null> = new Set([mysqlSyntaxError, 1243, 1290, 1305, 1318, 1370]);
 
 /** Sends the statements of a query one by one, so that a trap can come between them. */
 export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): MysqlSteps {
@@ -104,6 +96,12 @@ function* passStatement(
   const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
   const canTry = (kind === 'read' || kind === 'write') && effect?.isFinal === false && !hasLockedTables;
   request.statements = [statement];
+  const mayHideWrite =
+    kind === 'read' && effect === null && catalog.hasWritingFunctions && statement.wording.text.endsWith('…');
+  if (mayHideWrite && !session.handshake.reportsCommits)
+    host.noteUnread(
+      'a long query may call a function that writes, on a connection that is older than the trap',
+    );
 
   if (commit !== null && host.wouldLoseRequest(commit)) {
     if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);

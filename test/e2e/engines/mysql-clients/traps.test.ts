@@ -39,6 +39,19 @@ describe.for(mysqlEngines)('on %s', { timeout: 180_000 }, (engine) => {
       expect(sum['value'], effect).toBe(effect === 'lose-request' ? 6 : 10);
       await ok('sql', 'delete from payments');
     }
+
+    // mysql2 does not ask for the flags with which a result set reports its GTID.
+    const app = await mysql.createConnection(url);
+    atEnd(() => app.destroy());
+    await app.query(
+      'create function pay() returns int begin insert into payments (amount) values (1); return 1; end',
+    );
+    await ok('trap', 'lose-reply');
+    await app.query(`select '${'x'.repeat(5000)}', pay()`);
+    expect(await readTrap()).toMatchObject({
+      fired: null,
+      unread: [{ reason: expect.stringContaining('long query') }],
+    });
   });
 
   const replab = shell();
