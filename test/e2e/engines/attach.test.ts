@@ -87,7 +87,9 @@ for (const { name, start, own } of engines) {
         said.push((await say(['log'])).stdout);
         if (!own.test('replab_kv')) expect(await ok('get', 'theirs')).toBe('1\n');
         for (const line of refused) {
-          const { exit, stderr } = await say(line.split(' '));
+          const { exit, stderr } = await say(
+            (name === 'mariadb' ? line.replace('majority', '1') : line).split(' '),
+          );
           expect({ line, exit, stderr }).toMatchObject({
             exit: 8,
             stderr: expect.stringContaining('attached'),

@@ -154,17 +154,17 @@ export async function startOutsideMysql(engine: 'mysql' | 'mariadb'): Promise<Ou
       i,
       `CHANGE ${isMysql ? 'REPLICATION SOURCE' : 'MASTER'} TO ${source}_HOST = '127.0.0.1', ${source}_PORT = ${ports[1 - i]},
         ${source}_USER = 'boss', ${source}_PASSWORD = '${outsidePassword}',
-        ${isMysql ? 'SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1' : 'MASTER_USE_GTID = current_pos'}; START ${replica}`,
+        ${isMysql ? 'SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1' : 'MASTER_USE_GTID = current_pos'}; START ${replica}; SELECT 1`,
     );
   start(0);
   const killSecond = start(1);
   await until(
     'the source',
-    () => sql(0, 'create database shop; create table shop.theirs (id int primary key)'),
+    () => sql(0, 'create database shop; create table shop.theirs (id int primary key); select 1'),
     slowly,
   );
   await until('the replica', () => follow(1), slowly);
-  await until('its table', () => sql(1, 'select 1 from shop.theirs'), slowly);
+  await until('its table', () => sql(1, 'select count(*) from shop.theirs'), slowly);
   const facts = `select @@read_only, ${isMysql ? '@@gtid_executed' : '@@gtid_current_pos'}; show databases`;
   return {
     urls: ports.map((port) => `mysql://boss:${login}@127.0.0.1:${port}`),
