@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { linkDownloads } from '../support/downloads.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { runProcess } from './measure.ts';
 
@@ -35,6 +36,8 @@ export async function withBench<T>(root: string, work: (bench: Bench) => Promise
     XDG_CACHE_HOME: join(dir, 'cache'),
     REPLAB_CLUSTER: undefined,
   };
+  // The benchmark empties its cache, and still needs the servers of `engines install`.
+  linkDownloads(env);
   const program = join(root, 'bin/replab');
   let count = 0;
   const replab: Bench['replab'] = (...args) => runProcess(program, [...args, '--json'], env);

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { findDownloadsDir, listDownloads } from '../../src/cluster/servers/downloads.ts';
+import { join } from 'node:path';
+import { linkDownloads } from './downloads.ts';
 import { until } from './until.ts';
 
 const mark = 'REPLAB_TEST_RUN';
@@ -18,13 +18,10 @@ export function setup(): () => Promise<void> {
   // All processes of the run start faster with code that is compiled already. `replab` itself keeps it in the same place.
   const compiled = join(tmpdir(), 'node-compile-cache');
   Object.assign(process.env, { [mark]: run, XDG_STATE_HOME: stateHome, NODE_COMPILE_CACHE: compiled });
-  const downloads = listDownloads(null, process.env);
   // All tests share the data directories that the installers of the engines have made.
-  process.env['XDG_CACHE_HOME'] = join(stateHome, 'cache');
-  // Tests can run the servers of `engines install`. With links of their own, they cannot remove one.
-  mkdirSync(findDownloadsDir(process.env), { recursive: true, mode: 0o700 });
-  for (const { link, dir } of downloads)
-    symlinkSync(dir, join(findDownloadsDir(process.env), basename(link)));
+  const cache = { XDG_CACHE_HOME: join(stateHome, 'cache') };
+  linkDownloads(cache);
+  Object.assign(process.env, cache);
   // After Ctrl-C no test takes its clusters down, and a supervisor does not end with its parent.
   process.once('SIGHUP', () => process.exit(129));
   process.once('exit', () => {
