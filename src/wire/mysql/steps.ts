@@ -96,12 +96,7 @@ function* passStatement(
   const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
   const canTry = (kind === 'read' || kind === 'write') && effect?.isFinal === false && !hasLockedTables;
   request.statements = [statement];
-  const mayHideWrite =
-    kind === 'read' && effect === null && catalog.hasWritingFunctions && statement.wording.text.endsWith('…');
-  if (mayHideWrite && !session.handshake.reportsCommits)
-    host.noteUnread(
-      'a long query may call a function that writes, on a connection that is older than the trap',
-    );
+  if (effect === null) noteHiddenWrite(exchange, statement);
 
   if (commit !== null && host.wouldLoseRequest(commit)) {
     if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);
@@ -155,6 +150,16 @@ function* passStatement(
       commit: { statement: pattern, pattern, statements: [pattern], tables: [], database, writes },
     });
   }
+}
+
+/** The reader looks only at the start of a long text. Without GTIDs, nothing else would show a write in its rest. */
+function noteHiddenWrite({ session, host }: MysqlExchange, statement: MysqlStatement): void {
+  if (statement.kind !== 'read' || !session.catalog.hasWritingFunctions || session.handshake.reportsCommits)
+    return;
+  if (statement.wording.text.endsWith('…'))
+    host.noteUnread(
+      'a long query may call a function that writes, on a connection that is older than the trap',
+    );
 }
 
 function withoutValues(commit: Commit): Commit {
