@@ -96,7 +96,7 @@ function* passStatement(
   const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
   const canTry = (kind === 'read' || kind === 'write') && effect?.isFinal === false && !hasLockedTables;
   request.statements = [statement];
-  if (effect === null) noteHiddenWrite(exchange, statement);
+  noteHiddenWrite(exchange, statement, effect);
 
   if (commit !== null && host.wouldLoseRequest(commit)) {
     if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);
@@ -141,20 +141,29 @@ function* passStatement(
     if (unforeseen !== null)
       yield* exchange.reportCommit({ ...unforeseen, ...(gtid !== null && { transaction: gtid }) });
   }
-  if (kind === 'schema' && errno === null && host.trace !== undefined) {
-    const { pattern } = statement.wording;
-    const { database } = statement.lexing;
-    const writes = [traceMysqlStatement(statement, null)];
-    host.trace({
-      type: 'schema',
-      commit: { statement: pattern, pattern, statements: [pattern], tables: [], database, writes },
-    });
-  }
+  if (kind === 'schema' && errno === null)
+    host.trace?.({ type: 'schema', commit: describeSchemaChange(statement) });
+}
+
+function describeSchemaChange(statement: MysqlStatement): Commit {
+  const { pattern } = statement.wording;
+  const { database } = statement.lexing;
+  const writes = [traceMysqlStatement(statement, null)];
+  return { statement: pattern, pattern, statements: [pattern], tables: [], database, writes };
 }
 
 /** The reader looks only at the start of a long text. Without GTIDs, nothing else would show a write in its rest. */
-function noteHiddenWrite({ session, host }: MysqlExchange, statement: MysqlStatement): void {
-  if (statement.kind !== 'read' || !session.catalog.hasWritingFunctions || session.handshake.reportsCommits)
+function noteHiddenWrite(
+  { session, host }: MysqlExchange,
+  statement: MysqlStatement,
+  effect: MysqlEffect | null,
+): void {
+  if (
+    statement.kind !== 'read' ||
+    effect !== null ||
+    !session.catalog.hasWritingFunctions ||
+    session.handshake.reportsCommits
+  )
     return;
   if (statement.wording.text.endsWith('…'))
     host.noteUnread(
