@@ -151,16 +151,16 @@ export class CommitWatch {
     for (const { trap } of matches) trap.inFlight += 1;
     const endInLedger = this.reads?.ledger.begin(commit);
     let isSettled = false;
-    const land = (hasSucceeded: boolean): void => {
+    const land = (hasSucceeded: boolean, transaction?: string): void => {
       assert(!isSettled, 'a commit leaves the count of those in flight once');
       isSettled = true;
-      endInLedger?.(hasSucceeded);
+      endInLedger?.(hasSucceeded, transaction);
       for (const { trap } of matches) trap.inFlight -= 1;
     };
     return {
       fail: () => land(false),
       succeed: (transaction) => {
-        land(true);
+        land(true, transaction);
         return this.#succeed(
           matches,
           connection,
@@ -177,7 +177,10 @@ export class CommitWatch {
   /** As `ConversationHost.passBlocking`. Such a commit is never in flight, because it may wait for ever. */
   passBlocking(connection: WatchedConnection, commit: Commit, part: 'request' | 'reply'): boolean {
     const matches = this.#match(commit);
-    if (part === 'reply') return this.#succeed(matches, connection, commit);
+    if (part === 'reply') {
+      this.reads?.ledger.begin(commit)(true);
+      return this.#succeed(matches, connection, commit);
+    }
     // Otherwise the next poll of an idle worker would use up each trap.
     const aimed = matches.filter(({ trap }) => trap.match !== null);
     return this.#passRequest(aimed, connection, commit);

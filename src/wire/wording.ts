@@ -14,6 +14,8 @@ export interface WordingDialect {
   isText(token: string): boolean;
   /** White space, or a comment. */
   isSpace(token: string): boolean;
+  /** For a token that begins with a digit. */
+  isName?(token: string): boolean;
 }
 
 export const unknownWording: Wording = {
@@ -41,9 +43,11 @@ export function wordTokens(
     // Two spaces mark the end of a line comment for `listStatementComments`.
     text += /^(?:--|#)/.test(token) && isSpace ? `${shown.trimEnd()} ` : shown;
     if (text.length > maxLength) break;
-    const isConstant = /^(?:null|true|false)$/i.test(token) && /^[(,=[]$/.test(previous);
+    const isConstant = /^\d/.test(token)
+      ? dialect.isName?.(token) !== true
+      : /^(?:null|true|false)$/i.test(token) && /^[(,=[]$/.test(previous);
     // Comments often hold the id of a request.
-    pattern += isText || isConstant || (isSpace ? /^\S/ : /^(?:\d|\/\*)/).test(token) ? '*' : shown;
+    pattern += isText || isConstant || (isSpace ? /^\S/ : /^\/\*/).test(token) ? '*' : shown;
     if (isSpace) continue;
     isSecret =
       /^["`]?password["`]?$|^identified$/i.test(token) ||

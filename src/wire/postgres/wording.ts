@@ -1,7 +1,7 @@
 import { wordTokens, type Wording, type WordingDialect } from '../wording.ts';
 import { isPgSpace, splitPgTokens } from './tokens.ts';
 
-const dialect: WordingDialect = {
+export const pgDialect: WordingDialect = {
   isText: (token) => /^(?:e?'|\$[^\d$]?[^$]*\$)/i.test(token),
   isSpace: isPgSpace,
 };
@@ -13,5 +13,5 @@ export function wordPgStatement(
   isCut: boolean,
   maxLength?: number,
 ): Wording {
-  return wordTokens(splitPgTokens(sql, hasEscapes), dialect, isCut, maxLength);
+  return wordTokens(splitPgTokens(sql, hasEscapes), pgDialect, isCut, maxLength);
 }

@@ -1,7 +1,8 @@
+import { shortenToCells } from '../../lib/cells.ts';
 import { count } from '../../lib/text.ts';
 import type { Repeated } from './read.ts';
 
-type Row = readonly (string | null)[];
+export type AnswerRow = readonly (string | null)[];
 
 export interface AnswerColumn {
   readonly name: string;
@@ -11,8 +12,17 @@ export interface AnswerColumn {
   show(value: string): string | null;
 }
 
+/** The values of a column that may be secret stay hidden. */
+export function defineColumn(name: string, isStored: boolean, show?: AnswerColumn['show']): AnswerColumn {
+  return { name, isStored, show: show === undefined || /passw|secret|token/i.test(name) ? () => null : show };
+}
+
+export function showText(text: string): string {
+  return shortenToCells(text, 40) || "''";
+}
+
 type WithoutTables<T> = T extends unknown ? Omit<T, 'tables' | 'snapshot'> : never;
-type Compared = WithoutTables<Repeated>;
+export type Compared = WithoutTables<Repeated>;
 type Differs = Extract<Compared, { kind: 'differs' }>;
 
 const varying = { kind: 'unknown', reason: 'its answer changes each time, also at the leader' } as const;
@@ -26,8 +36,8 @@ const reordered = {
  * value, as `now() - seen_at` does. `dataless` is the number of columns that always differ and have no such value, as `now()`.
  */
 export function compareAnswers(
-  replica: readonly Row[],
-  [first, second]: readonly [readonly Row[], readonly Row[]],
+  replica: readonly AnswerRow[],
+  [first, second]: readonly [readonly AnswerRow[], readonly AnswerRow[]],
   columns: readonly AnswerColumn[],
   { isOrdered, dataless }: { readonly isOrdered: boolean; readonly dataless: number },
 ): Compared {
@@ -66,17 +76,17 @@ function contrast(replica: string, leader: string): Differs {
   return { kind: 'differs', detail: `the replica gave ${replica}; the leader had ${leader}` };
 }
 
-function countRows({ length }: readonly Row[]): string {
+function countRows({ length }: readonly AnswerRow[]): string {
   return length === 0 ? 'no row' : count(length, 'row');
 }
 
 /** The rows that remain when each of `others` has taken one that is equal in these columns. */
 function subtractRows(
-  rows: readonly Row[],
-  others: readonly Row[],
+  rows: readonly AnswerRow[],
+  others: readonly AnswerRow[],
   columns: readonly number[],
-): readonly Row[] {
-  const keyOf = (row: Row): string => JSON.stringify(columns.map((at) => row[at]));
+): readonly AnswerRow[] {
+  const keyOf = (row: AnswerRow): string => JSON.stringify(columns.map((at) => row[at]));
   const left = Map.groupBy(others, keyOf);
   return rows.filter((row) => left.get(keyOf(row))?.pop() === undefined);
 }

@@ -17,7 +17,6 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
 }
 
 const mostOpen = 5000;
-const afterAll = { next: Infinity, open: [] };
 
 /** Keeps the latest findings open, because a repeat at the leader can still recover their reads. */
 export class ReadFindings {
@@ -58,7 +57,7 @@ export class ReadFindings {
       return;
     const written = repeat.wroteAt > closed + at ? repeat.written : null;
     if (written === 'unknown' || (written !== null && mayHaveWritten(written, tables))) return;
-    if (this.#ledger.hasLaterWrite(moment, tables, afterAll)) return;
+    if (this.#ledger.hasLaterWrite(moment, tables, null)) return;
     if (this.writes === finding.writes && written === null) finding.list = 'recovered';
     else if (list === 'stale' || list === 'failed')
       this.#open[at] = {

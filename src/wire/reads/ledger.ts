@@ -1,5 +1,6 @@
 import type { Commit } from '../../model/commit.ts';
-import type { ReadMoment, ReplayPoint } from './read.ts';
+import { qualifyTable, type ReadMoment } from './read.ts';
+import { hasTransaction, type ReplayPoint } from './visibility.ts';
 
 interface Entry {
   readonly commit: Commit;
@@ -26,12 +27,13 @@ export class CommitLedger {
     return this.#first + this.#entries.length;
   }
 
-  /** Returns the function that ends the commit. */
-  begin(commit: Commit): (isAcknowledged: boolean) => void {
+  /** Returns the function that ends the commit. It takes `Commit.transaction`, if only the answer tells it. */
+  begin(commit: Commit): (isAcknowledged: boolean, transaction?: string) => void {
     const entry = { commit, after: this.acknowledged };
     this.#inFlight.add(entry);
-    return (isAcknowledged) => {
+    return (isAcknowledged, transaction) => {
       if (!this.#inFlight.delete(entry) || !isAcknowledged) return;
+      if (transaction !== undefined) entry.commit = { ...commit, transaction };
       if (this.#entries.push(entry) > this.#room)
         this.#first += this.#entries.splice(0, this.#room >> 1).length;
     };
@@ -58,8 +60,9 @@ export class CommitLedger {
     for (let at = acknowledged - 1; at >= replayed; at -= 1) {
       if (at < this.#first) return yield null;
       const { commit, after } = this.#entries[at - this.#first]!;
-      if (isVisible(commit, replay)) replayed = Math.max(replayed, after);
-      else if (commit.database === database) yield commit;
+      if (commit.transaction !== undefined && hasTransaction(replay, commit.transaction))
+        replayed = Math.max(replayed, after);
+      else if (isInDatabase(commit, database)) yield commit;
     }
   }
 
@@ -67,27 +70,35 @@ export class CommitLedger {
   hasLaterWrite(
     { acknowledged, database }: ReadMoment,
     tables: readonly string[] | null,
-    snapshot: ReplayPoint,
+    snapshot: ReplayPoint | null,
   ): boolean {
     return (
       acknowledged < this.#first ||
       [...this.#entries.slice(acknowledged - this.#first), ...this.#inFlight].some(
         ({ commit }) =>
-          commit.database === database &&
-          mayHaveWritten(commit, tables) &&
-          (commit.isOpaque === true || isVisible(commit, snapshot)),
+          isInDatabase(commit, database) && mayHaveWritten(commit, tables) && mayBeVisible(commit, snapshot),
       )
     );
   }
 }
 
-function isVisible({ transaction }: Commit, { next, open }: ReplayPoint): boolean {
-  const id = Number(transaction ?? Infinity);
-  return id < next && !open.includes(id);
+function mayBeVisible({ isOpaque, transaction }: Commit, snapshot: ReplayPoint | null): boolean {
+  return (
+    isOpaque === true ||
+    transaction === undefined ||
+    snapshot === null ||
+    hasTransaction(snapshot, transaction)
+  );
+}
+
+export function isInDatabase(commit: Commit, database: ReadMoment['database']): boolean {
+  return database === null || commit.database === database;
 }
 
 /** Null stands for all tables. */
 export function mayHaveWritten(commit: Commit, tables: readonly string[] | null): boolean {
   const isUnknown = commit.isOpaque === true || commit.tables.length === 0;
-  return tables?.some((table) => isUnknown || commit.tables.includes(table)) ?? true;
+  const isWritten = (table: string): boolean =>
+    commit.tables.some((one) => one === table || qualifyTable(commit.database ?? '', one) === table);
+  return tables?.some((table) => isUnknown || isWritten(table)) ?? true;
 }

@@ -2,7 +2,7 @@ import type { Commit } from '../../model/commit.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 import { matchesStatement } from '../../model/statement-pattern.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { CommitLedger, mayHaveWritten } from './ledger.ts';
+import { CommitLedger, isInDatabase, mayHaveWritten } from './ledger.ts';
 import { ReadFindings, type OpenFinding } from './findings.ts';
 import type { OpenTransaction, ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
 
@@ -48,7 +48,9 @@ export class ReadCheck {
           if (one.written === null) this.#transactions.delete(one);
       },
       listUncommitted: (database) =>
-        [...this.#transactions].flatMap(({ written }) => (written?.database === database ? [written] : [])),
+        [...this.#transactions].flatMap(({ written }) =>
+          written !== null && isInDatabase(written, database) ? [written] : [],
+        ),
       isLate: (moment) => this.ledger.listLacking(moment).next().done !== true,
       judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume), fail) !== undefined,
     };
@@ -77,7 +79,7 @@ export class ReadCheck {
           Map.groupBy(verdict.missed, ({ pattern }) => pattern).values(),
           ([newest]) => newest!,
         ),
-        tables: repeated.kind === 'differs' ? repeated.tables : tables,
+        tables: findTables(read, repeated),
         rows: read.rows,
         node,
         moment,
@@ -115,23 +117,33 @@ export class ReadCheck {
   #decide(read: ReplicaRead, lacking: readonly (Commit | null)[], repeated: Repeated): Verdict | null {
     if (repeated.kind === 'same') return null;
     const { moment, error, doubt } = read;
-    // At the replica, a transaction also holds the locks of its earlier statements.
-    const tables = repeated.kind === 'unknown' ? read.tables : repeated.tables;
+    const tables = findTables(read, repeated);
     const writers = keepWriters(lacking, tables);
     const missed = writers.filter((one) => one !== null).map((one) => nameWriteTo(one, tables ?? []));
     const leaveOpen = (detail: string): Verdict => ({ list: 'unjudged', detail, missed });
+    if (writers.length === 0 && error === null && read.unfollowed === undefined) return null;
     if (repeated.kind === 'unknown') return leaveOpen(repeated.reason);
     if (error !== null) return { list: 'failed', detail: error, missed };
-    if (writers.length === 0) return read.unfollowed === undefined ? null : leaveOpen(read.unfollowed);
+    if (writers.length === 0) return leaveOpen(read.unfollowed!);
     if (moment === null || missed.length === 0)
       return leaveOpen('the replica lacked more commits than replab remembers');
     if (this.ledger.hasLaterWrite(moment, tables, repeated.snapshot))
       return leaveOpen('the program wrote to its tables meanwhile, which may explain the difference');
+    const { atSnapshot: acknowledged = moment.acknowledged } = moment;
+    if (this.ledger.hasLaterWrite({ ...moment, acknowledged }, tables, repeated.snapshot))
+      return leaveOpen(
+        `${repeated.detail}; but its transaction took its snapshot before a write to its tables, and misses that write without any lag`,
+      );
     if (doubt !== null) return leaveOpen(doubt);
     const { detail, cause = '' } = repeated;
     const fits = ({ statement }: Commit): number => Number(statement.toLowerCase().startsWith(cause));
     return { list: 'stale', detail, missed: missed.toSorted((a, b) => fits(b) - fits(a)) };
   }
+}
+
+/** The leader knows them better: at the replica, a transaction also holds the locks of its earlier statements. */
+function findTables(read: ReplicaRead, repeated: Repeated): readonly string[] | null {
+  return repeated.kind === 'same' || repeated.tables === undefined ? read.tables : repeated.tables;
 }
 
 /** No other session can see these writes, so a repeat cannot tell whether they change the rows of the read. */
@@ -153,11 +165,13 @@ function keepWriters(
 /** A transaction goes by its first write, but a later one may be the one to these tables. */
 function nameWriteTo(commit: Commit, tables: readonly string[]): Commit {
   if (commit.tables.length < 2) return commit;
-  const names = new Set(tables.map((table) => table.split('.').at(-1)!.replaceAll('"', '').toLowerCase()));
+  const names = new Set(
+    tables.map((table) => table.split('.').at(-1)!.replaceAll(/["`]/g, '').toLowerCase()),
+  );
   const statement = commit.statements.find((text) =>
     [...text.matchAll(writeTarget)].some(([, name]) => names.has(name!.toLowerCase())),
   );
   return { ...commit, statement: statement ?? commit.statement };
 }
 
-const writeTarget = /\b(?:into|copy|update|delete\s+from)\s+(?:"?\w+"?\.)?"?(\w+)/gi;
+const writeTarget = /\b(?:into|copy|update|delete\s+from)\s+(?:["`]?\w+["`]?\.)?["`]?(\w+)/gi;

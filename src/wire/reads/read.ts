@@ -1,24 +1,24 @@
 import type { Commit } from '../../model/commit.ts';
 import type { ReadGroup } from '../../model/read-report.ts';
+import type { ReplayPoint } from './visibility.ts';
 
 /** A larger answer is not compared. */
 export const mostAnswerBytes = 4 << 20;
 export const answerTooLong = 'its answer has more than 4 MiB';
 
-/** The transactions that a server lacked just before a read. */
-export interface ReplayPoint {
-  /** It lacked this id and all higher ones. */
-  readonly next: number;
-  /** The lower ids that it lacked. */
-  readonly open: readonly number[];
-}
-
 /** The moment of a read's snapshot. */
 export interface ReadMoment {
   /** `ReadWatch.countAcknowledged` at that moment. */
   readonly acknowledged: number;
-  readonly database: string;
+  /** Null: a read can reach all databases, and its tables are as `qualifyTable` gives them. */
+  readonly database: string | null;
   readonly replay: ReplayPoint;
+  /** Present if `replay` is that of an earlier statement of its transaction: `acknowledged` at that statement. */
+  readonly atSnapshot?: number;
+}
+
+export function qualifyTable(database: string, table: string): string {
+  return `\`${database}\`.\`${table}\``;
 }
 
 export interface ReadName extends Pick<Commit, 'statement' | 'pattern'> {
@@ -51,16 +51,12 @@ export interface LeaderRead extends Pick<ReadName, 'identify'> {
   readonly written: Commit | 'unknown' | null;
 }
 
-/** All that the leader needs to repeat a read. */
+/** The leader needs this to repeat a read. Each protocol adds the request and the replica's answer. */
 export interface SuspectRead {
   readonly database: string;
   /** The user and the settings of the session, in the order in which to set them. */
   readonly settings: readonly (readonly [string, string])[];
   readonly text: string;
-  /** The messages that run the one statement. */
-  readonly request: Uint8Array;
-  /** The replica's replies. */
-  readonly answer: Uint8Array;
   /** Null unless the read failed at the replica. */
   readonly errorCode: string | null;
 }
@@ -72,12 +68,18 @@ export type Repeated =
       readonly kind: 'differs';
       /** Those that the statement read there. Null: it may have read any. */
       readonly tables: readonly string[] | null;
-      readonly snapshot: ReplayPoint;
+      /** Null: it may have seen any commit. */
+      readonly snapshot: ReplayPoint | null;
       readonly detail: string;
       /** The kind of write that the difference suggests. */
       readonly cause?: 'insert' | 'update' | 'delete';
     }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  | {
+      readonly kind: 'unknown';
+      readonly reason: string;
+      /** Present if the leader has found the tables all the same. */
+      readonly tables?: readonly string[] | null;
+    };
 
 export interface ReplicaRead {
   readonly name: ReadName;
@@ -108,7 +110,7 @@ export interface ReadWatch {
   noteLeaderRead(read: LeaderRead): void;
   /** Call this whenever its writes have changed. */
   noteTransaction(transaction: OpenTransaction): void;
-  listUncommitted(database: string): readonly Commit[];
+  listUncommitted(database: ReadMoment['database']): readonly Commit[];
   /** Whether the replica lacked a commit of the program. If not, the tables of a read do not matter. */
   isLate(moment: ReadMoment): boolean;
   /** True: the leader repeats the read. The client must then wait until `resume`, or its next write could change the rows. */

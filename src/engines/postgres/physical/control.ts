@@ -24,7 +24,8 @@ import type { ServerPace } from '../../../cluster/servers/lagging.ts';
 import { readDatabaseFacts } from './tail/fork-catalog.ts';
 import { readWalTail, waitsForStandbys } from './tail/wal-tail.ts';
 import { fitStandbySlots } from './slots.ts';
-import type { Repeated, SuspectRead } from '../../../wire/reads/read.ts';
+import type { PgSuspectRead } from '../../../wire/postgres/reads/repeatable.ts';
+import type { Repeated } from '../../../wire/reads/read.ts';
 import { PgReadRepeater } from './read-repeater.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
@@ -128,7 +129,7 @@ export class PhysicalControl implements LeaderControl {
     return reader;
   }
 
-  repeatRead(read: SuspectRead): Promise<Repeated> {
+  repeatRead(read: PgSuspectRead): Promise<Repeated> {
     return this.#repeater.repeat(read);
   }
 

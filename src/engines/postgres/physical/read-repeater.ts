@@ -6,16 +6,12 @@ import {
   asksForPgOrder,
   computesPgSettingName,
   countPgDatalessColumns,
+  type PgSuspectRead,
 } from '../../../wire/postgres/reads/repeatable.ts';
 import { PgSources } from '../../../wire/postgres/reads/sources.ts';
-import { compareAnswers } from '../../../wire/reads/compare-answers.ts';
-import {
-  answerTooLong,
-  mostAnswerBytes,
-  type Repeated,
-  type ReplayPoint,
-  type SuspectRead,
-} from '../../../wire/reads/read.ts';
+import { compareAnswers, type Compared } from '../../../wire/reads/compare-answers.ts';
+import { answerTooLong, mostAnswerBytes, type Repeated } from '../../../wire/reads/read.ts';
+import type { ReplayPoint } from '../../../wire/reads/visibility.ts';
 import { type PgConnection, quotePgText } from '../connection.ts';
 import { SharedPgConnection } from './shared-connection.ts';
 
@@ -51,7 +47,7 @@ export class PgReadRepeater {
     this.#holders = Array.from({ length: mostSnapshots }, () => new SharedPgConnection(endpoint));
   }
 
-  repeat(read: SuspectRead): Promise<Repeated> {
+  repeat(read: PgSuspectRead): Promise<Repeated> {
     const custom = read.settings.map(([name]) => name).filter((name) => name.includes('.'));
     const idlest = this.#holders.reduce((best, one) => (one.load < best.load ? one : best));
     return idlest.use(read.database, [], async (holder) => {
@@ -70,7 +66,7 @@ export class PgReadRepeater {
 
 async function compareWithLeader(
   connection: PgConnection,
-  read: SuspectRead,
+  read: PgSuspectRead,
   snapshot: Snapshot,
 ): Promise<Repeated> {
   // The replica may have older definitions, so only the leader's catalog can say what the repeat would run.
@@ -90,7 +86,7 @@ async function compareWithLeader(
   if (read.errorCode !== null) return { kind: 'differs', ...seen, detail: 'the leader gave no error' };
   const atReplica = readPgAnswer(read.answer).rows;
   const shape = { isOrdered: asksForPgOrder(sources.texts), dataless: countPgDatalessColumns(read.text) };
-  const compare = ({ rows }: PgRawAnswer): ReturnType<typeof compareAnswers> =>
+  const compare = ({ rows }: PgRawAnswer): Compared =>
     compareAnswers(atReplica, [first.rows, rows], first.columns, shape);
   if (seen.tables?.length === 0 || compare(first).kind === 'same') return { kind: 'same' };
   const second = await runOnce(connection, read, snapshot);
@@ -107,7 +103,7 @@ function readEdges({ edges }: Snapshot): ReplayPoint {
 /** Each run begins a new transaction on the same snapshot. So `now()` varies between runs, and stored values do not. */
 async function runOnce(
   connection: PgConnection,
-  { settings, request, errorCode }: SuspectRead,
+  { settings, request, errorCode }: PgSuspectRead,
   snapshot: Snapshot,
 ): Promise<(PgRawAnswer & { readonly tables: readonly string[] | null }) | Repeated> {
   const copies = settings

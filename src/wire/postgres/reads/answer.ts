@@ -1,6 +1,5 @@
-import { shortenToCells } from '../../../lib/cells.ts';
 import { readLatin1, writeLatin1 } from '../../latin1.ts';
-import type { AnswerColumn } from '../../reads/compare-answers.ts';
+import { defineColumn, showText, type AnswerColumn } from '../../reads/compare-answers.ts';
 import { decodePgText, pgHeaderBytes, readPgDataRow, readPgInt, slicePgText } from '../messages.ts';
 
 export interface PgRawAnswer {
@@ -31,13 +30,8 @@ function readColumns(message: Uint8Array): readonly AnswerColumn[] {
     const bytes = slicePgText(message, at);
     const name = decodePgText(bytes);
     at += bytes.length + 1;
-    const show = message[at + 17] === 0 ? showText : showByBinaryType[readPgInt(message, at + 6)];
-    const isShown = show !== undefined && !/passw|secret|token/i.test(name);
-    columns.push({
-      name,
-      isStored: readPgInt(message, at) !== 0,
-      show: isShown ? show : () => null,
-    });
+    const show = message[at + 17] === 0 ? showPgText : showByBinaryType[readPgInt(message, at + 6)];
+    columns.push(defineColumn(name, readPgInt(message, at) !== 0, show));
     at += 18;
   }
   return columns;
@@ -48,8 +42,8 @@ const showByBinaryType: Readonly<Record<number, AnswerColumn['show']>> = {
   20: showInteger,
   21: showInteger,
   23: showInteger,
-  25: showText,
-  1043: showText,
+  25: showPgText,
+  1043: showPgText,
 };
 
 function showInteger(value: string): string {
@@ -57,8 +51,8 @@ function showInteger(value: string): string {
   return String(BigInt.asIntN(8 * value.length, unsigned));
 }
 
-function showText(value: string): string {
-  return shortenToCells(decodePgText(writeLatin1(value.slice(0, 400))), 40) || "''";
+function showPgText(value: string): string {
+  return showText(decodePgText(writeLatin1(value.slice(0, 400))));
 }
 
 /** Gets the replies in pieces, and makes a digest of the rows of each answer. Their order does not count. */

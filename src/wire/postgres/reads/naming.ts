@@ -1,18 +1,15 @@
-import { formatHash, hash48 } from '../../../lib/hash.ts';
-import { cutOutMiddle } from '../../../model/read-report.ts';
+import { hash48 } from '../../../lib/hash.ts';
 import { readLatin1 } from '../../latin1.ts';
-import type { ReadName, ReadOrigin } from '../../reads/read.ts';
+import { findOrigin } from '../../reads/naming.ts';
+import type { ReadName } from '../../reads/read.ts';
 import { decodePgText } from '../messages.ts';
-import { mayBindSecret } from '../../wording.ts';
 import { readPgParameters, splitPgBind } from '../parameters.ts';
 import type { PgRequest } from '../requests.ts';
 import type { PgSessionState } from '../session.ts';
-import type { PgLexing, PgStatement } from '../statements.ts';
+import type { PgStatement } from '../statements.ts';
 import { isPgSpace, splitPgTokens } from '../tokens.ts';
-import { wordPgStatement } from '../wording.ts';
+import { pgDialect } from '../wording.ts';
 import { isPgMessageCut } from './repeatable.ts';
-
-const longestPattern = 600;
 
 export function namePgRead(statement: PgStatement, request: PgRequest, session: PgSessionState): ReadName {
   const { wording, bytes } = statement;
@@ -23,7 +20,12 @@ export function namePgRead(statement: PgStatement, request: PgRequest, session: 
     pattern: wording.pattern,
     text,
     identify: () => identifyPgRead(statement, request, session),
-    findOrigin: () => findOrigin(text, request.bind, lexing),
+    findOrigin: () =>
+      findOrigin(
+        [...splitPgTokens(text, lexing.hasEscapes)],
+        pgDialect,
+        request.bind === null ? [] : readPgParameters(request.bind, lexing.encoding),
+      ),
   };
 }
 
@@ -52,20 +54,4 @@ export function identifyPgRead(
       return /^\w+$/.test(token) ? token.toLowerCase() : token;
     });
   return hash48([session.database, session.searchPath, ...words].join(' '));
-}
-
-/** This reads the whole text, because the conditions and the comment of an ORM's query may come after a wording's end. */
-function findOrigin(text: string, bind: Uint8Array | null, { encoding, hasEscapes }: PgLexing): ReadOrigin {
-  const tokens = [...splitPgTokens(text, hasEscapes)];
-  const bare = tokens.map((token) => (isPgSpace(token) ? ' ' : token)).join('');
-  const { pattern } = wordPgStatement(bare, hasEscapes, false, Infinity);
-  const comments = tokens.filter((token) => isPgSpace(token) && token.trim() !== '');
-  return {
-    acceptAs:
-      pattern.length <= longestPattern
-        ? pattern
-        : `${cutOutMiddle(pattern, longestPattern)} (${formatHash(hash48(pattern))})`,
-    comment: wordPgStatement(comments.join('\n'), hasEscapes, false).text,
-    parameters: bind === null || mayBindSecret(pattern) ? [] : readPgParameters(bind, encoding),
-  };
 }

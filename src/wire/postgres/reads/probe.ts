@@ -1,5 +1,6 @@
 import type { Commit } from '../../../model/commit.ts';
 import { readLatin1 } from '../../latin1.ts';
+import { namesTableOf } from '../../reads/naming.ts';
 import {
   answerTooLong,
   mostAnswerBytes,
@@ -34,6 +35,7 @@ import {
   findPgRepeatObstacle,
   readsNoPgTable,
   usesPgCursor,
+  type PgSuspectRead,
 } from './repeatable.ts';
 import { PgSources } from './sources.ts';
 
@@ -283,7 +285,14 @@ export class PgReadProbe {
       repeat:
         typeof messages === 'string'
           ? messages
-          : { database: moment.database, settings, text: name.text, request: messages, answer, errorCode },
+          : ({
+              database: session.database,
+              settings,
+              text: name.text,
+              request: messages,
+              answer,
+              errorCode,
+            } as PgSuspectRead),
       doubt: findPgDoubt(texts),
       ...(unfollowed !== null && { unfollowed }),
       rows: errorCode === null ? this.#rows.last : null,
@@ -317,10 +326,4 @@ export class PgReadProbe {
     }
     return null;
   }
-}
-
-function namesTableOf({ tables }: Commit, texts: readonly string[]): boolean {
-  const split = (text: string): readonly string[] => text.toLowerCase().split(/[^\p{L}\w$]+/u);
-  const words = new Set(texts.flatMap(split));
-  return tables.some((table) => words.has(split(table).at(-1)!));
 }

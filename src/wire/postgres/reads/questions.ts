@@ -1,4 +1,5 @@
-import type { ReplayPoint, SuspectRead } from '../../reads/read.ts';
+import type { SuspectRead } from '../../reads/read.ts';
+import type { ReplayPoint } from '../../reads/visibility.ts';
 import { decodePgText } from '../messages.ts';
 import { askForPgTables, hasPgLock, mayAskForPgTables, mostPgTables, namePgTables } from '../question.ts';
 

@@ -1,11 +1,19 @@
 /** Decides from its text whether the leader can repeat a read, and builds the messages for that. */
-import type { ReadName } from '../../reads/read.ts';
+import { countDatalessColumns } from '../../reads/dataless.ts';
+import type { ReadName, SuspectRead } from '../../reads/read.ts';
 import { ByteBuffer } from '../../buffers.ts';
 import { buildPgMessage, pgHeaderBytes, readPgInt } from '../messages.ts';
 import type { PgRequest } from '../requests.ts';
 import type { PgStatement } from '../statements.ts';
 import { isPgSpace, splitPgTokens } from '../tokens.ts';
 import { mayPgWrite } from '../transaction.ts';
+
+export interface PgSuspectRead extends SuspectRead {
+  /** The messages that run the one statement. */
+  readonly request: Uint8Array;
+  /** The replica's replies. */
+  readonly answer: Uint8Array;
+}
 
 export const usesPgCursor = 'it reads through a cursor';
 
@@ -44,24 +52,13 @@ export function asksForPgOrder(texts: readonly string[]): boolean {
   return texts.some((text) => /\border\s+by\b/i.test(text) && !byChance.test(text));
 }
 
-/** A whole item of a select list, in tokens, that has another value in each transaction. */
-const datalessItem =
-  /^(?:(?:pg_catalog \. )?(?:now|(?:clock|statement|transaction)_timestamp|random|gen_random_uuid) \( \)|current_timestamp|localtimestamp)(?: as)?(?: (?!isnull$|notnull$)(?:\w+|"[^"]*"))?$/;
+/** These have another value in each transaction. */
+const dataless =
+  /(?:pg_catalog \. )?(?:now|(?:clock|statement|transaction)_timestamp|random|gen_random_uuid) \( \)|current_timestamp|localtimestamp/;
 
-/** Counts the columns of a plain SELECT that are only the time or a random value. */
 export function countPgDatalessColumns(statement: string): number {
-  let [depth, outline] = [0, ''];
-  for (const token of splitPgTokens(statement)) {
-    if (token === ')' || token === ']') depth -= 1;
-    const isOuter = depth === 0;
-    if (token === '(' || token === '[') depth += 1;
-    if (isPgSpace(token)) continue;
-    // Nothing in brackets or quotes may look like a comma or a keyword.
-    outline += isOuter && !/.['"$]$/s.test(token) ? ` ${token.toLowerCase()}` : ' ""';
-  }
-  if (/ (?:union|intersect|except) /.test(outline)) return 0;
-  const list = / select (.*?)(?:(?<! distinct) from |$)/.exec(outline)?.[1] ?? '';
-  return list.split(' , ').filter((item) => datalessItem.test(item)).length;
+  const tokens = [...splitPgTokens(statement)].filter((token) => !isPgSpace(token));
+  return countDatalessColumns(tokens, dataless);
 }
 
 /** The leader gets only the custom settings that `askForPgCustomSettings` finds. */
