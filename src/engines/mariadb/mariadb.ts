@@ -31,6 +31,7 @@ const lagging: ServerMode['lagging'] = () => ({
 const leaderMode: ServerMode = {
   face: defineFamilyFace('MariaDB', syncOption),
   lagging,
+  repeatsReads: () => true,
   loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
 };
 

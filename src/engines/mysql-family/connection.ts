@@ -1,3 +1,4 @@
+import { on, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import mysql, {
   type Connection,
@@ -43,6 +44,7 @@ export class MysqlError extends Error {
 const endingErrors = new Set([1053, 1153, 1927]);
 
 const tlsFlag = 0x800;
+const quitPacket = Uint8Array.of(1, 0, 0, 0, 1);
 
 /** One connection. It connects at once, and runs requests in order. */
 export class MysqlConnection {
@@ -51,8 +53,14 @@ export class MysqlConnection {
   readonly #waiting = new Set<(error: Error) => void>();
   #ending: Error | null = null;
 
-  /** `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. */
-  constructor({ host, port, user, password, database, tls, asApp }: Endpoint, { sendsBytes = false } = {}) {
+  /**
+   * `sendsBytes`: statements and errors have one character for each byte, whatever SET NAMES says. `turnsRaw` allows
+   * `turnRaw`, and only one statement in a query.
+   */
+  constructor(
+    { host, port, user, password, database, tls, asApp }: Endpoint,
+    { sendsBytes = false, turnsRaw = false } = {},
+  ) {
     this.#socket = connect({ host, port, noDelay: true });
     // mysql2 fails at a server without TLS. This listener comes before its own, and so before it decides.
     if (tls?.optional !== undefined)
@@ -70,14 +78,14 @@ export class MysqlConnection {
       charset: sendsBytes ? 'binary' : 'utf8mb4_general_ci',
       // The callers have their own deadlines.
       connectTimeout: 0,
-      multipleStatements: true,
+      multipleStatements: !turnsRaw,
       rowsAsArray: true,
       supportBigNumbers: true,
       bigNumberStrings: true,
       dateStrings: true,
       jsonStrings: true,
       connectAttributes: asApp ? {} : { [ownMysqlAttribute]: '1' },
-      flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
+      flags: ['-LOCAL_FILES', '-IGNORE_SPACE', ...(turnsRaw ? ['-CLIENT_QUERY_ATTRIBUTES'] : [])],
     });
     if (sendsBytes) {
       // mysql2 follows SET NAMES, and would then encode each byte as a character.
@@ -147,6 +155,24 @@ export class MysqlConnection {
   /** The rows of the last statement. */
   async readRows(sql: string): Promise<MysqlAnswer['rows']> {
     return (await this.ask(sql)).at(-1)!.rows;
+  }
+
+  /** Takes the socket from the driver, which must be idle. It needs a connection without TLS. */
+  turnRaw(): { readonly write: (bytes: Uint8Array) => void; readonly read: () => Promise<Uint8Array> } {
+    const chunks = on(this.#socket.removeAllListeners('data'), 'data', { close: ['close'] });
+    const read = async (): Promise<Uint8Array> => {
+      const next = await chunks.next();
+      if (next.done === true) throw this.#ending!;
+      return next.value[0] as Uint8Array;
+    };
+    return { write: (bytes) => this.#socket.write(bytes), read };
+  }
+
+  /** Ends the session in order, so that the server logs no warning. No statement may be open. */
+  async quit(): Promise<void> {
+    if (this.#ending !== null) return;
+    this.#socket.removeAllListeners('data').end(quitPacket).resume();
+    await once(this.#socket, 'close').catch(() => {});
   }
 
   close(reason = new Error(connectionEndings.byClient)): void {

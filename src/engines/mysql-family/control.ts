@@ -8,9 +8,12 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import { readSettings } from '../../replication/single-leader/settings.ts';
+import type { MysqlSuspectRead } from '../../wire/mysql/reads/repeatable.ts';
+import type { Repeated } from '../../wire/reads/read.ts';
 import type { Channel, FamilyAdmin } from './admin.ts';
 import { readBinlogTables, type BinlogTables } from './binlog-rows.ts';
 import { binlogFilters } from './options.ts';
+import { MysqlReadRepeater } from './read-repeater.ts';
 import { pickSql } from './sql-text.ts';
 
 /** The fields of a status that follow from the GTIDs of a server. */
@@ -53,6 +56,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   /** It stays true while writes are held. */
   protected leads = false;
   protected last: ServerStatus | null = null;
+  readonly #repeater = new MysqlReadRepeater();
   #started: ServerNode | null = null;
   /** The last offset as a leader. Only a reset of the binary log takes a leader below it. */
   #highest = 0;
@@ -140,6 +144,11 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
       waitsForFollowers:
         next.node.readSetting().options['on-sync-lost'] === 'block' && /^(?:on|1|true)$/i.test(waitsAlone),
     };
+  }
+
+  async repeatRead(read: MysqlSuspectRead): Promise<Repeated> {
+    if (!this.leads) return { kind: 'unknown', reason: 'the cluster had no leader' };
+    return await this.#repeater.repeat(this.node.endpoint, read);
   }
 
   close(): void {

@@ -33,6 +33,7 @@ const leaderMode: ServerMode = {
     version.localeCompare(oldest, 'en', { numeric: true }) < 0
       ? `replab needs MySQL ${oldest} or later, and has found ${version}.`
       : null,
+  repeatsReads: () => true,
   loadRecipe: async () => (await import('./control.ts')).mysqlLeaderRecipe,
 };
 

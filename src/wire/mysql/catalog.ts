@@ -1,7 +1,7 @@
 /** The server does not say which tables a statement writes. So the reader finds them in its text, and in the schema. */
 import { escapeControls } from '../../lib/controls.ts';
 import { mysqlGrammar } from '../../lib/sql/mysql.ts';
-import { wordMysqlStatement, type MysqlStatement } from './statement.ts';
+import { stripMysqlSql, wordMysqlStatement, type MysqlStatement } from './statement.ts';
 
 interface TableName {
   readonly database: string;
@@ -18,6 +18,17 @@ export interface MysqlEffect {
   mayCommit: boolean;
 }
 
+/** What a read may use, at any depth. This goes by names, so it may have too much. */
+export interface MysqlSources {
+  readonly tables: (TableName & { readonly hasTransactions: boolean })[];
+  /** The statement, and then its views and routines, as `stripMysqlSql` gives them. */
+  readonly codes: string[];
+  /** False if some code is hidden, cut or built at run time. */
+  isComplete: boolean;
+  /** See `ReplicaRead.unfollowed`. */
+  unfollowed: string | null;
+}
+
 const bodyChars = 15_000;
 const isOfUsers = (column: string): string =>
   `${column} NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')`;
@@ -30,6 +41,9 @@ export const mysqlCatalogQuestions: readonly string[] = [
   `'trigger', event_object_schema, event_object_table, LEFT(action_statement, ${bodyChars}), event_manipulation FROM information_schema.triggers WHERE ${isOfUsers('trigger_schema')}`,
   `'reference', unique_constraint_schema, referenced_table_name, constraint_schema, table_name, update_rule, delete_rule FROM information_schema.referential_constraints WHERE ${isOfUsers('constraint_schema')}`,
 ].map((rest) => `SELECT ${rest} LIMIT 1000000`);
+
+/** Those of the questions that `findSources` needs. */
+export const mysqlSourceQuestions: readonly string[] = mysqlCatalogQuestions.slice(0, 3);
 
 type Change = 'INSERT' | 'UPDATE' | 'DELETE';
 
@@ -49,6 +63,7 @@ interface Body {
   /** As far as its declaration tells. That counts only where `sql` is incomplete. */
   readonly mayWrite: boolean;
   pattern?: string;
+  code?: string;
 }
 
 const part = '(?:`(?:[^`]|``)+`|"[^"]+"|[\\w$\\x80-\\uFFFF]+)';
@@ -68,6 +83,8 @@ const writeForms = new RegExp(
 const names = new RegExp(`(\\bcall ?)?(${path})( ?\\()?`, 'gi');
 const mayCommit =
   /(?<![`".@\w])(?:commit|start transaction|truncate(?! ?\()|(?:create|alter|drop|rename)(?! (?:or replace )?temporary)|autocommit)\b/i;
+/** Other engines show the rows of other tables or servers. */
+const ownEngines = /^(?:|InnoDB|RocksDB|MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)$/i;
 const isDynamic = /(?<![`".@\w])(?:execute|xa commit)\b/i;
 
 /** The schema, as far as the user of a session may see it. */
@@ -78,6 +95,9 @@ export class MysqlCatalog {
   readonly #tables = new Map<string, Table>();
   /** By kind, and then by name. */
   readonly #bodies = new Map<string, Body>();
+  /** The objects whose data change without a commit to them, with a clause that says so. */
+  readonly #unfollowed = new Map<string, string>();
+  readonly #packages = new Set<string>();
 
   /** Takes the answers to `mysqlCatalogQuestions`, in their order. */
   constructor(rows: Iterable<readonly string[]> = []) {
@@ -99,21 +119,38 @@ export class MysqlCatalog {
           sql,
           mayWrite: kind !== 'view' && !/^(?:NO|READS) SQL/.test(more[0] ?? ''),
         });
-      else if (kind === 'SEQUENCE') this.hasSequences = true;
-      else if (/^(?:BASE TABLE|SYSTEM VERSIONED|VIEW)$/.test(kind)) {
-        const table = {
-          database,
-          name,
-          isView: kind === 'VIEW',
-          hasTransactions: /^(?:|InnoDB|RocksDB)$/i.test(sql),
-          triggers: [],
-          children: [],
-        };
-        this.#tables.set(key, table);
-        // Only some servers ignore the case of names.
-        if (!this.#tables.has(key.toLowerCase())) this.#tables.set(key.toLowerCase(), table);
-      }
+      else if (kind === 'PACKAGE BODY') this.#packages.add(name.toLowerCase());
+      else if (kind === 'SEQUENCE') {
+        this.hasSequences = true;
+        this.#unfollowed.set(key.toLowerCase(), 'it reads a sequence, and a replica has other values of it');
+      } else if (/^(?:BASE TABLE|SYSTEM VERSIONED|VIEW)$/.test(kind))
+        this.#addTable({ database, name }, kind, sql);
     }
+  }
+
+  /** `code` is as `stripMysqlSql` gives it. */
+  findSources(code: string, database: string): MysqlSources {
+    const sources: MysqlSources = { tables: [], codes: [], isComplete: true, unfollowed: null };
+    const seen = new Set<unknown>([undefined]);
+    const isNew = <T>(one: T | undefined): one is T => !seen.has(one) && seen.add(one).has(one);
+    const visit = (text: string, home: string): void => {
+      sources.codes.push(text);
+      sources.isComplete &&= !isDynamic.test(text);
+      for (const [, isCall, target, hasArguments] of text.matchAll(names)) {
+        const name = resolve(target!, home);
+        const key = `${name.database}.${name.name}`.toLowerCase();
+        const table = this.#findTable(name);
+        if (table?.isView === false && isNew(table)) sources.tables.push(table);
+        sources.unfollowed ??= this.#unfollowed.get(key) ?? null;
+        sources.isComplete &&= key.split('.').every((one) => !this.#packages.has(one));
+        const body = this.#bodies.get(`${isCall ? 'procedure' : hasArguments ? 'function' : 'view'} ${key}`);
+        if (!isNew(body)) continue;
+        sources.isComplete &&= body.sql !== '' && body.sql.length < bodyChars;
+        visit((body.code ??= stripMysqlSql(body.sql, mysqlGrammar)), body.database);
+      }
+    };
+    visit(code, database);
+    return sources;
   }
 
   /** Null if the statement cannot write a table that others see. `temporary` has keys as `findTemporaryTables` gives them. */
@@ -181,6 +218,20 @@ export class MysqlCatalog {
   #findTable({ database, name }: TableName): Table | undefined {
     const key = `${database}.${name}`;
     return this.#tables.get(key) ?? this.#tables.get(key.toLowerCase());
+  }
+
+  #addTable({ database, name }: TableName, kind: string, engine: string): void {
+    const key = `${database}.${name}`;
+    const hasTransactions = /^(?:|InnoDB|RocksDB)$/i.test(engine);
+    const table = { database, name, isView: kind === 'VIEW', hasTransactions, triggers: [], children: [] };
+    this.#tables.set(key, table);
+    // Only some servers ignore the case of names.
+    if (!this.#tables.has(key.toLowerCase())) this.#tables.set(key.toLowerCase(), table);
+    if (!ownEngines.test(engine))
+      this.#unfollowed.set(
+        key.toLowerCase(),
+        `it reads a table of ${engine}, whose writes replab does not see`,
+      );
   }
 
   #addReference(

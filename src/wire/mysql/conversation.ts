@@ -4,9 +4,10 @@ import { MysqlExchange, type MysqlSteps } from './exchange.ts';
 import { notMysqlProtocol } from './handshake.ts';
 import type { MysqlPassage } from './packets.ts';
 import { mysqlCommands as commands, mysqlReplies } from './protocol.ts';
+import { MysqlReadProbe } from './reads/probe.ts';
 import { MysqlRequest } from './request.ts';
 import type { MysqlSchemaClock } from './session.ts';
-import { passMysqlExecute, passMysqlQuery } from './steps.ts';
+import { chooseMysqlSteps } from './steps.ts';
 
 const mostGathered = 8 * 2 ** 20;
 /** While the open requests of a pipeline take more memory, the client waits. */
@@ -22,6 +23,7 @@ type Obstacle = string | null | undefined;
 export class MysqlConversation implements Conversation {
   readonly #host: ConversationHost;
   readonly #exchange: MysqlExchange;
+  readonly #probe: MysqlReadProbe;
   #stage: 'greeting' | 'login' | 'session' | 'aside' = 'greeting';
   /** The connection has begun while commits were wanted. */
   #isPrepared = false;
@@ -36,7 +38,8 @@ export class MysqlConversation implements Conversation {
 
   constructor(host: ConversationHost, clock: MysqlSchemaClock) {
     this.#host = host;
-    this.#exchange = new MysqlExchange(host, clock);
+    this.#exchange = new MysqlExchange(host, clock, () => this.#goOn(this.#advance()));
+    this.#probe = new MysqlReadProbe(this.#exchange);
     this.#exchange.replies.expect(new MysqlRequest(none, 'shown', commands.connect));
   }
 
@@ -61,9 +64,7 @@ export class MysqlConversation implements Conversation {
     if (this.#isOver || bytes.length === 0) return;
     if (this.#chunk === none) this.#chunk = bytes;
     else this.#later.add(bytes);
-    const obstacle = this.#stage === 'greeting' ? notMysqlProtocol : this.#advance();
-    if (obstacle === undefined) this.#exchange.flush();
-    else this.#stepAside(obstacle, none);
+    this.#goOn(this.#stage === 'greeting' ? notMysqlProtocol : this.#advance());
   }
 
   fromServer(bytes: Uint8Array): void {
@@ -115,6 +116,11 @@ export class MysqlConversation implements Conversation {
       this.#steps === null &&
       this.#isAnswerRaw
     );
+  }
+
+  #goOn(obstacle: Obstacle): void {
+    if (obstacle === undefined) this.#exchange.flush();
+    else this.#stepAside(obstacle, none);
   }
 
   #readReply(payload: Uint8Array, passage: MysqlPassage): Obstacle {
@@ -187,8 +193,9 @@ export class MysqlConversation implements Conversation {
     }
     if (!this.#isCommand) return void (replies.wantsFile &&= client.length > 0);
     const request = new MysqlRequest(payload, view);
-    if (passage === 'gathered' && request.runsSql && this.#host.wantsCommits) {
-      this.#step((request.command === commands.query ? passMysqlQuery : passMysqlExecute)(exchange, payload));
+    const start = passage === 'gathered' ? chooseMysqlSteps(request, this.#host) : null;
+    if (start !== null) {
+      this.#step(start(exchange, this.#probe, payload));
       return undefined;
     }
     if (request.runsSql) exchange.savedWarnings = null;

@@ -22,9 +22,12 @@ export class MysqlExchange {
   savedWarnings: readonly Uint8Array[] | null = null;
   /** A trap has taken the connection, or it has ended. */
   isOver = false;
+  readonly #wake: () => void;
   #pending: PendingCommit | null = null;
 
-  constructor(host: ConversationHost, clock: MysqlSchemaClock) {
+  /** `wake` lets the steps go on without new input. */
+  constructor(host: ConversationHost, clock: MysqlSchemaClock, wake: () => void) {
+    this.#wake = wake;
     this.host = host;
     this.client = new MysqlPeer((bytes) => host.toClient(bytes));
     this.server = new MysqlPeer((bytes) => host.toServer(bytes));
@@ -83,6 +86,16 @@ export class MysqlExchange {
       );
     this.flush();
     if (!this.host.passBlocking(commit, 'reply')) yield* this.#stop();
+  }
+
+  /** `judge` is as `ReadWatch.judge`. */
+  *awaitVerdict(judge: (resume: () => void) => boolean): MysqlSteps {
+    const verdict = new MysqlRequest(new Uint8Array(0), 'hidden');
+    const waits = judge(() => {
+      verdict.isDone = true;
+      this.#wake();
+    });
+    if (waits) yield verdict;
   }
 
   release(): void {

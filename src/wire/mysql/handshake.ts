@@ -29,6 +29,8 @@ const reporting = flags.sessionTrack | flags.deprecateEof;
 /** What the two sides have agreed on. The reader may have asked the server for more than the client has. */
 export class MysqlHandshake {
   isMaria = false;
+  /** As in the greeting. MariaDB 10 puts `5.5.5-` before it. */
+  version = '';
   database = '';
   allowsMultiStatements = false;
   #offered = 0;
@@ -74,7 +76,7 @@ export class MysqlHandshake {
   /** With `prepares`, it takes TLS and compression out of the payload, so that the client does without them. */
   readGreeting(payload: Uint8Array, prepares: boolean): void {
     const fields = new MysqlFields(payload, 1);
-    fields.readUntilZero();
+    this.version = readLatin1(fields.readUntilZero());
     const at = fields.at + 13;
     const places = [at, at + 1, at + 5, at + 6];
     this.#offered = places.reduce((all, place, i) => all | ((payload[place] ?? 0) << (8 * i)), 0);

@@ -1,4 +1,5 @@
 import { spellingLimits } from '../../model/commit-values.ts';
+import { ByteBuffer } from '../buffers.ts';
 import { readUtf8 } from '../utf8.ts';
 import { quoteParameter } from '../wording.ts';
 import { mysqlCommands, MysqlFields } from './protocol.ts';
@@ -7,6 +8,8 @@ import type { MysqlStatement } from './statement.ts';
 /** A statement that the server has prepared. */
 export interface MysqlPrepared {
   readonly statement: MysqlStatement;
+  /** Its whole text, if it was prepared under the check for stale reads. */
+  readonly sql: Uint8Array | null;
   readonly parameterCount: number;
   /** A client may leave the types out if they are those of the last use. The high byte marks an unsigned number. */
   types: readonly number[];
@@ -17,6 +20,12 @@ export interface MysqlPrepared {
 /** By the number of the type. */
 const integerBytes: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
 const types = { float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, dateTime: 12 };
+const fixedBytes: typeof integerBytes = {
+  ...integerBytes,
+  [types.float]: 4,
+  [types.double]: 8,
+  [types.null]: 0,
+};
 const mostValues = 10_000;
 
 /** The index at which the text of a COM_QUERY begins, behind its attributes. */
@@ -42,6 +51,39 @@ export function readMysqlParameters(
   return readValues(fields, count, hasAttributes, prepared).slice(0, parameterCount);
 }
 
+/** See `MysqlRequest.binding`. It has no attributes. Call it after `readMysqlParameters`, which notes the types. */
+export function copyMysqlBinding(
+  payload: Uint8Array,
+  { parameterCount, types: known, longData }: MysqlPrepared,
+  hasAttributes: boolean,
+): Uint8Array | null {
+  const binding = new ByteBuffer();
+  if (parameterCount === 0) return binding.take();
+  if (payload[0] !== mysqlCommands.execute || longData.size > 0 || known.length < parameterCount) return null;
+  const fields = new MysqlFields(payload, 10);
+  const count = Math.min(0xffff, hasAttributes ? fields.readLength() : parameterCount);
+  const nulls = fields.readBytes(Math.ceil(count / 8));
+  if (fields.readInt(1) === 1) readTypes(fields, count, hasAttributes);
+  binding.add(nulls.subarray(0, Math.ceil(parameterCount / 8)));
+  binding.add(Uint8Array.of(1));
+  const from = fields.at;
+  for (const [i, type] of known.slice(0, parameterCount).entries()) {
+    binding.add(Uint8Array.of(type, type >> 8));
+    if (!isNull(nulls, i)) fields.readBytes(measureMysqlValue(type));
+  }
+  binding.add(payload.subarray(from, fields.at));
+  return binding.take();
+}
+
+function isNull(nulls: Uint8Array, index: number): boolean {
+  return (nulls[index >> 3]! & (1 << (index & 7))) !== 0;
+}
+
+/** The bytes of a binary value; undefined if it begins with its length. */
+export function measureMysqlValue(typeAndSign: number): number | undefined {
+  return fixedBytes[typeAndSign & 0xff];
+}
+
 function readValues(
   fields: MysqlFields,
   count: number,
@@ -53,7 +95,7 @@ function readValues(
   if (fields.readInt(1) === 1) known.types = readTypes(fields, count, hasNames);
   return known.types.map((type, i) => {
     if (known.longData.has(i)) return '…';
-    return nulls[i >> 3]! & (1 << (i & 7)) ? 'null' : readValue(fields, type);
+    return isNull(nulls, i) ? 'null' : readMysqlValue(fields, type);
   });
 }
 
@@ -63,7 +105,7 @@ function readBulk(fields: MysqlFields, prepared: MysqlPrepared): readonly string
   while (!fields.isAtEnd && values.length < mostValues && prepared.types.length > 0)
     for (const type of prepared.types) {
       const indicator = fields.readInt(1);
-      values.push(indicator === 0 ? readValue(fields, type) : indicator === 1 ? 'null' : 'default');
+      values.push(indicator === 0 ? readMysqlValue(fields, type) : indicator === 1 ? 'null' : 'default');
     }
   return values;
 }
@@ -76,7 +118,8 @@ function readTypes(fields: MysqlFields, count: number, hasNames: boolean): reado
   });
 }
 
-function readValue(fields: MysqlFields, typeAndSign: number): string {
+/** A binary value as a literal. */
+export function readMysqlValue(fields: MysqlFields, typeAndSign: number): string {
   const type = typeAndSign & 0xff;
   const size = integerBytes[type];
   if (size !== undefined) {
@@ -85,7 +128,7 @@ function readValue(fields: MysqlFields, typeAndSign: number): string {
   }
   if (type === types.float || type === types.double) {
     const bytes = new Uint8Array(8);
-    bytes.set(fields.readBytes(type === types.float ? 4 : 8));
+    bytes.set(fields.readBytes(fixedBytes[type]));
     const view = new DataView(bytes.buffer);
     return String(type === types.float ? view.getFloat32(0, true) : view.getFloat64(0, true));
   }

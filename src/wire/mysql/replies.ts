@@ -63,7 +63,7 @@ export class MysqlReplies {
   /** For a message that is not `raw`, and has this length. */
   choosePassage(length: number): MysqlPassage {
     if (this.current?.view === 'hidden') return 'dropped';
-    if (length <= keptMysqlBytes) return 'gathered';
+    if (length <= Math.max(keptMysqlBytes, this.current?.answer?.room ?? 0)) return 'gathered';
     this.release();
     return 'streamed';
   }
@@ -89,7 +89,7 @@ export class MysqlReplies {
       else this.#endGroup(request);
     } else if (type === mysqlReplies.end && length < fullMysqlPacket)
       this.#readEnd(request, payload, passage);
-    else this.#readRow(request, payload);
+    else this.#readRow(request, payload, length);
     return true;
   }
 
@@ -148,6 +148,7 @@ export class MysqlReplies {
       const columns = fields.readLength();
       const skips = this.#session.handshake.maySkipColumns && fields.readInt(1) === 0;
       if (fields.at !== payload.length) return false;
+      if (request.answer !== undefined) request.answer.width = columns;
       this.#groups = [skips ? 0 : columns];
       this.#beginGroup(request);
     }
@@ -178,8 +179,9 @@ export class MysqlReplies {
     this.#beginGroup(request);
   }
 
-  #readRow(request: MysqlRequest, payload: Uint8Array): void {
+  #readRow(request: MysqlRequest, payload: Uint8Array, length: number): void {
     this.#rows += 1;
+    request.answer?.add(payload, length);
     if (request.view !== 'hidden') return this.#limitHeld();
     request.rowBytes += payload.length + 64;
     if (request.rowBytes > mostHiddenBytes) return void (request.errno = 0);

@@ -1,4 +1,5 @@
 import { mysqlCommands as commands } from './protocol.ts';
+import type { MysqlAnswerNotes } from './reads/answer.ts';
 import type { MysqlStatement } from './statement.ts';
 
 /**
@@ -10,6 +11,8 @@ import type { MysqlStatement } from './statement.ts';
  */
 export type MysqlView = 'raw' | 'shown' | 'held' | 'hidden';
 
+const noBinding = new Uint8Array(0);
+
 /** A command, and what the server has answered so far. */
 export class MysqlRequest {
   readonly command: number;
@@ -18,8 +21,12 @@ export class MysqlRequest {
   readonly view: MysqlView;
   /** Those that the server has not finished; undefined until somebody needs them. */
   statements: MysqlStatement[] | undefined;
-  /** Only in a trace: the values of a prepared statement, as literals. */
+  /** Only in a trace or a check: the values of a prepared statement, as literals. */
   parameters: readonly string[] = [];
+  /** Only in a check: the same with their types, as the end of a command. Null if some have come in other messages. */
+  binding: Uint8Array | null = noBinding;
+  /** Present if the check for stale reads needs the rows. */
+  answer: MysqlAnswerNotes | undefined;
   /** Flags of the status that the client gets in any case, and never. */
   addedStatus = 0;
   hiddenStatus = 0;

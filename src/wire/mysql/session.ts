@@ -92,12 +92,13 @@ export class MysqlSession {
     return this.#preparedBytes > mostPreparedBytes;
   }
 
-  notePrepared({ payload }: MysqlRequest, id: number, parameterCount: number): void {
+  notePrepared({ payload, view }: MysqlRequest, id: number, parameterCount: number): void {
     this.#lastPreparedId = id;
     if (this.hasForgotten) return;
     const statement = new MysqlStatement(payload.subarray(1), this.lexing);
-    this.#prepared.set(id, { statement, parameterCount, types: [], longData: new Set() });
-    this.#preparedBytes += statement.size;
+    const sql = view === 'held' ? payload.subarray(1) : null;
+    this.#prepared.set(id, { statement, sql, parameterCount, types: [], longData: new Set() });
+    this.#preparedBytes += statement.size + (sql?.length ?? 0);
   }
 
   noteUnanswered({ command, payload }: MysqlRequest): void {
@@ -105,7 +106,7 @@ export class MysqlSession {
     if (prepared === undefined) return;
     if (command === commands.sendLongData) prepared.longData.add(new MysqlFields(payload, 5).readInt(2));
     if (command !== commands.closeStatement) return;
-    if (!this.hasForgotten) this.#preparedBytes -= prepared.statement.size;
+    if (!this.hasForgotten) this.#preparedBytes -= prepared.statement.size + (prepared.sql?.length ?? 0);
     this.#prepared.delete(this.#readId(payload));
   }
 
@@ -210,6 +211,9 @@ export class MysqlSession {
 
   #followSet(outline: string): void {
     this.awaitsTransaction ||= /^set transaction\b|@@(?:tx|transaction)_\w+ ?:?=/.test(outline);
+    // The next statement is read before the question for the settings.
+    const [, sqlMode] = /(?:^set|,|session|local)[ .@]*sql_mode ?:?= ?'([^']*)'/.exec(outline) ?? [];
+    if (sqlMode !== undefined) this.hasAnsiQuotes = sqlMode.includes('ansi');
     if (/session_track|sql_mode|binlog_format/.test(outline)) this.settings = null;
     if (/session_track(?:_gtids|.*(?:last_gtid|'\*'))/.test(outline)) this.hidesGtids = false;
   }

@@ -2,7 +2,7 @@ import { SqlLexer } from '../../lib/sql/lexer.ts';
 import { outlineSql, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import { readLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
-import { unknownWording, wordTokens, type Wording } from '../wording.ts';
+import { unknownWording, wordTokens, type Wording, type WordingDialect } from '../wording.ts';
 
 /**
  * - `read` writes only through a function, and `write` only if it finds a row. Both work the same inside a transaction.
@@ -79,21 +79,38 @@ export class MysqlStatement {
 
 export function wordMysqlStatement(
   sql: string,
-  { grammar, hasAnsiQuotes }: Omit<MysqlLexing, 'database'>,
+  lexing: Omit<MysqlLexing, 'database'>,
   isCut: boolean,
   maxLength?: number,
 ): Wording {
-  const dialect = {
-    isText: (token: string) => token.startsWith("'") || (token.startsWith('"') && !hasAnsiQuotes),
-    isSpace: (token: string) => /^(?:[ \t-\r#]|--|\/\*|\*\/)/.test(token),
+  return wordTokens(splitMysqlTokens(sql, lexing.grammar), defineMysqlDialect(lexing), isCut, maxLength);
+}
+
+export function defineMysqlDialect({ hasAnsiQuotes }: Pick<MysqlLexing, 'hasAnsiQuotes'>): WordingDialect {
+  return {
+    isText: (token) => token.startsWith("'") || (token.startsWith('"') && !hasAnsiQuotes),
+    isSpace,
+    isName: (token) => !/^(?:[\d.]+(?:e[+-]?\d*)?|0x[\da-f]+|0b[01]+)$/i.test(token),
   };
-  return wordTokens(splitTokens(sql, grammar), dialect, isCut, maxLength);
+}
+
+function isSpace(token: string): boolean {
+  return /^(?:[ \t-\r#]|--|\/\*|\*\/)/.test(token);
+}
+
+/** The whole text with single spaces, without comments, and with empty strings. It keeps all that can be a name. */
+export function stripMysqlSql(sql: string, grammar: SqlGrammar): string {
+  const kept: string[] = [];
+  for (const token of splitMysqlTokens(sql, grammar))
+    if (!isSpace(token)) kept.push(/^(?:'|".*[\\@(;])/s.test(token) ? "''" : token);
+    else if (kept.at(-1) !== ' ') kept.push(' ');
+  return kept.join('');
 }
 
 /** For the lexer, the dot of a number is a sign. */
 const number = /\d+(?:\.\d*)?(?:e[+-]?\d+)?(?![\w$\x80-\uFFFF])/iy;
 
-function* splitTokens(sql: string, { lexicon }: SqlGrammar): Generator<string> {
+export function* splitMysqlTokens(sql: string, { lexicon }: SqlGrammar): Generator<string> {
   for (const lexer = new SqlLexer(sql, lexicon); lexer.next();) {
     number.lastIndex = lexer.start;
     if (lexer.kind === 'word' && number.test(sql)) lexer.end = number.lastIndex;

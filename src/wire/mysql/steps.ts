@@ -1,11 +1,13 @@
 /** The steps for the commands that run SQL. */
 import type { Commit } from '../../model/commit.ts';
 import { ByteBuffer } from '../buffers.ts';
+import type { ConversationHost } from '../conversation.ts';
 import type { MysqlEffect } from './catalog.ts';
 import type { MysqlExchange, MysqlSteps } from './exchange.ts';
-import { readMysqlParameters } from './parameters.ts';
-import { mysqlStatus } from './protocol.ts';
+import { copyMysqlBinding, readMysqlParameters } from './parameters.ts';
+import { mysqlCommands, mysqlStatus } from './protocol.ts';
 import { askBeforeMysqlStatement } from './questions.ts';
+import type { MysqlReadProbe } from './reads/probe.ts';
 import { MysqlRequest } from './request.ts';
 import { mysqlRollbackErrors, mysqlSyntaxError, type MysqlSession } from './session.ts';
 import { MysqlStatement, splitMysqlQuery } from './statement.ts';
@@ -21,8 +23,27 @@ const emptyQueryError = 1065;
 /** After these errors, nothing of a statement has run: no such routine, no right to call it, or a read-only server. */
 const refusals: ReadonlySet<number | null> = new Set([mysqlSyntaxError, 1243, 1290, 1305, 1318, 1370]);
 
+type StartSteps = (exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array) => MysqlSteps;
+
+/** Null if the command needs no steps. */
+export function chooseMysqlSteps(
+  { command, runsSql }: MysqlRequest,
+  host: ConversationHost,
+): StartSteps | null {
+  if (command === mysqlCommands.prepare) return host.reads === undefined ? null : passPrepare;
+  if (!runsSql || !host.wantsCommits) return null;
+  return command === mysqlCommands.query ? passQuery : passExecute;
+}
+
+/** A read can fail at its preparation. */
+function passPrepare(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array): MysqlSteps {
+  const request = new MysqlRequest(payload, 'held');
+  const statement = new MysqlStatement(payload.subarray(1), exchange.session.lexing);
+  return probe.pass(request, statement, exchange.run(request));
+}
+
 /** Sends the statements of a query one by one, so that a trap can come between them. */
-export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): MysqlSteps {
+function* passQuery(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array): MysqlSteps {
   const { session, replies } = exchange;
   const start = session.findSql(payload);
   const sql = payload.subarray(start);
@@ -45,7 +66,7 @@ export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): M
     }
     const request = build(from, to);
     if (!isLast) request.addedStatus = mysqlStatus.moreResults;
-    yield* passStatement(exchange, request, statement);
+    yield* passStatement(exchange, probe, request, statement);
     const isUnparsed =
       request.errno === emptyQueryError || (request.errno === mysqlSyntaxError && statement.kind !== 'call');
     if (isUnparsed && !isLast) {
@@ -53,6 +74,7 @@ export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): M
       replies.takeHeld();
       return yield* passStatement(
         exchange,
+        probe,
         build(from, sql.length),
         new MysqlStatement(sql.subarray(from), session.lexing, 'call'),
       );
@@ -62,7 +84,7 @@ export function* passMysqlQuery(exchange: MysqlExchange, payload: Uint8Array): M
   }
 }
 
-export function* passMysqlExecute(exchange: MysqlExchange, payload: Uint8Array): MysqlSteps {
+function* passExecute(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array): MysqlSteps {
   const { session, host } = exchange;
   const request = new MysqlRequest(payload, 'held');
   const prepared = session.findPrepared(payload);
@@ -70,20 +92,33 @@ export function* passMysqlExecute(exchange: MysqlExchange, payload: Uint8Array):
     if (session.hasForgotten) host.noteUnread('a session has more than 32 MiB of prepared statements');
     return void (yield* exchange.run(request));
   }
-  if (host.trace !== undefined)
-    request.parameters = readMysqlParameters(payload, prepared, session.handshake.hasQueryAttributes);
+  const { hasQueryAttributes } = session.handshake;
+  const isChecked = host.reads !== undefined;
+  if (isChecked || host.trace !== undefined)
+    request.parameters = readMysqlParameters(payload, prepared, hasQueryAttributes);
+  if (isChecked) request.binding = copyMysqlBinding(payload, prepared, hasQueryAttributes);
   prepared.longData.clear();
-  yield* passStatement(exchange, request, prepared.statement);
+  yield* passStatement(exchange, probe, request, prepared.statement);
 }
 
 function* passStatement(
+  exchange: MysqlExchange,
+  probe: MysqlReadProbe,
+  request: MysqlRequest,
+  statement: MysqlStatement,
+): MysqlSteps {
+  exchange.savedWarnings = null;
+  yield* askBeforeMysqlStatement(exchange, statement);
+  yield* probe.pass(request, statement, runStatement(exchange, request, statement));
+}
+
+/** Sends one statement, and begins and settles its commit. */
+function* runStatement(
   exchange: MysqlExchange,
   request: MysqlRequest,
   statement: MysqlStatement,
 ): MysqlSteps {
   const { session, host } = exchange;
-  exchange.savedWarnings = null;
-  yield* askBeforeMysqlStatement(exchange, statement);
   const { transaction, catalog, temporaryTables, isInAutocommit, hasLockedTables } = session;
   const { kind } = statement;
   const findEffect = (one: MysqlStatement): MysqlEffect | null => catalog.findEffect(one, temporaryTables);

@@ -48,7 +48,7 @@ export class MysqlTransaction {
   }
 
   add(run: MysqlRun): void {
-    this.#runs.push({ ...run, parameters: shortenParameters(run), number: this.#count++ });
+    this.#runs.push({ ...run, parameters: shortenMysqlParameters(run.parameters), number: this.#count++ });
     if (this.#runs.length > this.#folded + limits.deferredRuns) this.#fold();
   }
 
@@ -91,7 +91,7 @@ export class MysqlTransaction {
   }
 }
 
-function shortenParameters({ parameters }: MysqlRun): readonly string[] {
+export function shortenMysqlParameters(parameters: readonly string[]): readonly string[] {
   return parameters
     .slice(0, limits.parameters)
     .map((value) =>
@@ -173,7 +173,7 @@ export function describeMysqlCommit({
   return {
     ...commit,
     writes: [...new Map(traced.map((one) => [one.pattern, one])).values()],
-    parameters: main === undefined || mayBindSecret(pattern) ? [] : shortenParameters(main),
+    parameters: main === undefined || mayBindSecret(pattern) ? [] : shortenMysqlParameters(main.parameters),
     spelledWrites: [...(transaction?.spelledWrites ?? []), ...spelled.list()],
   };
 }

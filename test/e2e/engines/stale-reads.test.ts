@@ -1,11 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import pg from 'pg';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { ReviewedReads } from '../../../src/app/programs/run/accept-reads.ts';
 import type { ReadGroup } from '../../../src/model/read-report.ts';
-import { tempDir, until } from '../../support/until.ts';
+import { until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
+import { startCheckedRun } from './checked-run.ts';
 import { isEngineInstalled } from './installed.ts';
 
 const schema = `
@@ -122,43 +120,12 @@ async function play(client: pg.Client, statements: readonly string[]): Promise<u
   return seen;
 }
 
-/** The command only waits, and the test takes the part of the program. */
 async function startRun(accepted = '', ...flags: string[]) {
-  const [own, dir] = [shell(), tempDir()];
-  const [file, page] = [join(dir, 'replab.yaml'), join(dir, 'run.html')];
-  writeFileSync(join(dir, 'schema.sql'), schema);
-  writeFileSync(
-    file,
-    'engine: postgres\nnodes: 2\ninit: schema.sql\nlag: 1h\ncheck: stale-reads\nallow: [FROM feed, typo]',
-  );
-  const acceptedFile = join(dir, 'replab.accepted.yaml');
-  writeFileSync(acceptedFile, accepted);
-  const script = 'trap "exit 0" USR1; sleep 900 & echo $DATABASE_URL $REPLICA_URL; wait';
-  const run = own.start([
-    'run',
-    '--json',
-    '--file',
-    file,
-    '--report',
-    page,
-    ...flags,
-    '--',
-    'sh',
-    '-c',
-    script,
-  ]);
-  await until('the URLs', () => run.seen.stdout.includes('\n'), { deadlineMs: 90_000, show: () => run.seen });
-  const urls = run.seen.stdout.trim().split(' ');
+  const run = await startCheckedRun('postgres', schema, accepted, flags);
   return {
-    own,
-    password: new URL(urls[0]!).password,
-    connectBoth: () => Promise.all([connect(urls[0]!), connect(urls[1]!)]),
-    async end() {
-      run.child.kill('SIGUSR1');
-      const { exit, stdout } = await run.ended;
-      const json = JSON.parse(stdout.trim().split('\n').at(-1)!) as { staleReads: ReviewedReads };
-      return { exit, json, page: readFileSync(page, 'utf8'), accepted: readFileSync(acceptedFile, 'utf8') };
-    },
+    ...run,
+    password: new URL(run.urls[0]!).password,
+    connectBoth: () => Promise.all([connect(run.urls[0]!), connect(run.urls[1]!)]),
   };
 }
 

@@ -1,5 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { findKind } from '../../../engines/engines.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { checkedEngines, requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
@@ -12,7 +13,7 @@ import type { StartValues } from './up-options.ts';
 export const readCheckOptions = {
   check: choice(
     'stale-reads|none',
-    `name the statements that missed the program's own write at a ${checkedEngines.map(({ title }) => title).join(' or ')} replica, and exit 1`,
+    `name the statements that missed the program's own write at a replica, and exit 1; on ${joinWithAnd(checkedEngines.map(({ title }) => title))}`,
     ['stale-reads', 'none'],
   ),
   allow: repeated(

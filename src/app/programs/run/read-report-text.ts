@@ -34,7 +34,11 @@ function listFindings(report: ReviewedReads, hadFaults: boolean, style: Style): 
       .flatMap(({ statement, times, nodes, detail, missed, callers }) => [
         ...row(label, shortenLists(statement), tone),
         ...row('', `${countTimes(times)} at ${joinWithAnd(nodes)}: ${detail}`),
-        ...listCallers(callers, times).flatMap(([name, text]) => row(`  ${name}`, text)),
+        ...listCallers(
+          callers,
+          times,
+          statement.includes('?') && !statement.includes('$1') ? '?' : '$',
+        ).flatMap(([name, text]) => row(`  ${name}`, text)),
         ...(tone === 'bad' || groups === report.uncommitted ? listMissed(missed) : []).flatMap((text, i) =>
           row(i === 0 ? '  missed' : '  or', text),
         ),
@@ -67,13 +71,20 @@ function countTimes(times: number): string {
   return times === 1 ? 'once' : `${times} times`;
 }
 
-function listCallers(callers: ReadGroup['callers'], reads: number): readonly (readonly [string, string])[] {
+/** `sign` marks a parameter in the statement. */
+function listCallers(
+  callers: ReadGroup['callers'],
+  reads: number,
+  sign: string,
+): readonly (readonly [string, string])[] {
   const shown = callers.slice(0, most.callers);
   const rows: [string, string][] = [];
   for (const { comment, times, parameters } of shown) {
     if (comment !== '' || callers.length > 1)
       rows.push(['caller', `${comment || 'no comment'}, ${countTimes(times)}`]);
-    const sets = parameters.map((values) => values.map((value, i) => `$${i + 1} = ${value}`).join(', '));
+    const sets = parameters.map((values) =>
+      values.map((value, i) => `${sign}${i + 1} = ${value}`).join(', '),
+    );
     if (sets.length > 0) rows.push(['with', sets.join('; ')]);
   }
   const rest = shown.reduce((left, { times }) => left - times, reads);

@@ -22,6 +22,6 @@ export function requireStandbys(kind: ClusterKind, options: ModeOptions): void {
   if (kind.repeatsReads?.(options) === true) return;
   throw usageError(
     'run',
-    `--check stale-reads needs --engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader and --log wal, because it asks a standby which tables a statement has read and which commits it lacks.`,
+    `--check stale-reads needs --engine ${checkedEngines.map(({ name }) => name).join(' or ')} with one leader, and on PostgreSQL --log wal, because it asks a replica which commits it lacks.`,
   );
 }

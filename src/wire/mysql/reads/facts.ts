@@ -1,0 +1,64 @@
+import type { SuspectRead } from '../../reads/read.ts';
+import { readGtids, type ReplayPoint } from '../../reads/visibility.ts';
+import type { MysqlHandshake } from '../handshake.ts';
+
+/** The state of a session just before a read. */
+export interface MysqlReadFacts {
+  readonly isReplica: boolean;
+  readonly replay: ReplayPoint;
+  /** In lower case, such as `repeatable-read`. It does not show the level that SET TRANSACTION has chosen. */
+  readonly isolation: string;
+  readonly user: string;
+  readonly settings: SuspectRead['settings'];
+}
+
+/** The variables that change what a statement means, or the form of its values. NULL is an empty text. */
+const copiedSettings = [
+  'sql_mode',
+  'time_zone',
+  'character_set_client',
+  'character_set_results',
+  'collation_connection',
+  'lc_time_names',
+  'sql_select_limit',
+  'sql_auto_is_null',
+  'group_concat_max_len',
+  'div_precision_increment',
+  'default_week_format',
+  'max_sort_length',
+  'last_insert_id',
+  'timestamp',
+];
+
+/**
+ * The question uses no table, so it takes no snapshot and begins no transaction. Its GTIDs are those that a read certainly sees:
+ * MariaDB's log has a transaction before its tables do, and the position does not name the servers before its last.
+ */
+export function askForMysqlFacts({ isMaria, version }: MysqlHandshake): string {
+  const isolation = /^(?:5\.5\.5-|10\.|11\.0\.)/.test(version) ? 'tx_isolation' : 'transaction_isolation';
+  const gtids = isMaria ? ['gtid_current_pos', 'gtid_binlog_state'] : ['gtid_executed', 'gtid_executed'];
+  const values = [
+    'CURRENT_USER()',
+    ...['read_only', ...gtids].map((name) => `@@global.${name}`),
+    ...[isolation, ...copiedSettings].map((name) => `@@session.${name}`),
+  ];
+  // Binary values are the same under each `character_set_results`.
+  return `SELECT ${values.map((value) => `CAST(CONVERT(${value} USING utf8mb4) AS BINARY)`).join()} LIMIT 1`;
+}
+
+export function readMysqlFacts([
+  user,
+  readOnly,
+  position,
+  gtids,
+  isolation,
+  ...values
+]: readonly string[]): MysqlReadFacts {
+  return {
+    isReplica: readOnly !== '0' && readOnly !== 'OFF',
+    replay: { gtids: readGtids(gtids!, position) },
+    isolation: isolation!.toLowerCase(),
+    user: user!,
+    settings: copiedSettings.map((name, i) => [name, values[i] ?? '']),
+  };
+}

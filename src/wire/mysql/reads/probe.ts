@@ -1,0 +1,178 @@
+import type { Commit } from '../../../model/commit.ts';
+import { namesTableOf } from '../../reads/naming.ts';
+import { answerTooLong, type ReadMoment, type ReadWatch, type ReplicaRead } from '../../reads/read.ts';
+import { readUtf8 } from '../../utf8.ts';
+import type { MysqlExchange, MysqlSteps } from '../exchange.ts';
+import { mysqlCommands as commands } from '../protocol.ts';
+import type { MysqlRequest } from '../request.ts';
+import type { MysqlStatement } from '../statement.ts';
+import { MysqlAnswerNotes } from './answer.ts';
+import { askForMysqlFacts, readMysqlFacts, type MysqlReadFacts } from './facts.ts';
+import { MysqlLeaderProbe } from './leader.ts';
+import { readMysqlText, type MysqlReadText } from './read-text.ts';
+import { mysqlRightErrors, type MysqlRepeat, type MysqlSuspectRead } from './repeatable.ts';
+
+interface OpenRead extends MysqlReadText {
+  readonly statement: MysqlStatement;
+  readonly request: MysqlRequest;
+  /** Both are null if the probe could not ask. */
+  readonly facts: MysqlReadFacts | null;
+  readonly moment: ReadMoment | null;
+  /** The writes of the program's open transactions when the read came. */
+  readonly uncommitted: readonly Commit[];
+  /** As `LeaderRead.sentAt`. */
+  readonly sentAt: number;
+}
+
+/** A database, table, column, key, partition or routine that the replica may not have yet, or has in an older form. */
+const schemaErrors: ReadonlySet<number | null> = new Set([
+  ...[1049, 1054, 1055, 1146, 1176, 1191, 1222, 1305, 1318, 1356, 1630, 1735],
+  ...mysqlRightErrors,
+]);
+/** Old rows can cause these, as with a subquery that finds two rows, or a SIGNAL. */
+const dataErrors: ReadonlySet<number | null> = new Set([1172, 1242, 1329, 1365, 1643, 1644, 1690, 3141]);
+/** A question before such a statement would change its answer. */
+const readsDiagnostics = /\b(?:row_count|found_rows) ?\(|@@(?:\w+\.)?(?:warning|error)_count\b/i;
+const namesTable = /\b(?:from(?! dual\b)|table)\b/i;
+/** The server has these functions itself, and no stored function hides them. */
+const ownCalls =
+  /(?<![\w$\x80-\uFFFF]|\. ?)(?:concat|replace|database|version|now|sleep|(?:get|release)_lock|last_insert_id|select ?)\(/gi;
+const choosesIsolation = /^set (?:transaction .*isolation level|@@(?:tx|transaction)_isolation ?:?=)(.*)/;
+
+/** Looks at each read of a session while the check for stale reads is on. README.md has the rules. */
+export class MysqlReadProbe {
+  readonly #exchange: MysqlExchange;
+  readonly #leader: MysqlLeaderProbe;
+  /** As in the last answer. Until then, the session may be at a replica. */
+  #isAtReplica = true;
+  /** The earliest moment at which the open transaction can have taken its snapshot. */
+  #snapshot: ReadMoment | null = null;
+  /** The level that SET TRANSACTION has chosen for one transaction. */
+  #isolation: string | null = null;
+
+  constructor(exchange: MysqlExchange) {
+    this.#exchange = exchange;
+    this.#leader = new MysqlLeaderProbe(exchange);
+  }
+
+  /** `steps` send the request. The end of its answer waits for the verdict. */
+  *pass(request: MysqlRequest, statement: MysqlStatement, steps: MysqlSteps<unknown>): MysqlSteps {
+    const { host, session } = this.#exchange;
+    const watch = host.reads;
+    if (watch === undefined) return void (yield* steps);
+    const { runsSql } = request;
+    const ends = runsSql && (statement.kind === 'rollback' || session.wouldCommit(statement));
+    if (ends || !session.isInTransaction) this.#snapshot = null;
+    if (runsSql && /^start transaction .*consistent snapshot/.test(statement.outline))
+      this.#snapshot = (yield* this.#ask(watch))?.moment ?? null;
+    const read = yield* this.#open(watch, request, statement);
+    yield* steps;
+    if (runsSql && request.errno === null) {
+      this.#followIsolation(statement, ends);
+      this.#leader.noteRun(watch, statement);
+    }
+    if (read === null) return;
+    if (this.#isAtReplica) {
+      const described = this.#describe(watch, read);
+      if (described !== null) yield* this.#exchange.awaitVerdict((resume) => watch.judge(described, resume));
+    } else if (runsSql && request.errno === null && !request.opensCursor)
+      this.#leader.noteRead(watch, read.name, request.answer!.digest, read.sentAt);
+  }
+
+  #followIsolation({ outline }: MysqlStatement, ends: boolean): void {
+    const { isInTransaction, isInAutocommit, awaitsTransaction } = this.#exchange.session;
+    if (!isInTransaction && (ends || (isInAutocommit && !awaitsTransaction))) this.#isolation = null;
+    this.#isolation = choosesIsolation.exec(outline)?.[1] ?? this.#isolation;
+  }
+
+  /** This asks before the read, because the replica may apply a commit while the read runs. Null: it is no read. */
+  *#open(watch: ReadWatch, request: MysqlRequest, statement: MysqlStatement): MysqlSteps<OpenRead | null> {
+    const { session } = this.#exchange;
+    const { kind, outline } = statement;
+    if (kind !== 'read' && kind !== 'call' && !/^handler \S+ read\b/.test(outline)) return null;
+    const text = readMysqlText(statement, request, session);
+    const usesData = mayUseData(statement, text);
+    const canAsk = !readsDiagnostics.test(text.code);
+    if (canAsk ? !usesData && /^(?:set|do)\b/.test(outline) : !namesTable.test(text.code)) return null;
+    const [uncommitted, sentAt] = [watch.listUncommitted(null), watch.countFindings()];
+    const { facts = null, moment: now = null } = (canAsk ? yield* this.#ask(watch) : null) ?? {};
+    request.answer = new MysqlAnswerNotes(this.#isAtReplica);
+    const isShared = !session.isInAutocommit && /repeatable/.test(this.#isolation ?? facts?.isolation ?? '');
+    const snapshot = isShared ? this.#snapshot : null;
+    if (isShared && usesData && request.runsSql) this.#snapshot ??= now;
+    const moment =
+      now && snapshot ? { ...now, replay: snapshot.replay, atSnapshot: snapshot.acknowledged } : now;
+    return { ...text, statement, request, facts, moment, uncommitted, sentAt };
+  }
+
+  *#ask(watch: ReadWatch): MysqlSteps<{ facts: MysqlReadFacts; moment: ReadMoment } | null> {
+    const acknowledged = watch.countAcknowledged();
+    const { rows } = yield* this.#exchange.ask(askForMysqlFacts(this.#exchange.session.handshake));
+    if (rows[0] === undefined) return null;
+    const facts = readMysqlFacts(rows[0]);
+    this.#isAtReplica = facts.isReplica;
+    return { facts, moment: { acknowledged, database: null, replay: facts.replay } };
+  }
+
+  /** Null if there is nothing to judge. */
+  #describe(watch: ReadWatch, read: OpenRead): ReplicaRead | null {
+    const { name, code, statement, request, moment } = read;
+    const { errno, error, answer } = request;
+    const isLate = moment === null || watch.isLate(moment) || read.uncommitted.length > 0;
+    if (errno === null ? !request.runsSql : !schemaErrors.has(errno) && !(isLate && dataErrors.has(errno)))
+      return null;
+    // The replica's catalog may be older than its tables. So it serves only for hints, and the leader finds the tables.
+    const sources = this.#exchange.session.catalog.findSources(code, statement.lexing.database);
+    const { unfollowed } = sources;
+    return {
+      name,
+      moment,
+      tables: mayUseData(statement, read) ? null : [],
+      error: error && readUtf8(error.subarray(9)),
+      repeat: unfollowed ?? this.#buildSuspect(read),
+      doubt: null,
+      ...(unfollowed !== null && { unfollowed }),
+      rows: errno === null ? answer!.digest : null,
+      uncommitted: read.uncommitted.filter((commit) => namesTableOf(commit, sources.codes)),
+    };
+  }
+
+  #buildSuspect(read: OpenRead): MysqlSuspectRead {
+    const { name, sql, code, statement, request, facts } = read;
+    return {
+      database: statement.lexing.database,
+      settings: facts?.settings ?? [],
+      text: name.text,
+      errorCode: request.errno === null ? null : String(request.errno),
+      code: sql === null ? null : code,
+      user: facts?.user ?? '',
+      run: this.#buildRepeat(read),
+    };
+  }
+
+  #buildRepeat({ sql, code, statement, request, facts }: OpenRead): MysqlRepeat | string {
+    const { command, binding, answer, errno } = request;
+    const { temporaryTables } = this.#exchange.session;
+    if (statement.kind === 'call')
+      return /^execute\b/.test(statement.outline) ? 'it runs a statement of PREPARE' : 'it calls a procedure';
+    if (statement.kind !== 'read' || request.opensCursor) return 'it fetches its rows through a cursor';
+    if (facts === null) return 'replab could not ask about it in its session';
+    if (sql === null || binding === null) return 'it is too long';
+    if (/^(?:set|do)\b/.test(statement.outline) || (errno === null && answer!.width === 0))
+      return 'it gives its result to a variable or a file';
+    if (answer!.room < 0) return answerTooLong;
+    if (namesTableOf({ tables: [...temporaryTables] }, [code])) return 'it reads a temporary table';
+    const way = command === commands.query ? 'query' : command === commands.prepare ? 'prepare' : 'execute';
+    return { sql, way, binding, answer: { width: answer!.width, rows: answer!.rows } };
+  }
+}
+
+/** False for such as `select @@version`, which drivers send all the time. */
+function mayUseData({ kind }: MysqlStatement, { sql, code }: MysqlReadText): boolean {
+  return (
+    kind !== 'read' ||
+    sql === null ||
+    namesTable.test(code) ||
+    /[^\s(,=] ?\(/.test(code.replace(ownCalls, ' '))
+  );
+}
