@@ -19,6 +19,8 @@ type Way = (typeof ways)[number];
 const shownCalls = [
   'PostgreSQL, a read',
   'PostgreSQL, an insert, extended protocol',
+  'MySQL, a read',
+  'MySQL, an insert, prepared',
   'Redis, SET',
   'Redis, a pipeline of 16 SETs',
 ];

@@ -1,10 +1,14 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { mysqlGrammar } from '../../../src/lib/sql/mysql.ts';
 import { matchesStatement } from '../../../src/model/statement-pattern.ts';
 import { ownMysqlAttribute } from '../../../src/wire/mysql/handshake.ts';
 import { wordMysqlStatement } from '../../../src/wire/mysql/statement.ts';
+import { ReadCheck } from '../../../src/wire/reads/read-check.ts';
 import { fc } from '../../support/property.ts';
 import { bytes, flags, int, login, packet, Talk } from './talk.ts';
+
+type Side = 'fromClient' | 'fromServer';
 
 /** It offers everything. */
 const greeting = () =>
@@ -83,6 +87,27 @@ describe('garbage', () => {
         }
       }),
       { numRuns: 300 },
+    );
+  });
+
+  test('breaks no invariant under the check for stale reads, and has the same effect in any split', async () => {
+    const play = async (all: readonly (readonly [Side, Uint8Array])[], size: number) => {
+      const check = new ReadCheck([], () => Promise.resolve({ kind: 'unknown', reason: 'no leader' }));
+      check.ledger.begin({ statement: '', pattern: '', statements: [], tables: [] })(true);
+      const talk = logIn(true);
+      talk.reads = check.watchAt('n2', (resume) => resume(), expect.unreachable);
+      for (const [side, chunk] of all) {
+        for (let at = 0; at < chunk.length; at += size)
+          talk.conversation[side](chunk.subarray(at, at + size));
+        await setImmediate();
+      }
+      return [talk.outcome, await check.report()];
+    };
+    await fc.assert(
+      fc.asyncProperty(inputs, fc.integer({ min: 1, max: 9 }), async (all, size) => {
+        expect(await play(all, size)).toEqual(await play(all, Infinity));
+      }),
+      { numRuns: 200 },
     );
   });
 

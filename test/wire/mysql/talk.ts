@@ -1,5 +1,6 @@
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { MysqlConversation } from '../../../src/wire/mysql/conversation.ts';
+import type { ReadWatch } from '../../../src/wire/reads/read.ts';
 import { NotingHost } from '../noting-host.ts';
 
 /** A number is one byte. */
@@ -45,5 +46,6 @@ export const login = (asked: number, plugin = 'mysql_native_password', maria = 0
 
 export class Talk extends NotingHost {
   readonly conversation = new MysqlConversation(this, { changes: 0 });
+  reads: ReadWatch | undefined;
   trace: ((step: TraceStep) => void) | undefined;
 }

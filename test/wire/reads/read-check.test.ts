@@ -6,6 +6,7 @@ import { plain } from '../../../src/lib/style.ts';
 import { CommitLedger } from '../../../src/wire/reads/ledger.ts';
 import { ReadCheck } from '../../../src/wire/reads/read-check.ts';
 import type { Repeated, SuspectRead } from '../../../src/wire/reads/read.ts';
+import { hasTransaction, readGtids } from '../../../src/wire/reads/visibility.ts';
 
 const write = (id?: number) => ({
   statement: `write ${id}`,
@@ -34,6 +35,20 @@ test('a commit without an id is replayed when a later one is', () => {
   const ledger = new CommitLedger();
   for (const id of [undefined, 5]) ledger.begin(write(id))(true);
   expect([5, 6].map((next) => listLacking(ledger, next).length)).toEqual([2, 0]);
+});
+
+const uuid = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
+test.for([
+  [`${uuid}:4`, `${uuid}:1-3:5`, undefined, false],
+  [`${uuid}:5`, `${uuid}:1-3:5`, undefined, true],
+  ['0-1-17', '0-1-17,0-2-20', '0-2-20', true],
+  // The log has it, and the tables do not yet.
+  ['0-2-20', '0-1-17,0-2-20', '0-2-19', false],
+  // An old leader has gone further on its own branch.
+  ['0-2-18', '0-1-25', '0-1-25', false],
+  ['0-1-1', '', '', false],
+] as const)('%s in the GTIDs %s up to %s: %s', ([transaction, gtids, position, expected]) => {
+  expect(hasTransaction({ gtids: readGtids(gtids, position) }, transaction)).toBe(expected);
 });
 
 test('a full ledger says what it does not know, until a reset', () => {

@@ -46,19 +46,15 @@ export function askForMysqlFacts({ isMaria, version }: MysqlHandshake): string {
   return `SELECT ${values.map((value) => `CAST(CONVERT(${value} USING utf8mb4) AS BINARY)`).join()} LIMIT 1`;
 }
 
-export function readMysqlFacts([
-  user,
-  readOnly,
-  position,
-  gtids,
-  isolation,
-  ...values
-]: readonly string[]): MysqlReadFacts {
+/** Null unless the row is a whole answer. */
+export function readMysqlFacts(row: readonly string[] = []): MysqlReadFacts | null {
+  const [user, readOnly, position, gtids, isolation, ...values] = row;
+  if (values.length !== copiedSettings.length) return null;
   return {
     isReplica: readOnly !== '0' && readOnly !== 'OFF',
     replay: { gtids: readGtids(gtids!, position) },
     isolation: isolation!.toLowerCase(),
     user: user!,
-    settings: copiedSettings.map((name, i) => [name, values[i] ?? '']),
+    settings: copiedSettings.map((name, i) => [name, values[i]!]),
   };
 }

@@ -108,8 +108,8 @@ export class MysqlReadProbe {
   *#ask(watch: ReadWatch): MysqlSteps<{ facts: MysqlReadFacts; moment: ReadMoment } | null> {
     const acknowledged = watch.countAcknowledged();
     const { rows } = yield* this.#exchange.ask(askForMysqlFacts(this.#exchange.session.handshake));
-    if (rows[0] === undefined) return null;
     const facts = readMysqlFacts(rows[0]);
+    if (facts === null) return null;
     this.#isAtReplica = facts.isReplica;
     return { facts, moment: { acknowledged, database: null, replay: facts.replay } };
   }
