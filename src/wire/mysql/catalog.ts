@@ -13,7 +13,7 @@ export interface MysqlEffect {
   /** Null if the texts do not tell. */
   tables: TableName[] | null;
   /** One of the tables has no transactions, as with MyISAM. */
-  isFinal: boolean;
+  cannotRollBack: boolean;
   /** A procedure that may commit. */
   mayCommit: boolean;
 }
@@ -71,7 +71,7 @@ const path = `${part}(?: ?\\. ?${part})?`;
 const manners = '(?: (?:low_priority|delayed|high_priority|ignore|quick)\\b)*';
 /** A write whose table is not captured may have several. */
 const writeForms = new RegExp(
-  `(?<![\`".@\\w]|(?:for|key|on) )(?:${[
+  `(?<![\`".@\\w]|\\b(?:for|key|on) )(?:${[
     `(?:insert|replace)\\b(?! ?\\()${manners}(?: into\\b(?: table\\b)?)? ?(${path})?`,
     `update\\b${manners}(?: ?(${path})(?: (?:as )?${part})? ?\\bset\\b)?`,
     `delete\\b${manners}(?: from ?(${path})(?![^;]*\\busing\\b))?`,
@@ -80,7 +80,7 @@ const writeForms = new RegExp(
   ].join('|')})`,
   'gi',
 );
-const names = new RegExp(`(\\bcall ?)?(${path})( ?\\()?`, 'gi');
+const names = new RegExp(`(\\bcall(?: |(?=[\`"])))?(${path})( ?\\()?`, 'gi');
 const mayCommit =
   /(?<![`".@\w])(?:commit|start transaction|truncate(?! ?\()|(?:create|alter|drop|rename)(?! (?:or replace )?temporary)|autocommit)\b/i;
 /** Other engines show the rows of other tables or servers. */
@@ -162,7 +162,7 @@ export class MysqlCatalog {
         : kind !== 'write' && kind !== 'call' && kind !== 'commit-write'
     )
       return null;
-    const effect: MysqlEffect = { tables: [], isFinal: false, mayCommit: false };
+    const effect: MysqlEffect = { tables: [], cannotRollBack: false, mayCommit: false };
     const seen = new Set<unknown>();
     const write = (name: TableName, change: Change | null, firesTriggers = true): void => {
       const key = `${name.database}.${name.name}`;
@@ -171,7 +171,7 @@ export class MysqlCatalog {
       const table = this.#findTable(name);
       if (table?.isView) effect.tables = null;
       effect.tables?.push({ database: (table ?? name).database, name: escapeControls((table ?? name).name) });
-      effect.isFinal ||= table?.hasTransactions === false;
+      effect.cannotRollBack ||= table?.hasTransactions === false;
       for (const one of table?.triggers ?? []) if (firesTriggers && one.change === change) enter(one.body);
       for (const one of table?.children ?? [])
         if (one.change === change) write(one.table, one.ownChange, false);
@@ -211,6 +211,11 @@ export class MysqlCatalog {
         ? outline === 'execute' || (/^call\b/.test(outline) && seen.size === 0)
         : kind === 'write' && seen.size === 0 && temporary.size === 0;
     if (isUnknown) effect.tables = null;
+    // A write through a join or a view may go to any table that it names.
+    if (effect.tables === null)
+      effect.cannotRollBack ||= this.findSources(statement.wording.pattern, lexing.database).tables.some(
+        (table) => !table.hasTransactions,
+      );
     effect.mayCommit &&= kind === 'call';
     return effect.tables?.length === 0 && !effect.mayCommit ? null : effect;
   }

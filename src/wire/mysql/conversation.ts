@@ -26,7 +26,7 @@ export class MysqlConversation implements Conversation {
   readonly #probe: MysqlReadProbe;
   #stage: 'greeting' | 'login' | 'session' | 'aside' = 'greeting';
   /** The connection has begun while commits were wanted. */
-  #isPrepared = false;
+  #isAdapted = false;
   /** The waiting bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
   #chunk: Uint8Array = none;
   #at = 0;
@@ -71,7 +71,7 @@ export class MysqlConversation implements Conversation {
     if (this.#stage === 'aside') return this.#host.toClient(bytes);
     const { client, server, replies } = this.#exchange;
     for (let at = 0; at < bytes.length && !this.#isOver;) {
-      if (this.#stage === 'greeting' && server.isBetween) this.#isPrepared = this.#host.wantsCommits;
+      if (this.#stage === 'greeting' && server.isBetween) this.#isAdapted = this.#host.wantsCommits;
       if (server.isBetween && this.#isAnswerRaw) server.passage = 'raw';
       at = server.readHeader(bytes, at, client);
       if (!server.hasHeader) break;
@@ -102,12 +102,12 @@ export class MysqlConversation implements Conversation {
   }
 
   get #isAnswerRaw(): boolean {
-    if (this.#stage === 'greeting') return !this.#isPrepared;
+    if (this.#stage === 'greeting') return !this.#isAdapted;
     return (this.#exchange.replies.current?.view ?? 'raw') === 'raw';
   }
 
   get #isRequestRaw(): boolean {
-    if (this.#stage === 'login') return !this.#isPrepared;
+    if (this.#stage === 'login') return !this.#isAdapted;
     const { session } = this.#exchange;
     return (
       !this.#host.wantsCommits &&

@@ -73,8 +73,8 @@ export class MysqlHandshake {
     return (this.#client & flags.optionalMetadata) !== 0 || (this.#maria & mariaCacheMetadata) !== 0;
   }
 
-  /** With `prepares`, it takes TLS and compression out of the payload, so that the client does without them. */
-  readGreeting(payload: Uint8Array, prepares: boolean): void {
+  /** With `adapts`, it takes TLS and compression out of the payload, so that the client does without them. */
+  readGreeting(payload: Uint8Array, adapts: boolean): void {
     const fields = new MysqlFields(payload, 1);
     this.version = readLatin1(fields.readUntilZero());
     const at = fields.at + 13;
@@ -82,16 +82,16 @@ export class MysqlHandshake {
     this.#offered = places.reduce((all, place, i) => all | ((payload[place] ?? 0) << (8 * i)), 0);
     this.isMaria = (this.#offered & flags.mysql) === 0;
     if (this.isMaria) this.#offeredByMaria = payload[at + 14] ?? 0;
-    if (!prepares) return;
+    if (!adapts) return;
     this.#offered &= ~unreadable;
     writeFlags(payload, places, this.#offered);
   }
 
   /**
-   * Reads the client's answer to the greeting. With `prepares`, it changes the payload so that the server reports all commits.
+   * Reads the client's answer to the greeting. With `adapts`, it changes the payload so that the server reports all commits.
    * Returns a reason to step aside, as for `stepAside`, or else undefined.
    */
-  readLogin(payload: Uint8Array, prepares: boolean): string | null | undefined {
+  readLogin(payload: Uint8Array, adapts: boolean): string | null | undefined {
     const asked = new MysqlFields(payload).readInt(4);
     if (readLatin1(payload).includes(ownMysqlAttribute)) return null;
     if (payload.length < 32 || !(asked & flags.protocol41)) return notMysqlProtocol;
@@ -101,7 +101,7 @@ export class MysqlHandshake {
     this.#maria = asked & flags.mysql ? 0 : payload[28]! & this.#offeredByMaria;
     this.allowsMultiStatements = (asked & flags.multiStatements) !== 0;
     if (asked & flags.database) this.readDatabase(payload, 32, (asked & flags.longAuthData) !== 0);
-    if (!prepares) return undefined;
+    if (!adapts) return undefined;
     this.#server |= reporting & this.#offered;
     writeFlags(payload, [0, 1, 2, 3], (asked & ~unreadable) | this.#server);
     return undefined;

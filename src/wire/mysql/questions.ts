@@ -1,10 +1,7 @@
 import { MysqlCatalog, mysqlCatalogQuestions } from './catalog.ts';
 import type { MysqlExchange, MysqlSteps } from './exchange.ts';
-import type { MysqlStatement } from './statement.ts';
-
-/** Such a statement reads what the last one has left, and a question would replace that. */
-const readsDiagnostics =
-  /\b(?:row_count|found_rows|warning_count|error_count|warnings|errors|diagnostics)\b/i;
+import { unnumberedMysqlError } from './request.ts';
+import { readsMysqlDiagnostics, type MysqlStatement } from './statement.ts';
 
 /** MySQL has a tracker of GTIDs, and MariaDB can track the variable `last_gtid`. */
 const trackers = {
@@ -28,7 +25,7 @@ export function* askBeforeMysqlStatement(exchange: MysqlExchange, statement: Mys
   const needsSettings = session.settings === null && !isInTransaction;
   if (!needsCatalog && !needsSettings) return;
   if (isInTransaction ? !session.wouldCommit(statement) : session.awaitsTransaction) return;
-  if (readsDiagnostics.test(statement.wording.pattern)) return;
+  if (readsMysqlDiagnostics(statement.wording.pattern)) return;
   if (needsSettings) yield* askForSettings(exchange);
   if (needsCatalog) yield* askForCatalog(exchange);
   // Without autocommit, a question begins a transaction.
@@ -55,7 +52,11 @@ function* askForCatalog(exchange: MysqlExchange): MysqlSteps {
   for (const question of mysqlCatalogQuestions) {
     const { errno, rows } = yield* exchange.ask(question);
     if (errno !== null)
-      return exchange.host.noteUnread('the server refused to list its tables, triggers and routines');
+      return exchange.host.noteUnread(
+        errno === unnumberedMysqlError
+          ? 'the list of tables, triggers or routines has more than 16 MiB'
+          : 'the server refused to list its tables, triggers and routines',
+      );
     answers.push(rows);
   }
   session.catalog = new MysqlCatalog(answers.flat());

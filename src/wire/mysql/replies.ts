@@ -12,7 +12,7 @@ import {
   readMysqlOk,
   type MysqlOk,
 } from './protocol.ts';
-import type { MysqlRequest } from './request.ts';
+import { unnumberedMysqlError, type MysqlRequest } from './request.ts';
 import type { MysqlSession } from './session.ts';
 
 const unanswered: ReadonlySet<number> = new Set([
@@ -184,7 +184,7 @@ export class MysqlReplies {
     request.answer?.add(payload, length);
     if (request.view !== 'hidden') return this.#limitHeld();
     request.rowBytes += payload.length + 64;
-    if (request.rowBytes > mostHiddenBytes) return void (request.errno = 0);
+    if (request.rowBytes > mostHiddenBytes) return void (request.errno = unnumberedMysqlError);
     const row: string[] = [];
     for (const fields = new MysqlFields(payload); !fields.isAtEnd;) row.push(readUtf8(fields.readBytes()));
     request.rows.push(row);

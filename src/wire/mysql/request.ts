@@ -11,6 +11,9 @@ import type { MysqlStatement } from './statement.ts';
  */
 export type MysqlView = 'raw' | 'shown' | 'held' | 'hidden';
 
+/** `MysqlRequest.errno` if the request has failed without an error of its own. */
+export const unnumberedMysqlError = 0;
+
 const noBinding = new Uint8Array(0);
 
 /** A command, and what the server has answered so far. */

@@ -86,6 +86,13 @@ export function wordMysqlStatement(
   return wordTokens(splitMysqlTokens(sql, lexing.grammar), defineMysqlDialect(lexing), isCut, maxLength);
 }
 
+/** Such a statement reads what the last one has left, and a question before it would replace that. `code` has no strings. */
+export function readsMysqlDiagnostics(code: string): boolean {
+  return /\b(?:row_count|found_rows) ?\(|@@(?:\w+\.)?(?:warning|error)_count\b|\b(?:show (?:warnings|errors|count)|get (?:\w+ )?diagnostics)\b/i.test(
+    code,
+  );
+}
+
 export function defineMysqlDialect({ hasAnsiQuotes }: Pick<MysqlLexing, 'hasAnsiQuotes'>): WordingDialect {
   return {
     isText: (token) => token.startsWith("'") || (token.startsWith('"') && !hasAnsiQuotes),

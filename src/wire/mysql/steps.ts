@@ -8,7 +8,7 @@ import { copyMysqlBinding, readMysqlParameters } from './parameters.ts';
 import { mysqlCommands, mysqlStatus } from './protocol.ts';
 import { askBeforeMysqlStatement } from './questions.ts';
 import type { MysqlReadProbe } from './reads/probe.ts';
-import { MysqlRequest } from './request.ts';
+import { MysqlRequest, unnumberedMysqlError } from './request.ts';
 import { mysqlRollbackErrors, mysqlSyntaxError, type MysqlSession } from './session.ts';
 import { MysqlStatement, splitMysqlQuery } from './statement.ts';
 import {
@@ -127,15 +127,16 @@ function* runStatement(
   const effect = findEffect(statement);
   const run: MysqlRun = { statement, hasMatched: true, parameters: request.parameters };
   const ends = session.wouldCommit(statement) || effect?.mayCommit === true;
-  const last = effect !== null && (ends || isInAutocommit || effect.isFinal) ? run : null;
+  const last = effect !== null && (ends || isInAutocommit || effect.cannotRollBack) ? run : null;
   const commit = ends || last !== null ? describe({ transaction: ends ? transaction : null, last }) : null;
-  const canTry = (kind === 'read' || kind === 'write') && effect?.isFinal === false && !hasLockedTables;
+  const canTry =
+    (kind === 'read' || kind === 'write') && effect?.cannotRollBack === false && !hasLockedTables;
   request.statements = [statement];
   noteHiddenWrite(exchange, statement, effect);
 
   if (commit !== null && host.wouldLoseRequest(commit)) {
     if (canTry) return yield* tryInTransaction(exchange, request, effect, commit);
-    if (transaction.runs.some((one) => one.hasMatched && findEffect(one.statement)?.isFinal))
+    if (transaction.runs.some((one) => one.hasMatched && findEffect(one.statement)?.cannotRollBack))
       host.noteUnread('a transaction has written to a table that cannot roll back, such as one of MyISAM');
   }
   if (commit !== null) yield* exchange.beginCommit(commit);
@@ -258,6 +259,6 @@ function* tryInTransaction(
   if (hasWritten) yield* exchange.settleCommit(error === null, gtid);
   else if (gtid !== null && session.settings?.logsRows)
     yield* exchange.reportCommit({ ...commit, transaction: gtid });
-  request.errno ??= error && 0;
+  if (error !== null) request.errno ??= unnumberedMysqlError;
   for (const message of error === null ? answer : [error]) exchange.client.send(message);
 }

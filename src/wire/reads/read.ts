@@ -54,7 +54,7 @@ export interface LeaderRead extends Pick<ReadName, 'identify'> {
 /** The leader needs this to repeat a read. Each protocol adds the request and the replica's answer. */
 export interface SuspectRead {
   readonly database: string;
-  /** The user and the settings of the session, in the order in which to set them. */
+  /** The settings of the session, in the order in which to set them. On PostgreSQL, its user is one of them. */
   readonly settings: readonly (readonly [string, string])[];
   readonly text: string;
   /** Null unless the read failed at the replica. */

@@ -13,7 +13,7 @@ export interface MysqlReadFacts {
 }
 
 /** The variables that change what a statement means, or the form of its values. NULL is an empty text. */
-const copiedSettings = [
+const commonSettings = [
   'sql_mode',
   'time_zone',
   'character_set_client',
@@ -30,31 +30,43 @@ const copiedSettings = [
   'timestamp',
 ];
 
+/** One unknown variable would fail the whole question. MariaDB has the mode of AES since 11.2. */
+function listSettings({ version }: MysqlHandshake): readonly string[] {
+  return /^(?:5\.5\.5-|10\.|11\.[01]\.)/.test(version)
+    ? commonSettings
+    : [...commonSettings, 'block_encryption_mode'];
+}
+
 /**
  * The question uses no table, so it takes no snapshot and begins no transaction. Its GTIDs are those that a read certainly sees:
  * MariaDB's log has a transaction before its tables do, and the position does not name the servers before its last.
  */
-export function askForMysqlFacts({ isMaria, version }: MysqlHandshake): string {
+export function buildMysqlFactsQuestion(handshake: MysqlHandshake): string {
+  const { isMaria, version } = handshake;
   const isolation = /^(?:5\.5\.5-|10\.|11\.0\.)/.test(version) ? 'tx_isolation' : 'transaction_isolation';
   const gtids = isMaria ? ['gtid_current_pos', 'gtid_binlog_state'] : ['gtid_executed', 'gtid_executed'];
   const values = [
     'CURRENT_USER()',
     ...['read_only', ...gtids].map((name) => `@@global.${name}`),
-    ...[isolation, ...copiedSettings].map((name) => `@@session.${name}`),
+    ...[isolation, ...listSettings(handshake)].map((name) => `@@session.${name}`),
   ];
   // Binary values are the same under each `character_set_results`.
   return `SELECT ${values.map((value) => `CAST(CONVERT(${value} USING utf8mb4) AS BINARY)`).join()} LIMIT 1`;
 }
 
 /** Null unless the row is a whole answer. */
-export function readMysqlFacts(row: readonly string[] = []): MysqlReadFacts | null {
+export function readMysqlFacts(
+  handshake: MysqlHandshake,
+  row: readonly string[] = [],
+): MysqlReadFacts | null {
   const [user, readOnly, position, gtids, isolation, ...values] = row;
-  if (values.length !== copiedSettings.length) return null;
+  const names = listSettings(handshake);
+  if (values.length !== names.length) return null;
   return {
     isReplica: readOnly !== '0' && readOnly !== 'OFF',
     replay: { gtids: readGtids(gtids!, position) },
     isolation: isolation!.toLowerCase(),
     user: user!,
-    settings: copiedSettings.map((name, i) => [name, values[i]!]),
+    settings: names.map((name, i) => [name, values[i]!]),
   };
 }

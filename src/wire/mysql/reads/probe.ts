@@ -5,9 +5,9 @@ import { readUtf8 } from '../../utf8.ts';
 import type { MysqlExchange, MysqlSteps } from '../exchange.ts';
 import { mysqlCommands as commands } from '../protocol.ts';
 import type { MysqlRequest } from '../request.ts';
-import type { MysqlStatement } from '../statement.ts';
+import { readsMysqlDiagnostics, type MysqlStatement } from '../statement.ts';
 import { MysqlAnswerNotes } from './answer.ts';
-import { askForMysqlFacts, readMysqlFacts, type MysqlReadFacts } from './facts.ts';
+import { buildMysqlFactsQuestion, readMysqlFacts, type MysqlReadFacts } from './facts.ts';
 import { MysqlLeaderProbe } from './leader.ts';
 import { readMysqlText, type MysqlReadText } from './read-text.ts';
 import { mysqlRightErrors, type MysqlRepeat, type MysqlSuspectRead } from './repeatable.ts';
@@ -31,8 +31,6 @@ const schemaErrors: ReadonlySet<number | null> = new Set([
 ]);
 /** Old rows can cause these, as with a subquery that finds two rows, or a SIGNAL. */
 const dataErrors: ReadonlySet<number | null> = new Set([1172, 1242, 1329, 1365, 1643, 1644, 1690, 3141]);
-/** A question before such a statement would change its answer. */
-const readsDiagnostics = /\b(?:row_count|found_rows) ?\(|@@(?:\w+\.)?(?:warning|error)_count\b/i;
 const namesTable = /\b(?:from(?! dual\b)|table)\b/i;
 /** The server has these functions itself, and no stored function hides them. */
 const ownCalls =
@@ -92,7 +90,7 @@ export class MysqlReadProbe {
     if (kind !== 'read' && kind !== 'call' && !/^handler \S+ read\b/.test(outline)) return null;
     const text = readMysqlText(statement, request, session);
     const usesData = mayUseData(statement, text);
-    const canAsk = !readsDiagnostics.test(text.code);
+    const canAsk = !readsMysqlDiagnostics(text.code);
     if (canAsk ? !usesData && /^(?:set|do)\b/.test(outline) : !namesTable.test(text.code)) return null;
     const [uncommitted, sentAt] = [watch.listUncommitted(null), watch.countFindings()];
     const { facts = null, moment: now = null } = (canAsk ? yield* this.#ask(watch) : null) ?? {};
@@ -107,8 +105,9 @@ export class MysqlReadProbe {
 
   *#ask(watch: ReadWatch): MysqlSteps<{ facts: MysqlReadFacts; moment: ReadMoment } | null> {
     const acknowledged = watch.countAcknowledged();
-    const { rows } = yield* this.#exchange.ask(askForMysqlFacts(this.#exchange.session.handshake));
-    const facts = readMysqlFacts(rows[0]);
+    const { handshake } = this.#exchange.session;
+    const { rows } = yield* this.#exchange.ask(buildMysqlFactsQuestion(handshake));
+    const facts = readMysqlFacts(handshake, rows[0]);
     if (facts === null) return null;
     this.#isAtReplica = facts.isReplica;
     return { facts, moment: { acknowledged, database: null, replay: facts.replay } };

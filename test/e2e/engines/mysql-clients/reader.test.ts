@@ -148,10 +148,10 @@ describe.for(mysqlEngines)('a conversation with a real server of %s', { timeout:
         plans,
         fc.constantFrom(...Object.values(manners)),
         fc.boolean(),
-        async (plan, manner, isPrepared) => {
+        async (plan, manner, isAdapted) => {
           const steps = plan.map(([step]) => step);
           const talk = new Talk();
-          const { seen } = await play(steps, manner, talk, (i) => (i < 0 ? isPrepared : plan[i]![1] > 0));
+          const { seen } = await play(steps, manner, talk, (i) => (i < 0 ? isAdapted : plan[i]![1] > 0));
           expect(seen).toEqual((await play(steps, manner)).seen);
           expect(talk.outcome).toMatchObject({ unread: [], aside: undefined });
           const named = talk.commits.flatMap(({ statements }) => statements);
@@ -173,9 +173,9 @@ describe.for(mysqlEngines)('a conversation with a real server of %s', { timeout:
     ['statements of one query', [[put(1), put(2), put(3)].join(';')]],
   ] as const)('a trap hits the second of three pipelined %s', async ([, pipeline]) => {
     for (const loses of ['request', 'reply'] as const)
-      for (const isPrepared of [true, false]) {
+      for (const isAdapted of [true, false]) {
         const talk = Object.assign(new Talk(), { trap: { loses, nth: 2 } });
-        const { seen } = await play([pipeline], plain, talk, (i) => isPrepared || i >= 0);
+        const { seen } = await play([pipeline], plain, talk, (i) => isAdapted || i >= 0);
         expect(seen.rows).toEqual(loses === 'reply' ? [1, 2] : [1]);
       }
   });

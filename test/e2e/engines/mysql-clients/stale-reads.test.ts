@@ -8,7 +8,7 @@ const schema = `
   create table users (id int primary key, balance int, seen timestamp(6) default '2020-01-01', ratio double default 0.5);
   insert into users (id, balance) values (1, 100), (2, 100);
   create table orders (id int, item text); create table quiet (id int); insert into quiet values (1);
-  create table feed (id int); create table 2fa (id int); create table old (id int) engine = MyISAM;
+  create table feed (id int); create table calls (id int); create table 2fa (id int); create table old (id int) engine = MyISAM;
   create table files (body longtext); insert into files values (concat(repeat('x', 100000), 'a'));
   create view rich as select id, balance from users;
   create view mine as select id from users where user() like 'replab%';
@@ -33,6 +33,7 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['select balance_of(1) balance'], 'stale', old],
   [['select * from rich'], 'stale', old],
   [['select * from orders'], 'stale', absent],
+  [['select * from calls'], 'stale', absent],
   [['select * from 2fa'], 'stale', absent],
   [['select * from old'], 'stale', absent],
   [['select * from other.notes'], 'stale', absent],
@@ -113,7 +114,7 @@ describe.for(mysqlEngines)('run --check stale-reads on %s', { timeout: 240_000 }
     await frozen.query('set autocommit = 0; select * from quiet');
     await leader.execute(pay, [10]);
     await leader.query(`insert into feed values (1); insert into orders values (1, 'lamp'); insert into \`2fa\` values (1);
-      insert into old values (1); insert into other.notes values (1); update files set body = replace(body, 'a', 'b');
+      insert into old values (1); insert into calls values (1); insert into other.notes values (1); update files set body = replace(body, 'a', 'b');
       create table added (id int)`);
     await frozen.query('select balance frozen from users');
     await frozen.query('commit');

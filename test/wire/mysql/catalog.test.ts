@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { mysqlGrammar } from '../../../src/lib/sql/mysql.ts';
+import { MysqlCatalog } from '../../../src/wire/mysql/catalog.ts';
+import { MysqlStatement, readsMysqlDiagnostics, stripMysqlSql } from '../../../src/wire/mysql/statement.ts';
+
+/** Each begins or ends like a word that the reader looks for. */
+const names = ['calls', 'call_log', 'errors', 'updates', 'monkey', 'executed', 'from_x', '2fa', 'into_'];
+const catalog = new MysqlCatalog([
+  ...names.map((name) => ['BASE TABLE', 'app', name, 'InnoDB']),
+  ['BASE TABLE', 'app', 'old', 'MyISAM'],
+  ['FUNCTION', 'app', 'callback', 'begin delete from calls; return 1; end'],
+  ['PROCEDURE', 'app', 'p', 'begin declare exit handler for sqlexception insert into errors values (1); end'],
+]);
+const findEffect = (sql: string) =>
+  catalog.findEffect(
+    new MysqlStatement(Buffer.from(sql), { grammar: mysqlGrammar, hasAnsiQuotes: false, database: 'app' }),
+    new Set(),
+  );
+
+test.for(names)('a table may have the name %s', (name) => {
+  const code = stripMysqlSql(`select error_count from/**/${name} where a = 'execute old'`, mysqlGrammar);
+  expect(catalog.findSources(code, 'app')).toMatchObject({ tables: [{ name }], isComplete: true });
+  expect(readsMysqlDiagnostics(code)).toBe(false);
+  expect(findEffect(`insert into ${name} values (1)`)?.tables).toEqual([{ database: 'app', name }]);
+});
+
+test.for([
+  ['select callback()', { tables: [{ name: 'calls' }] }],
+  ['call`p`()', { tables: [{ name: 'errors' }] }],
+  ['update old join calls using (id) set old.a = 1', { tables: null, cannotRollBack: true }],
+  ['update errors join calls using (id) set calls.a = 1', { tables: null, cannotRollBack: false }],
+] as const)('the effect of %s', ([sql, effect]) => {
+  expect(findEffect(sql)).toMatchObject(effect);
+});
