@@ -54,9 +54,10 @@ export class MariaAdmin extends FamilyAdmin {
       START SLAVE '${name}' ${isReceiving ? '' : 'SQL_THREAD'}`);
   }
 
-  async readFilters(): Promise<ConfigValues> {
+  override async readFilters(): Promise<ConfigValues> {
     const rows = await this.acting().readRows("SHOW GLOBAL VARIABLES LIKE 'replicate%'");
-    return Object.fromEntries(rows.map(([name, value]) => [String(name), String(value)]));
+    const live = Object.fromEntries(rows.map(([name, value]) => [String(name), String(value)]));
+    return { ...live, ...(await super.readFilters()) };
   }
 
   override async digest(): ReturnType<FamilyAdmin['digest']> {

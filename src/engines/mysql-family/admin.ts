@@ -1,8 +1,16 @@
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
-import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
-import { MysqlConnection, MysqlError, mysqlAdmin, nameColumns, type MysqlAnswer } from './connection.ts';
+import { describeFilter, type ConfigValues } from '../../cluster/servers/setting-table.ts';
+import {
+  MysqlConnection,
+  MysqlError,
+  mysqlAdmin,
+  nameColumns,
+  type MysqlAnswer,
+  type MysqlRecord,
+} from './connection.ts';
+import { binlogFilters } from './options.ts';
 import { ChannelPace } from './pace.ts';
 import { ownSession } from './sql-text.ts';
 import { sumMysqlTables } from './tables.ts';
@@ -50,6 +58,8 @@ export abstract class FamilyAdmin {
   abstract readonly silenceVariable: string;
   protected readonly summing: KeptConnection;
   protected readonly node: ServerView;
+  /** The data keep the gaps of a filter after it is gone, and a promotion removes the filters of a channel. */
+  #seenFilters: ConfigValues = {};
 
   constructor(node: ServerView) {
     this.node = node;
@@ -64,11 +74,25 @@ export abstract class FamilyAdmin {
   /** Afterwards the channel applies transactions, and it receives them if it did before. */
   abstract setDelay(channel: Channel, seconds: number): Promise<void>;
 
-  /** The filters of replication that are in force, by the names of their settings. */
-  abstract readFilters(): Promise<ConfigValues>;
+  /** The filters of replication that the server has had, by the names of their settings. */
+  readFilters(): Promise<ConfigValues> {
+    return Promise.resolve(this.#seenFilters);
+  }
+
+  /** Describes a filter that an admin has set while the server ran. The commands see one of `--config` themselves. */
+  explainFilter(): string | null {
+    const isKnown = describeFilter(binlogFilters, this.node.readSetting().config) !== null;
+    return isKnown ? null : describeFilter(binlogFilters, this.#seenFilters);
+  }
+
+  /** For a server whose data begin anew. */
+  forgetFilters(): void {
+    this.#seenFilters = {};
+  }
 
   toChannels(answer: MysqlAnswer): readonly Channel[] {
     return nameColumns(answer).map((row) => {
+      this.#seenFilters = { ...this.#seenFilters, ...pickFilters(row) };
       const read = (column: string): string => {
         const inMaria = column.replace('Source', 'Master').replace('Replica', 'Slave');
         const value = (row[column] ?? row[inMaria] ?? '') as string | number;
@@ -122,6 +146,15 @@ export abstract class FamilyAdmin {
   close(): void {
     for (const connection of [this.probing, this.acting, this.summing]) connection.close();
   }
+}
+
+function pickFilters(channel: MysqlRecord): ConfigValues {
+  const columns = Object.entries(channel).map(
+    ([name, value]) => [name.toLowerCase(), String(value)] as const,
+  );
+  const isFilter = ([name, value]: readonly [string, string]): boolean =>
+    /_(?:db|table)$/.test(name) && binlogFilters.test(`${name}=${value}`);
+  return Object.fromEntries(columns.filter(isFilter));
 }
 
 export function shortenHalt(error: string): string {

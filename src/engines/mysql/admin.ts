@@ -1,5 +1,4 @@
 import { within } from '../../cluster/control/poll.ts';
-import type { ConfigValues } from '../../cluster/servers/setting-table.ts';
 import { parseGtidSet, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { FamilyAdmin, keepAdminConnection, type Channel, type ChannelThread } from '../mysql-family/admin.ts';
@@ -76,14 +75,6 @@ export class MysqlAdmin extends FamilyAdmin {
   /** An empty transaction with this GTID goes into the log, and to all followers. */
   async logEmpty(gtid: string): Promise<void> {
     await this.ask(`SET gtid_next = '${gtid}'; BEGIN; COMMIT; SET gtid_next = AUTOMATIC`);
-  }
-
-  /** The promotion of a server removes its channel. The filters of its settings stay. */
-  async readFilters(): Promise<ConfigValues> {
-    const rows = await this.acting().readRows(
-      'SELECT filter_name, filter_rule FROM performance_schema.replication_applier_global_filters',
-    );
-    return Object.fromEntries(rows.map(([name, rule]) => [String(name).toLowerCase(), String(rule)]));
   }
 
   override async digest(): ReturnType<FamilyAdmin['digest']> {

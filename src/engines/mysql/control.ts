@@ -25,6 +25,7 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
   #loginState: string | null = null;
 
   override async begin(node: ServerNode): Promise<void> {
+    if (node.isFirstStart) this.admin.forgetFilters();
     await super.begin(node);
     // A copy of the accounts has emptied the cache.
     await this.probe();

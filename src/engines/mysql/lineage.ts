@@ -20,7 +20,7 @@ export function isMark(uuid: string): boolean {
 export function createMark(set: GtidSet, uuid: string): string {
   const name = randomBytes(4).toString('hex').replace(/.{4}/, '$&-');
   // The offset leaves out errant transactions, which the other servers lack.
-  return `${markStart}${name}${uuid.slice(ownChars)}:${findOffset(set, uuid) + 1}`;
+  return `${markStart}${name}${uuid.slice(ownChars)}:${countGtids(set) - countErrant(set) + 1}`;
 }
 
 /** Each branch with the offset of its mark, the oldest first. */
@@ -40,23 +40,37 @@ export function listAncestors(set: GtidSet): readonly LogPoint[] {
   return marks.slice(1).map(({ offset }, i) => ({ branch: marks[i]!.branch, offset: offset - 1 }));
 }
 
+/** The position of a log. Without marks, nothing shows who led, so all transactions count. */
+export function findOffset(set: GtidSet): number {
+  return countGtids(set) - (listMarks(set).length === 0 ? 0 : countErrant(set));
+}
+
 /**
- * The number of transactions in the log of the server `uuid`. It leaves out those that the server has written while it did
- * not lead, because they would pass for transactions of the leader.
+ * The transactions that servers have written while they did not lead. They would pass for those of the leader. A follower
+ * can have some of another server, because a new leader sends its own before its mark. From that mark on, they count.
  */
-export function findOffset(set: GtidSet, uuid: string): number {
-  const marks = listMarks(set);
-  if (marks.length === 0 || isBranchOf(marks.at(-1)!.branch, uuid)) return countGtids(set);
-  const led = listAncestors(set)
-    .map(({ branch, offset }, i) => (isBranchOf(branch, uuid) ? offset - marks[i]!.offset : 0))
-    .reduce((sum, length) => sum + length, 0);
-  return countGtids(set) - Math.max(0, countGtids(splitGtids(set, uuid).own) - led);
+function countErrant(set: GtidSet): number {
+  const [marks, ends] = [listMarks(set), listAncestors(set)];
+  const writers = new Set([...set.keys()].map((origin) => origin.split(':')[0]!));
+  const countLed = (uuid: string): number =>
+    ends.reduce((sum, end, i) => sum + (isBranchOf(end.branch, uuid) ? end.offset - marks[i]!.offset : 0), 0);
+  return [...writers]
+    .filter((uuid) => !isForeign(uuid) && !isBranchOf(marks.at(-1)?.branch ?? '', uuid))
+    .reduce((sum, uuid) => sum + Math.max(0, countGtids(splitGtids(set, uuid).own) - countLed(uuid)), 0);
+}
+
+/** An admin can give a transaction any GTID. Then nothing shows whether a leader or a follower has written it. */
+export function explainForeignGtids(set: GtidSet): string | null {
+  const origin = [...set.keys()].find((one) => isForeign(one) && !isMark(one));
+  return origin === undefined || listMarks(set).length === 0
+    ? null
+    : `no node has the UUID ${origin} of some transactions, so positions can count wrong`;
 }
 
 /** Null while the log is on no branch. `writer`: see `findWriter`. */
 export function findLogEnd(set: GtidSet, uuid: string, writer: string): LogPoint | null {
   const branch = listMarks(set).at(-1)?.branch ?? (isForeign(uuid) ? writer : undefined);
-  return branch === undefined ? null : { branch, offset: findOffset(set, uuid) };
+  return branch === undefined ? null : { branch, offset: findOffset(set) };
 }
 
 /** The UUID of a server of replab begins with the number of its node, so that a GTID shows its writer. */
@@ -86,6 +100,6 @@ export function countDiverged(own: GtidSet, other: GtidSet): number {
   const marks = listMarks(own);
   const common = listAncestors(other).findLast(({ branch }) => marks.some((one) => one.branch === branch));
   const isOnLast = marks.some(({ branch }) => branch === listMarks(other).at(-1)?.branch);
-  const beyondFork = common === undefined || isOnLast ? 0 : countGtids(own) - common.offset;
+  const beyondFork = common === undefined || isOnLast ? 0 : findOffset(own) - common.offset;
   return Math.max(beyondFork, countGtids(subtractGtids(own, other)));
 }

@@ -3,7 +3,15 @@ import { shortenHalt, type Channel } from '../mysql-family/admin.ts';
 import type { FamilyProbe } from '../mysql-family/control.ts';
 import { isOff } from '../mysql-family/sql-text.ts';
 import type { MysqlAdmin } from './admin.ts';
-import { findLogEnd, findOffset, findWriter, isBranchOf, isMark, listAncestors } from './lineage.ts';
+import {
+  explainForeignGtids,
+  findLogEnd,
+  findOffset,
+  findWriter,
+  isBranchOf,
+  isMark,
+  listAncestors,
+} from './lineage.ts';
 import { loginCounters } from './logins.ts';
 
 export interface MysqlProbe extends FamilyProbe {
@@ -38,7 +46,8 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
     branch: end?.branch ?? null,
     ancestors: listAncestors(all),
     received: end?.offset ?? 0,
-    applied: findOffset(executed, uuid),
+    applied: findOffset(executed),
+    doubt: admin.explainFilter() ?? explainForeignGtids(all),
     gtids: { all: formatGtidSet(all), uuid },
   };
   const ofLeader = [...executed].filter(

@@ -41,6 +41,15 @@ export function noteFootprint(pid: number): () => readonly string[] {
   ];
 }
 
+/** The addresses at which a process and its descendants listen, in the hex of the kernel: `0100007F` is 127.0.0.1. */
+export function listListeningAddresses(pid: number): readonly string[] {
+  const descriptors = new Set(listProcessTree(pid).flatMap((one) => listDescriptors(String(one.pid))));
+  return [
+    ...['tcp', 'tcp6'].flatMap((name) => readTable(`/proc/net/${name}`).filter((row) => row[3] === '0A')),
+    ...['udp', 'udp6'].flatMap((name) => readTable(`/proc/net/${name}`)),
+  ].flatMap((row) => (descriptors.has(`socket:[${row[9]}]`) ? [row[1]!.split(':')[0]!] : []));
+}
+
 function listDescriptors(pid: string): readonly string[] {
   const names = orEmpty(() => readdirSync(`/proc/${pid}/fd`).join(' ')).split(' ');
   return names.map((name) => orEmpty(() => readlinkSync(`/proc/${pid}/fd/${name}`)));

@@ -1,8 +1,10 @@
 import mysql from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
 import type { LostReport } from '../../../src/model/lost-report.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
+import { listListeningAddresses, showsFootprints } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
 
 const slow = { timeout: 240_000 };
@@ -55,10 +57,9 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
       await ok('wait', 'caught-up');
 
       // The X plugin would listen on all addresses.
-      const [plugins] = await old.query(
-        "select plugin_status s from information_schema.plugins where plugin_name = 'mysqlx'",
-      );
-      expect(plugins).toEqual([{ s: 'DISABLED' }]);
+      if (showsFootprints)
+        for (const { pid } of (await shell.json<Snapshot>('status')).nodes)
+          expect(listListeningAddresses(pid!)).toEqual(['0100007F']);
 
       await ok('isolate', 'n1');
       await ok('failover');
@@ -72,6 +73,7 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
       await ok('restart', 'n1');
       const gtids = /leader lacks.*: 00000001-[\da-f-]+:\d+-\d+/;
       await awaitStatus(shell, gtids);
+      await ok('expect', '$contains(nodes[0].errant, "00000001-")');
       expect(await say(['diff'])).toMatchObject({ exit: 1, stdout: expect.stringMatching(gtids) });
       expect((await readDrops(shell))[0]!.rows.map(({ values }) => values)).toEqual([
         { id: '1', v: text, j: '{"a": "x\\"y"}' },
@@ -149,3 +151,25 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
     expect(await atStop.outcome).toBe('broken');
   });
 });
+
+for (const [engine, setFilter] of [
+  ['mysql', "change replication filter replicate_ignore_table = (replab.replab_kv) for channel ''"],
+  ['mariadb', "set global replicate_ignore_table = 'replab.replab_kv'"],
+] as const)
+  test.skipIf(!(await isEngineInstalled(engine)))(
+    `on ${engine}, lost finds a write that a filter of an admin has kept from the next leader`,
+    slow,
+    async () => {
+      const shell = await cluster('--engine', engine, '--nodes', '2');
+      const { ok, say } = shell;
+      await (await connect(shell, 'n2', '--admin')).query(`stop replica; ${setFilter}; start replica`);
+      await ok('put', 'x', '1');
+      await ok('switchover');
+      const { exit, stdout } = await say(['lost', '--json']);
+      expect({ exit, ...JSON.parse(stdout) }).toMatchObject({
+        exit: 1,
+        writes: [{ key: 'x', state: 'missing' }],
+        dropped: [{ unknown: expect.stringContaining('replicate_ignore_table') }],
+      });
+    },
+  );

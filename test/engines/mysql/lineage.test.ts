@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { countDiverged, createMark, findLogEnd, listAncestors } from '../../../src/engines/mysql/lineage.ts';
+import {
+  countDiverged,
+  createMark,
+  explainForeignGtids,
+  findLogEnd,
+  listAncestors,
+} from '../../../src/engines/mysql/lineage.ts';
 import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../../src/lib/gtid-set.ts';
 
 const [a, b, c] = [1, 2, 3].map((node) => `0000000${node}-aaaa-aaaa-aaaa-${String(node).repeat(12)}`) as [
@@ -50,6 +56,21 @@ test('a write at a follower does not pass for one of the leader, also at a forme
   const third = lead(`${second},${c}:1-3`, c);
   expect(listAncestors(parseGtidSet(third)).at(-1)!.offset).toBe(6);
   expect([endOf(third, c)!.offset, endOf(third, b)!.offset]).toEqual([10, 10]);
+});
+
+test('the errant transactions of a new leader do not count at a follower that still lacks its mark', () => {
+  const inGap = `${first},${a}:1-4,${b}:1-2:tag:1`;
+  expect(endOf(inGap, c)!.offset).toBe(5);
+  const third = lead(inGap, c);
+  expect(listAncestors(parseGtidSet(third))).toEqual([endOf(`${first},${a}:1-4`, a)]);
+  expect(endOf(`${third},${c}:1`, a)!.offset).toBe(7);
+  expect(diverged(inGap, third)).toBe(0);
+});
+
+test('a GTID of no node puts the positions in doubt', () => {
+  const foreign = `${a.replace('00000001', 'abcdef01')}:1`;
+  expect(explainForeignGtids(parseGtidSet(second, foreign))).toContain('abcdef01');
+  expect([second, foreign].map((log) => explainForeignGtids(parseGtidSet(log)))).toEqual([null, null]);
 });
 
 test('a log has diverged also if its GTIDs were given out again', () => {

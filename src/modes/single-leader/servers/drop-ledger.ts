@@ -167,7 +167,8 @@ export class DropLedger {
     if (this.#isRewritten || !lineage.some(({ isRewritten }) => isRewritten)) return;
     this.#isRewritten = true;
     const tail = createUnknownTail(
-      `${leader.id} leads on with a disk that is new, or may have lost commits at a kill`,
+      leader.status.doubt ??
+        `${leader.id} leads on with a disk that is new, or may have lost commits at a kill`,
     );
     this.#save({ event: this.#world.events.last, from: null, to: null, acknowledged: 'perhaps', ...tail });
   }

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../lib/duration.ts';
+import { scalar } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count, pluralOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
@@ -37,7 +38,10 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
     ...singleLeaderFields,
     page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
     picture: createLeaderPicture(unit),
-    replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
+    replica: [
+      ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
+      { name: 'errant', shape: scalar('string') },
+    ],
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>
       (snapshot as Pick<ClusterReport, 'options'>).options['log'] === 'logical'

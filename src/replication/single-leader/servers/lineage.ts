@@ -10,8 +10,8 @@ export interface BranchView {
   /** The branch from which it forked, and the last offset that both have; null if it is the first, or not known. */
   readonly parent: LogPoint | null;
   /**
-   * A leader has gone on from another disk since, or after a kill with `losesAtKill`. So a log can contain an offset
-   * and still lack its write.
+   * A leader has gone on from another disk since, after a kill with `losesAtKill`, or with a `doubt`. So a log can
+   * contain an offset and still lack its write.
    */
   readonly isRewritten?: true;
 }

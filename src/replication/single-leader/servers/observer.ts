@@ -85,8 +85,8 @@ export class ServerObserver implements Observer<ServerStatus> {
     for (const { status } of answered)
       if (status.hearsSource && !this.#knows(status.branch)) this.#learnBranch(status, noDisk);
     const [leader] = this.#listLeading(answered);
-    if (leader?.status.reusesBranches === true && leader.id !== (this.#lastLeader ?? leader.id))
-      this.#noteRewrite();
+    const isNew = leader !== undefined && leader.id !== (this.#lastLeader ?? leader.id);
+    if (isNew && (leader.status.reusesBranches || leader.status.doubt)) this.#noteRewrite();
     const end = leader === undefined ? null : endOfServer(leader.status);
     const hasGrown =
       end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);

@@ -35,6 +35,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly losesAtKill?: boolean;
   /** A server that leads again goes on with its old branch, and a new leader may not begin one. So offsets repeat. */
   readonly reusesBranches?: true;
+  /** Why its log can contain an offset and lack the write, as a clause. It matters when this server takes over. */
+  readonly doubt?: string | null;
   /** The engine cannot turn this follower into a leader. */
   readonly cannotLead?: true;
   /** The server's own part of `stopped`, if it has halted at a transaction. */
