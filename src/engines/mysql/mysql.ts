@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
+import { compareVersions } from '../../cluster/servers/server-choice.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
@@ -30,7 +31,7 @@ const leaderMode: ServerMode = {
     caveat: 'MySQL counts whole seconds: replab rounds up, and the lag can be up to 1s longer.',
   }),
   findMisfit: ({ version }) =>
-    version.localeCompare(oldest, 'en', { numeric: true }) < 0
+    compareVersions({ version }, { version: oldest }) > 0
       ? `replab needs MySQL ${oldest} or later, and has found ${version}.`
       : null,
   repeatsReads: () => true,
