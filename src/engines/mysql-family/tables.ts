@@ -226,7 +226,10 @@ async function findAttachedScope(
   const [[named] = []] = await connection.readRows('SELECT DATABASE()');
   if (typeof named === 'string')
     return { only: [named], scope: `the part of the database ${named} that the user may read` };
-  return { only: await listOwnDatabases(connection), scope: 'the part that the user may read' };
+  const only = await listOwnDatabases(connection);
+  // Without this, a user without rights would find all servers equal.
+  if (only.length === 0) throw new Error('the user sees no database');
+  return { only, scope: 'the part that the user may read' };
 }
 
 export function readMysqlData(

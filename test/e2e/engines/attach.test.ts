@@ -134,6 +134,38 @@ for (const { name, start, own } of engines) {
   });
 }
 
+for (const name of ['mysql', 'mariadb'] as const)
+  test.skipIf(!(await isEngineInstalled(name)))(
+    `lost finds the write that a failover of an attached ${name} has dropped`,
+    { timeout: 180_000 },
+    async () => {
+      const [outside, replab] = [await startOutsideMysql(name), shell()];
+      await replab.ok('attach', outside.urls.join(), '--write');
+      await replab.ok('put', 'kept', '1');
+      await replab.ok('wait', 'caught-up');
+      await outside.sql(1, 'stop replica');
+      await replab.ok('put', 'gone', '1');
+      await outside.sql(0, 'set global read_only = 1');
+      await outside.sql(1, 'reset replica all; set global read_only = 0');
+      await awaitRoles(replab, 'n2 as the leader', (_, { health }) => health.shards[0]!.writers[0] === 'n2');
+      // n2 has logged nothing of its own, so on MariaDB it is still on the branch of n1.
+      const { exit, stdout } = await replab.say(['lost', '--json']);
+      expect({ exit, ...JSON.parse(stdout) }).toMatchObject({
+        exit: 1,
+        complete: false,
+        writes: [{ key: 'gone', state: 'missing' }],
+      });
+
+      // Servers are not equal only because the user sees none of their data.
+      for (const i of [0, 1])
+        await outside.sql(i, 'set sql_log_bin = 0; drop database shop; drop database replab');
+      expect(await replab.say(['diff'])).toMatchObject({
+        exit: 2,
+        stdout: expect.stringContaining('sees no database'),
+      });
+    },
+  );
+
 test.skipIf(!(await isEngineInstalled('redis')))('the examples of attach work', async () => {
   const [{ urls }, { ok }, file] = [await startOutsideRedis(), shell(), join(tempDir(), 'urls.txt')];
   writeFileSync(file, urls.join('\n'));

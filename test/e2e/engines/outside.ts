@@ -100,7 +100,9 @@ export async function startOutsidePostgres(): Promise<Outside> {
 }
 
 /** MySQL makes a certificate of its own, and the user needs TLS there. MariaDB has none. */
-export async function startOutsideMysql(engine: 'mysql' | 'mariadb'): Promise<Outside> {
+export async function startOutsideMysql(
+  engine: 'mysql' | 'mariadb',
+): Promise<Outside & { sql(server: number, text: string): Promise<string> }> {
   const { server, programs } = (await findEngine(engine)!.database!.find(process.env))!;
   const [dir, ports, isMysql] = [tempDir(), await reservePorts(2), engine === 'mysql'];
   const data = (i: number) => join(dir, `${i}`);
@@ -167,6 +169,7 @@ export async function startOutsideMysql(engine: 'mysql' | 'mariadb'): Promise<Ou
   await until('its table', () => sql(1, 'select count(*) from shop.theirs'), slowly);
   const facts = `select @@read_only, ${isMysql ? '@@gtid_executed' : '@@gtid_current_pos'}; show databases`;
   return {
+    sql,
     urls: ports.map((port) => `mysql://boss:${login}@127.0.0.1:${port}`),
     describe: () => Promise.all([sql(0, facts), sql(1, facts)]),
     list: async () =>
