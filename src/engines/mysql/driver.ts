@@ -71,7 +71,8 @@ class MysqlDriver extends FamilyDriver {
       isReadOnly: before.isReadOnly,
       end: async (hasCommitted) => {
         const after = await observe('ROLLBACK; SET autocommit = 1');
-        // MySQL does not tell a session its last GTID. A rollback warns if it has left changes of MyISAM tables.
+        // `session_track_gtids` names no commit of a statement that fails, so it cannot decide this.
+        // A rollback warns if it has left changes of MyISAM tables.
         const mayHaveLogged = hasCommitted || after.hasWarned || mayCommitByItself(op);
         return {
           hasLogged: mayHaveLogged && after.executed !== before.executed,
