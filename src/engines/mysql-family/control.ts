@@ -17,7 +17,10 @@ import { MysqlReadRepeater } from './read-repeater.ts';
 import { pickSql } from './sql-text.ts';
 
 /** The fields of a status that follow from the GTIDs of a server. */
-export type LogStatus = Pick<ServerStatus, 'branch' | 'ancestors' | 'received' | 'applied' | 'gtids'>;
+export type LogStatus = Pick<
+  ServerStatus,
+  'branch' | 'ancestors' | 'received' | 'applied' | 'gtids' | 'doubt'
+>;
 
 /** The answers of a server to one probe. */
 export interface FamilyProbe {
