@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -14,7 +14,8 @@ export function findProgram(names: readonly string[], env: NodeJS.ProcessEnv): s
 
 /** A tool must fit the version of its server, so the server's own folders come first. */
 export function findTool(name: string, server: string, env: NodeJS.ProcessEnv): string | null {
-  const own = [dirname(server), ...(readEnginePath(env) === null ? [join(server, '../../bin')] : [])];
+  const others = [dirname(tryOr(() => realpathSync(server), server)), join(server, '../../bin')];
+  const own = [dirname(server), ...(readEnginePath(env) === null ? others : [])];
   return own.map((dir) => join(dir, name)).find(isProgram) ?? findProgram([name], env);
 }
 

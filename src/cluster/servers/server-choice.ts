@@ -44,6 +44,10 @@ export function includesChoice({ name }: Product, wide: ServerChoice, narrow: Se
   return wide.product === narrow.product && `${narrow.version}.`.startsWith(`${wide.version}.`);
 }
 
+export function isOlderVersion(version: string, other: string): boolean {
+  return compareVersions({ version }, { version: other }) > 0;
+}
+
 /** Sorts the newest first. */
 export function compareVersions(a: { readonly version: string }, b: { readonly version: string }): number {
   return b.version.localeCompare(a.version, 'en', { numeric: true });

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { NodeId } from '../../replication/node-id.ts';
-import { compareVersions } from '../../cluster/servers/server-choice.ts';
+import { isOlderVersion } from '../../cluster/servers/server-choice.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import type { MysqlConnection } from '../mysql-family/connection.ts';
 import { askSource, copyData } from '../mysql-family/copy.ts';
@@ -40,7 +40,7 @@ export function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConn
     ],
     async dump(run, file) {
       // Older versions cannot copy the history of system-versioned tables.
-      const hasHistory = compareVersions({ version }, { version: '10.11' }) <= 0;
+      const hasHistory = !isOlderVersion(version, '10.11');
       await run(['--master-data=2', '--gtid', ...(hasHistory ? ['--dump-history'] : [])]);
       const position = await readDumpPosition(file);
       const { state } = await inspectSourceLog(node, source);

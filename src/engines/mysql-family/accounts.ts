@@ -1,23 +1,17 @@
 import { createHash } from 'node:crypto';
+import { mysqlSystemDatabases } from '../../lib/sql/mysql.ts';
 import { MysqlError, mysqlAdmin, type MysqlConnection } from './connection.ts';
 import { pickSql, quoteMysqlName } from './sql-text.ts';
 
 /** The accounts that each server creates at its start, all for 127.0.0.1. `root` is that of `url --admin`. */
 export const mysqlLogins: readonly string[] = [mysqlAdmin, 'root', 'replab'];
 
-export const systemDatabases: readonly string[] = [
-  'information_schema',
-  'mysql',
-  'performance_schema',
-  'sys',
-];
-
 const tableDenied = 1142;
 
 /** All databases but those of the server itself. `replab` is one of them. */
 export async function listOwnDatabases(connection: MysqlConnection): Promise<readonly string[]> {
   const names = (await connection.readRows('SHOW DATABASES')).map(([name]) => String(name));
-  return names.filter((name) => !systemDatabases.includes(name)).toSorted();
+  return names.filter((name) => !mysqlSystemDatabases.includes(name)).toSorted();
 }
 
 const isNoLogin = `NOT (host = '127.0.0.1' AND user IN ('${mysqlLogins.join("', '")}'))`;

@@ -1,3 +1,4 @@
+import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { DroppedRow } from '../../model/dropped-rows.ts';
 import type { FamilyAdmin } from './admin.ts';
 import { readBinlogValue, type BinlogColumn } from './binlog-values.ts';
@@ -36,7 +37,7 @@ export async function readBinlogTables(admin: FamilyAdmin): Promise<BinlogTables
   const rows = await admin.acting()
     .readRows(`SELECT CONCAT(table_schema, '.', table_name), column_name, column_type, IFNULL(character_set_name, '')
     FROM information_schema.columns
-    WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY ordinal_position`);
+    WHERE table_schema ${notOfMysqlSystem} ORDER BY ordinal_position`);
   const columns = rows.map(([table, name, type, charset]) => ({
     table: String(table),
     name: String(name),

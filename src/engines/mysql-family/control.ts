@@ -3,6 +3,7 @@ import { within } from '../../cluster/control/poll.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
+import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
@@ -204,7 +205,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   async #openMemoryTables(): Promise<void> {
     await this.admin.ask(`SET sql_log_bin = 0 ${pickSql('', ', information_schema_stats_expiry = 0')};
       SELECT table_rows FROM information_schema.tables
-        WHERE table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys');
+        WHERE table_schema ${notOfMysqlSystem};
       SET sql_log_bin = 1`);
   }
 

@@ -3,7 +3,7 @@ import { findTool } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import type { ServerEngine } from '../../cluster/servers/server-engine.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
-import { mysqlGrammar } from '../../lib/sql/mysql.ts';
+import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
 import { wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
@@ -59,7 +59,7 @@ export const familyFacts: Pick<
   sql: {
     grammar: mysqlGrammar,
     listTables: `select if(table_schema = database(), table_name, concat(table_schema, '.', table_name)) as name
-      from information_schema.tables where table_schema not in ('information_schema', 'mysql', 'performance_schema', 'sys')
+      from information_schema.tables where table_schema ${notOfMysqlSystem}
       and left(table_name, 7) <> 'replab_' order by 1`,
   },
   filters: binlogFilters,

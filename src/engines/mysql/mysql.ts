@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
-import { compareVersions } from '../../cluster/servers/server-choice.ts';
+import { isOlderVersion } from '../../cluster/servers/server-choice.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
@@ -31,7 +31,7 @@ const leaderMode: ServerMode = {
     caveat: 'MySQL counts whole seconds: replab rounds up, and the lag can be up to 1s longer.',
   }),
   findMisfit: ({ version }) =>
-    compareVersions({ version }, { version: oldest }) > 0
+    isOlderVersion(version, oldest)
       ? `replab needs MySQL ${oldest} or later, and has found ${version}.`
       : null,
   repeatsReads: () => true,
@@ -62,12 +62,17 @@ export const mysqlEngine = defineServerEngine({
 });
 
 async function inspectServer(server: string, env: NodeJS.ProcessEnv): Promise<Installation | null> {
-  // The packages of MariaDB install their server under the name mysqld too.
-  if (/mariadb/.test(basename(realpathSync(server)))) return null;
+  if (isOfMaria(server)) return null;
   const programs = findTools(server, env, ['mysqldump', 'mysql'], 'mysqlbinlog');
+  if (Object.values(programs ?? {}).some(isOfMaria)) return null;
   const version = programs && (await readProgramVersion(server, ['--no-defaults']));
   // MariaDB before 10.5 has only that name.
   return programs === null || version === null || /^10\.[0-4]\./.test(version)
     ? null
     : { version, server, programs };
+}
+
+/** The packages of MariaDB install their programs under the names of MySQL too. */
+function isOfMaria(program: string): boolean {
+  return basename(realpathSync(program)).includes('mariadb');
 }

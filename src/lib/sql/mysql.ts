@@ -1,6 +1,15 @@
 import { findCommentEnd, findEscapedEnd, findQuoteEnd, SqlLexicon } from './lexer.ts';
 import { listWords, type SqlBodyWatch, type SqlGrammar } from './split.ts';
 
+export const mysqlSystemDatabases: readonly string[] = [
+  'information_schema',
+  'mysql',
+  'performance_schema',
+  'sys',
+];
+/** Behind a column, this leaves out the databases of the server itself. */
+export const notOfMysqlSystem = `NOT IN ('${mysqlSystemDatabases.join("', '")}')`;
+
 export const mysqlGrammar: SqlGrammar = defineMysqlGrammar(`'"`);
 const withAnsiQuotes = defineMysqlGrammar("'");
 const withoutEscapes = defineMysqlGrammar('');

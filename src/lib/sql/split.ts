@@ -108,7 +108,7 @@ export function listWords(text: string, { lexicon }: SqlGrammar, most = Infinity
 export function outlineSql(text: string, { lexicon }: SqlGrammar, mostChars: number): string {
   let outline = '';
   for (const lexer = new SqlLexer(text, lexicon); outline.length < mostChars && lexer.next();) {
-    if (lexer.kind === 'name') 
+    if (lexer.kind === 'name')
       // A quoted name needs no space behind a keyword.
       outline += (/\w/.test(outline.at(-1) ?? '') ? ' ' : '') + lexer.token.slice(1, -1).slice(0, mostChars);
     else if (lexer.isCode) outline += lexer.token.slice(0, mostChars);

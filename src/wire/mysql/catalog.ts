@@ -1,6 +1,6 @@
 /** The server does not say which tables a statement writes. So the reader finds them in its text, and in the schema. */
 import { escapeControls } from '../../lib/controls.ts';
-import { mysqlGrammar } from '../../lib/sql/mysql.ts';
+import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import { stripMysqlSql, wordMysqlStatement, type MysqlStatement } from './statement.ts';
 
 interface TableName {
@@ -30,16 +30,14 @@ export interface MysqlSources {
 }
 
 const bodyChars = 15_000;
-const isOfUsers = (column: string): string =>
-  `${column} NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')`;
 
 /** Each row has a kind, a database, a name, and details. The limit overrides the session's `sql_select_limit`. */
 export const mysqlCatalogQuestions: readonly string[] = [
-  `table_type, table_schema, table_name, engine FROM information_schema.tables WHERE ${isOfUsers('table_schema')}`,
-  `'view', table_schema, table_name, LEFT(view_definition, ${bodyChars}) FROM information_schema.views WHERE ${isOfUsers('table_schema')}`,
-  `routine_type, routine_schema, routine_name, LEFT(routine_definition, ${bodyChars}), sql_data_access FROM information_schema.routines WHERE ${isOfUsers('routine_schema')}`,
-  `'trigger', event_object_schema, event_object_table, LEFT(action_statement, ${bodyChars}), event_manipulation FROM information_schema.triggers WHERE ${isOfUsers('trigger_schema')}`,
-  `'reference', unique_constraint_schema, referenced_table_name, constraint_schema, table_name, update_rule, delete_rule FROM information_schema.referential_constraints WHERE ${isOfUsers('constraint_schema')}`,
+  `table_type, table_schema, table_name, engine FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}`,
+  `'view', table_schema, table_name, LEFT(view_definition, ${bodyChars}) FROM information_schema.views WHERE table_schema ${notOfMysqlSystem}`,
+  `routine_type, routine_schema, routine_name, LEFT(routine_definition, ${bodyChars}), sql_data_access FROM information_schema.routines WHERE routine_schema ${notOfMysqlSystem}`,
+  `'trigger', event_object_schema, event_object_table, LEFT(action_statement, ${bodyChars}), event_manipulation FROM information_schema.triggers WHERE trigger_schema ${notOfMysqlSystem}`,
+  `'reference', unique_constraint_schema, referenced_table_name, constraint_schema, table_name, update_rule, delete_rule FROM information_schema.referential_constraints WHERE constraint_schema ${notOfMysqlSystem}`,
 ].map((rest) => `SELECT ${rest} LIMIT 1000000`);
 
 /** Those of the questions that `findSources` needs. */

@@ -5,12 +5,12 @@ import {
   type DumpStatement,
   type DumpTarget,
 } from '../../../cluster/client/dumps/contract.ts';
+import { mysqlSystemDatabases } from '../../../lib/sql/mysql.ts';
 import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
 import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
 import { decodeDumpText, findRest, readStatement } from '../../../cluster/client/dumps/text.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
-import { systemDatabases } from '../accounts.ts';
 import { MysqlConnection, MysqlError } from '../connection.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
 import { createKeyTable } from '../tables.ts';
@@ -136,7 +136,7 @@ class MysqlDumpLoad {
     const { outline } = batch[0]!;
     const text = batch.map((one) => one.text).join('\n;');
     const [, verb, named = ''] = namesDatabase.exec(outline) ?? [];
-    if (systemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
+    if (mysqlSystemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
       return this.#target.warn(
         'The databases of the server itself, such as mysql with its users, are left out.',
       );
@@ -147,7 +147,7 @@ class MysqlDumpLoad {
     if (/^(?:insert|replace|update|delete)\b/.test(outline)) this.#target.countRows(changed);
     if (!/^use\b/.test(outline)) return;
     const database = String(await this.#connection.readRows('SELECT DATABASE()'));
-    this.#isInSystem = systemDatabases.includes(database);
+    this.#isInSystem = mysqlSystemDatabases.includes(database);
     if (!this.#isInSystem && database !== home && database !== 'replab')
       this.#target.warn(describeOtherDatabase(database, home));
   }
