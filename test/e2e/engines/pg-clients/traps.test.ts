@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { execa } from 'execa';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { trapEffects } from '../../../../src/model/commit.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { until } from '../../../support/until.ts';
 import { shell } from '../../replab.ts';
+import { works } from '../foreign-program.ts';
 import { isEngineInstalled } from '../installed.ts';
 import { startForeignClient } from './foreign.ts';
 import { sendWithPg, sendWithPostgresJs } from './javascript.ts';
@@ -13,8 +13,6 @@ import { sendWithPg, sendWithPostgresJs } from './javascript.ts';
 /** Debian's packages are only for this one. */
 const python = '/usr/bin/python3';
 const jar = '/usr/share/java/postgresql.jar';
-const works = async (program: string, ...words: string[]) =>
-  !(await execa(program, words, { reject: false })).failed;
 
 const clients = [
   { name: 'pg', send: sendWithPg },
