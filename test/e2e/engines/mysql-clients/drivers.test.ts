@@ -1,5 +1,5 @@
 /**
- * Each program in fixtures/drivers/ plays the same scenario with its driver. It connects to the URL on a line, and plays
+ * Each client in fixtures/ plays the same scenario with its driver. It connects to the URL on a line, and plays
  * at the next line. It then prints `STEP: what it saw` for each step, up to the first one whose connection is `broken`.
  */
 import { existsSync } from 'node:fs';
@@ -26,7 +26,7 @@ interface Driver {
 }
 
 const start = (program: string, ...words: string[]) =>
-  startForeignProgram(join(import.meta.dirname, 'fixtures/drivers'), program, ...words);
+  startForeignProgram(join(import.meta.dirname, 'fixtures'), program, ...words);
 /** Debian's packages are only for this one. */
 const python = '/usr/bin/python3';
 const jar = '/usr/share/java/mariadb-java-client.jar';
@@ -56,7 +56,7 @@ const rails = {
 };
 
 const drivers: readonly Driver[] = [
-  { name: 'mysql2', ask: start(process.execPath, 'client.js') },
+  { name: 'mysql2', ask: start(process.execPath, 'client.ts') },
   {
     name: 'PyMySQL',
     ask: start(python, '-X', 'utf8', 'client.py'),
@@ -149,7 +149,7 @@ describe.for(mysqlEngines)('drivers on %s', { timeout: 180_000 }, (engine) => {
 
     test.skipIf(missing)('without a hit, it sees the same as on a direct connection', async () => {
       const direct = await play(ask, await findOwnUrl('n1', '--direct'));
-      expect(direct.seen).toEqual(outline.map((line) => expect.stringMatching(line)));
+      expect(direct.seen).toEqual(outline.map((line): unknown => expect.stringMatching(line)));
       expect(direct.rows).toEqual(listRows(commits.length));
       const url = await findOwnUrl();
       expect(await play(ask, url)).toEqual(direct);
