@@ -8,6 +8,8 @@ export interface UrlForms {
     readonly scheme: string;
     /** The scheme for several hosts, if it differs. */
     readonly hostsScheme?: string;
+    /** An option without which the driver writes only at the first of several hosts. */
+    readonly hostsOption?: string;
     readonly hostQuery?: QueryByRole;
   };
 }

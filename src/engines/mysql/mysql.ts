@@ -45,7 +45,7 @@ export const mysqlEngine = defineServerEngine({
   title: 'MySQL',
   packages: { brew: 'mysql', conda: ['mysql-server', 'mysql-client'] },
   schemes: ['mysql'],
-  urlForms: { hasGoForm: true, jdbc: { scheme: 'jdbc:mysql' } },
+  urlForms: { hasGoForm: true, jdbc: { scheme: 'jdbc:mysql', hostsOption: 'failOverReadOnly=false' } },
   sql: { ...familyFacts.sql, backslashClients: 'psql or the mysql client' },
   lacks: { 'a baseline with SET GLOBAL or MEMORY rows': 'reset starts from a copy of the disks' },
   drops: 'the rows and statements in the binary log of the old leader, if mysqlbinlog is installed',

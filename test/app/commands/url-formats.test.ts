@@ -14,6 +14,8 @@ test.for([
     'jdbc:postgresql://h:1,h:2/d?user=u&password=p&targetServerType=primary',
   ],
   ['mariadb', 'jdbc-hosts', 'leader', 'jdbc:mariadb:sequential://h:2,h:1/d?user=u&password=p'],
+  ['mysql', 'jdbc', null, 'jdbc:mysql://h:9/d?user=u&password=p'],
+  ['mysql', 'jdbc-hosts', 'leader', 'jdbc:mysql://h:2,h:1/d?user=u&password=p&failOverReadOnly=false'],
   ['mariadb', 'go', null, 'u:p@tcp(h:9)/d'],
   ['postgres', 'go', null, 'x://u:p@h:9/d'],
   ['etcd', 'hosts', 'leader', 'x://u:p@h:2/d,x://u:p@h:1/d'],

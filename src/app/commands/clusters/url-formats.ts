@@ -34,8 +34,8 @@ export function reformatUrl(
   const hosts = choice === null ? [host] : orderHosts(choice, query !== undefined);
   if (jdbc !== null) {
     const scheme = (choice && jdbc.hostsScheme) ?? jdbc.scheme;
-    const login = `user=${username}&password=${password}`;
-    return `${scheme}://${hosts.join()}${pathname}?${login}${query === undefined ? '' : `&${query}`}`;
+    const options = [`user=${username}`, `password=${password}`, query, choice && jdbc.hostsOption];
+    return `${scheme}://${hosts.join()}${pathname}?${options.filter(Boolean).join('&')}`;
   }
   return query === undefined
     ? hosts.map((one) => url.replace(host, one)).join()
