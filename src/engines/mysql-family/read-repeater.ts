@@ -66,18 +66,19 @@ async function judgeAtLeader(connection: MysqlConnection, read: MysqlSuspectRead
   const isKnown = code !== null && sources.isComplete;
   const tables = isKnown ? sources.tables.map((table) => qualifyTable(table.database, table.name)) : null;
   if (unfollowed !== null) return { kind: 'unknown', reason: unfollowed };
-  if (tables?.length === 0 && read.errorCode === null) return { kind: 'same' };
   if (typeof run === 'string') return { kind: 'unknown', reason: run, tables };
   const obstacle = isKnown
     ? findMysqlRepeatObstacle(codes, Number(read.errorCode), user === read.user)
     : 'it uses a view or a routine whose code replab cannot read';
   if (obstacle !== null) return { kind: 'unknown', reason: obstacle, tables };
+  const doubt = read.errorCode === null ? findMysqlDoubt(codes) : null;
+  // Such a statement may wait for a position of the replica.
+  if (doubt !== null && tables?.length === 0) return { kind: 'unknown', reason: doubt, tables };
   const compared = await compareWithLeader(connection, read, run, codes).catch((error: unknown) => {
     if (!(error instanceof MysqlError)) throw error;
     return String(error.errno) === read.errorCode ? ({ kind: 'same' } as const) : explainError(error);
   });
   if (compared.kind === 'same') return compared;
-  const doubt = read.errorCode === null ? findMysqlDoubt(codes) : null;
   if (compared.kind === 'unknown') return { ...compared, tables };
   if (doubt !== null) return { kind: 'unknown', reason: doubt, tables };
   // A table without transactions has no snapshot.

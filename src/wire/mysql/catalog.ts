@@ -1,7 +1,7 @@
 /** The server does not say which tables a statement writes. So the reader finds them in its text, and in the schema. */
 import { escapeControls } from '../../lib/controls.ts';
 import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
-import { stripMysqlSql, wordMysqlStatement, type MysqlStatement } from './statement.ts';
+import { hasUnclearStrings, stripMysqlSql, wordMysqlStatement, type MysqlStatement } from './statement.ts';
 
 interface TableName {
   readonly database: string;
@@ -16,6 +16,8 @@ export interface MysqlEffect {
   cannotRollBack: boolean;
   /** A procedure that may commit. */
   mayCommit: boolean;
+  /** A trigger or routine can write although the statement finds no row. */
+  runsCode: boolean;
 }
 
 /** What a read may use, at any depth. This goes by names, so it may have too much. */
@@ -40,6 +42,9 @@ export const mysqlCatalogQuestions: readonly string[] = [
   `'reference', unique_constraint_schema, referenced_table_name, constraint_schema, table_name, update_rule, delete_rule FROM information_schema.referential_constraints WHERE constraint_schema ${notOfMysqlSystem}`,
 ].map((rest) => `SELECT ${rest} LIMIT 1000000`);
 
+/** MySQL shows triggers only to a user who may create them. Each row of this answer is one grant. */
+export const mysqlGrantsQuestion = 'SHOW GRANTS';
+
 /** Those of the questions that `findSources` needs. */
 export const mysqlSourceQuestions: readonly string[] = mysqlCatalogQuestions.slice(0, 3);
 
@@ -62,9 +67,10 @@ interface Body {
   readonly mayWrite: boolean;
   pattern?: string;
   code?: string;
+  hidesWrites?: boolean;
 }
 
-const part = '(?:`(?:[^`]|``)+`|"[^"]+"|[\\w$\\x80-\\uFFFF]+)';
+const part = '(?:`(?:[^`]|``)+`|"[^"]*"|[\\w$\\x80-\\uFFFF]+)';
 const path = `${part}(?: ?\\. ?${part})?`;
 const manners = '(?: (?:low_priority|delayed|high_priority|ignore|quick)\\b)*';
 /** A write whose table is not captured may have several. */
@@ -83,6 +89,7 @@ const mayCommit =
   /(?<![`".@\w])(?:commit|start transaction|truncate(?! ?\()|(?:create|alter|drop|rename)(?! (?:or replace )?temporary)|autocommit)\b/i;
 /** Other engines show the rows of other tables or servers. */
 const ownEngines = /^(?:|InnoDB|RocksDB|MyISAM|Aria|MEMORY|CSV|ARCHIVE|BLACKHOLE)$/i;
+const writeWords = /\b(?:insert|update|delete|replace|call)\b/i;
 const isDynamic = /(?<![`".@\w])(?:execute|xa commit)\b/i;
 
 /** The schema, as far as the user of a session may see it. */
@@ -96,15 +103,16 @@ export class MysqlCatalog {
   /** The objects whose data change without a commit to them, with a clause that says so. */
   readonly #unfollowed = new Map<string, string>();
   readonly #packages = new Set<string>();
+  /** The databases whose triggers the user sees, perhaps with `*`. Null without grants: it sees all. */
+  #withTriggers: Set<string> | null = null;
 
-  /** Takes the answers to `mysqlCatalogQuestions`, in their order. */
+  /** Takes the answers to `mysqlCatalogQuestions` in their order, and perhaps that to `mysqlGrantsQuestion`. */
   constructor(rows: Iterable<readonly string[]> = []) {
     for (const [kind = '', database = '', name = '', ...details] of rows) {
       const key = `${database}.${name}`;
       const [sql = '', ...more] = details;
       this.hasWritingFunctions ||=
-        kind === 'FUNCTION' &&
-        (sql.length >= bodyChars || /^$|\b(?:insert|update|delete|replace|call)\b/i.test(sql));
+        kind === 'FUNCTION' && (sql.length >= bodyChars || sql === '' || writeWords.test(sql));
       if (kind === 'trigger')
         this.#findTable({ database, name })?.triggers.push({
           change: more[0]!,
@@ -117,6 +125,7 @@ export class MysqlCatalog {
           sql,
           mayWrite: kind !== 'view' && !/^(?:NO|READS) SQL/.test(more[0] ?? ''),
         });
+      else if (kind.startsWith('GRANT ')) this.#addGrant(kind);
       else if (kind === 'PACKAGE BODY') this.#packages.add(name.toLowerCase());
       else if (kind === 'SEQUENCE') {
         this.hasSequences = true;
@@ -144,7 +153,10 @@ export class MysqlCatalog {
         const body = this.#bodies.get(`${isCall ? 'procedure' : hasArguments ? 'function' : 'view'} ${key}`);
         if (!isNew(body)) continue;
         sources.isComplete &&= body.sql !== '' && body.sql.length < bodyChars;
-        visit((body.code ??= stripMysqlSql(body.sql, mysqlGrammar)), body.database);
+        body.code ??= hasUnclearStrings(body.sql)
+          ? body.sql.replaceAll(/[\s"]+/g, ' ')
+          : stripMysqlSql(body.sql, mysqlGrammar);
+        visit(body.code, body.database);
       }
     };
     visit(code, database);
@@ -160,14 +172,14 @@ export class MysqlCatalog {
         : kind !== 'write' && kind !== 'call' && kind !== 'commit-write'
     )
       return null;
-    const effect: MysqlEffect = { tables: [], cannotRollBack: false, mayCommit: false };
+    const effect: MysqlEffect = { tables: [], cannotRollBack: false, mayCommit: false, runsCode: false };
     const seen = new Set<unknown>();
     const write = (name: TableName, change: Change | null, firesTriggers = true): void => {
       const key = `${name.database}.${name.name}`;
       if (temporary.has(key.toLowerCase()) || seen.has(`${change} ${firesTriggers} ${key}`)) return;
       seen.add(`${change} ${firesTriggers} ${key}`);
       const table = this.#findTable(name);
-      if (table?.isView) effect.tables = null;
+      if (!this.#showsAllWrites(name, table)) effect.tables = null;
       effect.tables?.push({ database: (table ?? name).database, name: escapeControls((table ?? name).name) });
       effect.cannotRollBack ||= table?.hasTransactions === false;
       for (const one of table?.triggers ?? []) if (firesTriggers && one.change === change) enter(one.body);
@@ -177,7 +189,8 @@ export class MysqlCatalog {
     const enter = (body: Body | undefined): void => {
       if (body === undefined || seen.has(body)) return;
       seen.add(body);
-      if (body.mayWrite && (body.sql === '' || body.sql.length >= bodyChars)) effect.tables = null;
+      effect.runsCode = true;
+      if ((body.hidesWrites ??= mayHideWrites(body))) effect.tables = null;
       body.pattern ??= wordMysqlStatement(
         body.sql,
         { grammar: mysqlGrammar, hasAnsiQuotes: false },
@@ -202,7 +215,15 @@ export class MysqlCatalog {
         enter(this.#bodies.get(`${bodyKind} ${home}.${name}`.toLowerCase()));
       }
     };
-    visit(statement.wording.pattern, lexing.database, kind === 'call' || kind === 'commit-write');
+    const { pattern, text } = statement.wording;
+    // The lost end of a long insert may be that of an upsert.
+    const isCut = text.endsWith('…');
+    visit(
+      isCut ? `${pattern} on duplicate key update` : pattern,
+      lexing.database,
+      kind === 'call' || kind === 'commit-write',
+    );
+    if (isCut && kind !== 'read' && this.hasWritingFunctions) effect.tables = null;
     // A procedure that the catalog lacks may be new, or one of the server's own.
     const isUnknown =
       kind === 'call'
@@ -211,7 +232,7 @@ export class MysqlCatalog {
     if (isUnknown) effect.tables = null;
     // A write through a join or a view may go to any table that it names.
     if (effect.tables === null)
-      effect.cannotRollBack ||= this.findSources(statement.wording.pattern, lexing.database).tables.some(
+      effect.cannotRollBack ||= this.findSources(pattern, lexing.database).tables.some(
         (table) => !table.hasTransactions,
       );
     effect.mayCommit &&= kind === 'call';
@@ -221,6 +242,20 @@ export class MysqlCatalog {
   #findTable({ database, name }: TableName): Table | undefined {
     const key = `${database}.${name}`;
     return this.#tables.get(key) ?? this.#tables.get(key.toLowerCase());
+  }
+
+  #addGrant(grant: string): void {
+    const [, database] = /\b(?:ALL PRIVILEGES|TRIGGER)\b.* ON [`"]?(.*?)[`"]?\.\* TO /.exec(grant) ?? [];
+    this.#withTriggers ??= new Set();
+    if (database !== undefined) this.#withTriggers.add(database.replaceAll('\\', ''));
+  }
+
+  /** False if a write to it can reach other tables in a way that the catalog does not show. */
+  #showsAllWrites({ database, name }: TableName, table: Table | undefined): boolean {
+    const seesTriggers = ['*', database].some((one) => this.#withTriggers?.has(one) ?? true);
+    return (
+      seesTriggers && table?.isView !== true && !this.#unfollowed.has(`${database}.${name}`.toLowerCase())
+    );
   }
 
   #addTable({ database, name }: TableName, kind: string, engine: string): void {
@@ -247,6 +282,12 @@ export class MysqlCatalog {
     if (/^(?:CASCADE|SET)/.test(onDelete))
       children.push({ change: 'DELETE', table, ownChange: onDelete === 'CASCADE' ? 'DELETE' : 'UPDATE' });
   }
+}
+
+/** MySQL lists a body without the escapes of its strings, so the rest of it may look like a string. */
+function mayHideWrites({ sql, mayWrite }: Body): boolean {
+  if (sql === '' || sql.length >= bodyChars) return mayWrite;
+  return writeWords.test(sql) && hasUnclearStrings(sql);
 }
 
 /** TRUNCATE fires no trigger. */

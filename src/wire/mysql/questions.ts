@@ -1,4 +1,4 @@
-import { MysqlCatalog, mysqlCatalogQuestions } from './catalog.ts';
+import { MysqlCatalog, mysqlCatalogQuestions, mysqlGrantsQuestion } from './catalog.ts';
 import type { MysqlExchange, MysqlSteps } from './exchange.ts';
 import { unnumberedMysqlError } from './request.ts';
 import { readsMysqlDiagnostics, type MysqlStatement } from './statement.ts';
@@ -49,7 +49,10 @@ function* askForCatalog(exchange: MysqlExchange): MysqlSteps {
   const { session } = exchange;
   const { changes } = session.clock;
   const answers = [];
-  for (const question of mysqlCatalogQuestions) {
+  for (const question of [
+    ...mysqlCatalogQuestions,
+    ...(session.handshake.isMaria ? [] : [mysqlGrantsQuestion]),
+  ]) {
     const { errno, rows } = yield* exchange.ask(question);
     if (errno !== null)
       return exchange.host.noteUnread(

@@ -1,4 +1,5 @@
 import { SqlLexer } from '../../lib/sql/lexer.ts';
+import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 import { outlineSql, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import { readLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
@@ -103,6 +104,17 @@ export function defineMysqlDialect({ hasAnsiQuotes }: Pick<MysqlLexing, 'hasAnsi
 
 function isSpace(token: string): boolean {
   return /^(?:[ \t-\r#]|--|\/\*|\*\/)/.test(token);
+}
+
+/** True if it has a backslash, a string without an end, or a word just behind a string. A lost escape leaves one of them. */
+export function hasUnclearStrings(sql: string): boolean {
+  for (const lexer = new SqlLexer(sql, mysqlGrammar.lexicon); lexer.next();)
+    if (
+      lexer.kind === 'string' &&
+      (lexer.isCut || /\\|['"][\w$\x80-\uFFFF]$/.test(sql.slice(lexer.start, lexer.end + 1)))
+    )
+      return true;
+  return false;
 }
 
 /** The whole text with single spaces, without comments, and with empty strings. It keeps all that can be a name. */

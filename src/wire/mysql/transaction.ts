@@ -150,7 +150,8 @@ export function describeMysqlCommit({
   if (writing.length === 0 && !isCertain) return null;
   const main = writing.find(({ statement }) => statement.kind === 'write') ?? writing[0] ?? runs[0];
   const { text, pattern } = main?.statement.wording ?? unknownWording;
-  const tables = writing.flatMap(({ effect }) => effect!.tables ?? [null]);
+  const idle = runs.filter(({ hasMatched, effect }) => !hasMatched && effect?.runsCode === true);
+  const tables = [...writing, ...idle].flatMap(({ effect }) => effect!.tables ?? [null]);
   const database = tables[0]?.database ?? main?.statement.lexing.database ?? '';
   // A part of the tables would mislead a sweep more than none.
   const knowsTables = transaction?.isCut !== true && tables.every((table) => table?.database === database);

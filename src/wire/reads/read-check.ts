@@ -121,10 +121,17 @@ export class ReadCheck {
     const writers = keepWriters(lacking, tables);
     const missed = writers.filter((one) => one !== null).map((one) => nameWriteTo(one, tables ?? []));
     const leaveOpen = (detail: string): Verdict => ({ list: 'unjudged', detail, missed });
-    if (writers.length === 0 && error === null && read.unfollowed === undefined) return null;
+    const mayBeUnlisted =
+      read.guessesTables === true && (repeated.kind === 'differs' || tables?.length !== 0);
+    if (writers.length === 0 && error === null && read.unfollowed === undefined && !mayBeUnlisted)
+      return null;
     if (repeated.kind === 'unknown') return leaveOpen(repeated.reason);
     if (error !== null) return { list: 'failed', detail: error, missed };
-    if (writers.length === 0) return leaveOpen(read.unfollowed!);
+    if (writers.length === 0)
+      return leaveOpen(
+        read.unfollowed ??
+          `${repeated.detail}; it lacked writes of the program, but none that names these tables`,
+      );
     if (moment === null || missed.length === 0)
       return leaveOpen('the replica lacked more commits than replab remembers');
     if (this.ledger.hasLaterWrite(moment, tables, repeated.snapshot))

@@ -95,6 +95,8 @@ export interface ReplicaRead {
   readonly doubt: string | null;
   /** Present if it reads data that change without a commit in the ledger: a clause that names them. */
   readonly unfollowed?: string;
+  /** Names in texts tell its tables and those of the commits. So no commit is sure to leave its rows alone. */
+  readonly guessesTables?: true;
   /** As `LeaderRead.rows`; null without an answer. */
   readonly rows: number | null;
   /** The writes of the program's transactions that were open when it came. */

@@ -5,14 +5,18 @@ import { MysqlStatement, readsMysqlDiagnostics, stripMysqlSql } from '../../../s
 
 /** Each begins or ends like a word that the reader looks for. */
 const names = ['calls', 'call_log', 'errors', 'updates', 'monkey', 'executed', 'from_x', '2fa', 'into_'];
-const catalog = new MysqlCatalog([
+const rows = [
   ...names.map((name) => ['BASE TABLE', 'app', name, 'InnoDB']),
   ['BASE TABLE', 'app', 'old', 'MyISAM'],
   ['FUNCTION', 'app', 'callback', 'begin delete from calls; return 1; end'],
   ['PROCEDURE', 'app', 'p', 'begin declare exit handler for sqlexception insert into errors values (1); end'],
-]);
-const findEffect = (sql: string) =>
-  catalog.findEffect(
+  ['BASE TABLE', 'app', 'merged', 'MRG_MYISAM'],
+  ['trigger', 'app', 'old', "begin set @a = 'can't'; delete from calls; end", 'DELETE'],
+  ['trigger', 'app', 'monkey', 'delete from calls', 'UPDATE'],
+];
+const catalog = new MysqlCatalog(rows);
+const findEffect = (sql: string, known = catalog) =>
+  known.findEffect(
     new MysqlStatement(Buffer.from(sql), { grammar: mysqlGrammar, hasAnsiQuotes: false, database: 'app' }),
     new Set(),
   );
@@ -29,6 +33,26 @@ test.for([
   ['call`p`()', { tables: [{ name: 'errors' }] }],
   ['update old join calls using (id) set old.a = 1', { tables: null, cannotRollBack: true }],
   ['update errors join calls using (id) set calls.a = 1', { tables: null, cannotRollBack: false }],
+  ['delete from old', { tables: null }],
+  ['delete from merged', { tables: null }],
 ] as const)('the effect of %s', ([sql, effect]) => {
   expect(findEffect(sql)).toMatchObject(effect);
+});
+
+test('a long insert may end as an upsert, or with a function', () => {
+  const sql = `insert into monkey values ${'(1), '.repeat(2000)} (1) on duplicate key update a = 1`;
+  const withoutFunction = new MysqlCatalog(rows.filter(([kind]) => kind !== 'FUNCTION'));
+  expect(findEffect(sql, withoutFunction)?.tables).toContainEqual({ database: 'app', name: 'calls' });
+  expect(findEffect(sql)?.tables).toBeNull();
+});
+
+test.for([
+  ['GRANT SELECT, INSERT ON `app`.* TO `u`@`%`', false],
+  ['GRANT ALL PRIVILEGES ON `other`.* TO `u`@`%`', false],
+  ['GRANT INSERT, TRIGGER ON `app`.* TO `u`@`%`', true],
+  ['GRANT ALL PRIVILEGES ON *.* TO `u`@`%`', true],
+] as const)('with %s, the tables of a write are known: %s', ([grant, isKnown]) => {
+  expect(findEffect('delete from calls', new MysqlCatalog([...rows, [grant]]))?.tables !== null).toBe(
+    isKnown,
+  );
 });

@@ -61,7 +61,7 @@ export class MysqlReadProbe {
     const { runsSql } = request;
     const ends = runsSql && (statement.kind === 'rollback' || session.wouldCommit(statement));
     if (ends || !session.isInTransaction) this.#snapshot = null;
-    if (runsSql && /^start transaction .*consistent snapshot/.test(statement.outline))
+    if (runsSql && this.#snapshot === null && this.#mayTakeSnapshot(statement))
       this.#snapshot = (yield* this.#ask(watch))?.moment ?? null;
     const read = yield* this.#open(watch, request, statement);
     yield* steps;
@@ -77,6 +77,13 @@ export class MysqlReadProbe {
       this.#leader.noteRead(watch, read.name, request.answer!.digest, read.sentAt);
   }
 
+  /** For statements other than reads. EXPLAIN can take the snapshot, for example. */
+  #mayTakeSnapshot({ kind, outline }: MysqlStatement): boolean {
+    if (kind === 'commit') return outline.includes('consistent snapshot');
+    const isInTransaction = !this.#exchange.session.isInAutocommit;
+    return kind === 'other' && isInTransaction && this.#isAtReplica && !readsMysqlDiagnostics(outline);
+  }
+
   #followIsolation({ outline }: MysqlStatement, ends: boolean): void {
     const { isInTransaction, isInAutocommit, awaitsTransaction } = this.#exchange.session;
     if (!isInTransaction && (ends || (isInAutocommit && !awaitsTransaction))) this.#isolation = null;
@@ -87,7 +94,7 @@ export class MysqlReadProbe {
   *#open(watch: ReadWatch, request: MysqlRequest, statement: MysqlStatement): MysqlSteps<OpenRead | null> {
     const { session } = this.#exchange;
     const { kind, outline } = statement;
-    if (kind !== 'read' && kind !== 'call' && !/^handler \S+ read\b/.test(outline)) return null;
+    if (kind !== 'read' && kind !== 'call' && !/^(?:handler \S+ read|checksum)\b/.test(outline)) return null;
     const text = readMysqlText(statement, request, session);
     const usesData = mayUseData(statement, text);
     const canAsk = !readsMysqlDiagnostics(text.code);
@@ -95,11 +102,14 @@ export class MysqlReadProbe {
     const [uncommitted, sentAt] = [watch.listUncommitted(null), watch.countFindings()];
     const { facts = null, moment: now = null } = (canAsk ? yield* this.#ask(watch) : null) ?? {};
     request.answer = new MysqlAnswerNotes(this.#isAtReplica);
-    const isShared = !session.isInAutocommit && /repeatable/.test(this.#isolation ?? facts?.isolation ?? '');
-    const snapshot = isShared ? this.#snapshot : null;
-    if (isShared && usesData && request.runsSql) this.#snapshot ??= now;
+    // The session may show another level than its transaction has. So the old GTIDs count at each level.
+    const snapshot = this.#snapshot;
+    const isRepeatable = /repeatable/.test(this.#isolation ?? facts?.isolation ?? '');
+    if (!session.isInAutocommit && usesData && request.runsSql) this.#snapshot ??= now;
     const moment =
-      now && snapshot ? { ...now, replay: snapshot.replay, atSnapshot: snapshot.acknowledged } : now;
+      now && snapshot
+        ? { ...now, replay: snapshot.replay, ...(isRepeatable && { atSnapshot: snapshot.acknowledged }) }
+        : now;
     return { ...text, statement, request, facts, moment, uncommitted, sentAt };
   }
 
@@ -130,6 +140,7 @@ export class MysqlReadProbe {
       error: error && readUtf8(error.subarray(9)),
       repeat: unfollowed ?? this.#buildSuspect(read),
       doubt: null,
+      guessesTables: true,
       ...(unfollowed !== null && { unfollowed }),
       rows: errno === null ? answer!.digest : null,
       uncommitted: read.uncommitted.filter((commit) => namesTableOf(commit, sources.codes)),
@@ -154,11 +165,14 @@ export class MysqlReadProbe {
     const { temporaryTables } = this.#exchange.session;
     if (statement.kind === 'call')
       return /^execute\b/.test(statement.outline) ? 'it runs a statement of PREPARE' : 'it calls a procedure';
-    if (statement.kind !== 'read' || request.opensCursor) return 'it fetches its rows through a cursor';
+    if (statement.outline.startsWith('handler') || request.opensCursor)
+      return 'it fetches its rows through a cursor';
     if (facts === null) return 'replab could not ask about it in its session';
     if (sql === null || binding === null) return 'it is too long';
     if (/^(?:set|do)\b/.test(statement.outline) || (errno === null && answer!.width === 0))
       return 'it gives its result to a variable or a file';
+    if (/\bsql_calc_found_rows\b/i.test(code))
+      return 'it counts rows for FOUND_ROWS(), which replab cannot compare';
     if (answer!.room < 0) return answerTooLong;
     if (namesTableOf({ tables: [...temporaryTables] }, [code])) return 'it reads a temporary table';
     const way = command === commands.query ? 'query' : command === commands.prepare ? 'prepare' : 'execute';

@@ -34,6 +34,8 @@ const ofUser = /\b(?:current_(?:user|role)\b|(?:session_|system_)?user ?\()/i;
 const ofServer =
   /@@|\b(?:connection_id|sysdate|uuid_short|is_\w+_lock|wait_for_executed_gtid_set|\w+_(?:gtid|pos)_wait) ?\(|\b(?:information|performance)_schema\b/i;
 const byChance = /\b(?:where|order by)\b[^]{0,2000}\b(?:rand|uuid) ?\(/i;
+/** A value such as `rand() < 0.5` can be the same in two runs, and differ in a third. */
+const usesChance = /\brand ?\(\) ?(?:[^\s\w,`]|between\b|div\b)|(?:[^\s\w,]|\bwhen) ?rand ?\(/i;
 
 /** `isSameUser`: the leader runs it as the program's user. */
 export function findMysqlRepeatObstacle(
@@ -52,7 +54,8 @@ export function findMysqlRepeatObstacle(
 /** See `ReplicaRead.doubt`. */
 export function findMysqlDoubt(codes: readonly string[]): string | null {
   if (codes.some((code) => ofServer.test(code))) return 'its answer depends on the server that gives it';
-  return codes.some((code) => byChance.test(code)) ? 'it chooses rows at random' : null;
+  if (codes.some((code) => byChance.test(code))) return 'it chooses rows at random';
+  return codes.some((code) => usesChance.test(code)) ? 'it computes a value from a random number' : null;
 }
 
 export function asksForMysqlOrder(codes: readonly string[]): boolean {

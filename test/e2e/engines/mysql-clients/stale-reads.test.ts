@@ -16,6 +16,8 @@ const schema = `
   create function guarded() returns int reads sql data return get_lock('job', 0) + (select count(*) from users);
   create function sneak() returns int begin if not @@read_only then delete from quiet; end if; return 1; end;
   create procedure show_users() select * from users; create procedure show_quiet() select * from quiet;
+  create table audit (id int); create table unnamed (id int);
+  create trigger noted after insert on orders for each row insert into audit values (new.id);
   create database other; create table other.users as select * from users; create table other.notes (id int);
   create user reader identified by 'pw'; grant select on app.* to reader;`;
 
@@ -53,16 +55,20 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['select sneak() from users']],
   [['call show_users()'], 'unjudged', 'it calls a procedure'],
   [['create temporary table orders (a int)', 'select a from orders'], 'unjudged', 'it reads a temporary table'],
-  [['call show_quiet()']],
+  [['call show_quiet()'], 'unjudged', 'it calls a procedure'],
+  [['select sql_calc_found_rows id from users limit 1'], 'unjudged', 'it counts rows for FOUND_ROWS(), which replab cannot compare'],
+  [['select ifnull(item, "") from orders where item <> ""'], 'stale', absent],
+  [['select * from audit'], 'stale', absent],
+  [['select * from unnamed'], 'unjudged', `${absent}; it lacked writes of the program, but none that names these tables`],
   [['select @@server_id, connection_id(), concat(@@port, 1), upper(@@port)']],
-  [['select rand(), @@port, @id from quiet']],
+  [['select md5(rand()), @id'], ],
   [['select now(), now(6) `a, b`, uuid(), users.* from users where id = 2']],
   [['select id from users order by rand()']],
   [['select id from mine']],
   [['use other', 'select * from users']],
   [["set time_zone = '+09:00', div_precision_increment = 9, sql_select_limit = 1", 'select seen, id / 7 from users']],
   [['set names latin1', "select _utf8mb4 x'c3a9', id from users"]],
-  [['select sql_calc_found_rows id from users limit 1', 'select found_rows() seen']],
+  [['select id from users', 'select found_rows() seen']],
   [["select id, 1 + 'a' from users", 'select @@warning_count seen']],
   [['select * from nowhere']],
   [['delete from users']],
@@ -116,6 +122,7 @@ describe.for(mysqlEngines)('run --check stale-reads on %s', { timeout: 240_000 }
     await leader.query(`insert into feed values (1); insert into orders values (1, 'lamp'); insert into \`2fa\` values (1);
       insert into old values (1); insert into calls values (1); insert into other.notes values (1); update files set body = replace(body, 'a', 'b');
       create table added (id int)`);
+    await own.ok('sql', 'insert into unnamed values (1)');
     await frozen.query('select balance frozen from users');
     await frozen.query('commit');
 
@@ -136,9 +143,14 @@ describe.for(mysqlEngines)('run --check stale-reads on %s', { timeout: 240_000 }
     await leader.query('rollback');
     await replica.query('select max(id) from quiet');
 
+    const [explained, relaxed] = [await connect(replicaUrl), await connect(replicaUrl)];
+    await explained.query('begin; explain select * from users where id = 1');
+    await relaxed.query('begin; set session transaction isolation level read committed; select * from quiet');
     await own.ok('heal');
     await own.ok('wait', 'caught-up');
     await replica.query('select balance replayed, @id from users');
+    await explained.query('select balance explained from users');
+    await relaxed.query('select balance relaxed from users');
     await own.ok('reset');
     await own.ok('heal');
     await own.ok('switchover', 'n2');
@@ -159,6 +171,9 @@ describe.for(mysqlEngines)('run --check stale-reads on %s', { timeout: 240_000 }
         ),
         `select balance frozen from users: unjudged 1: ${old.replace('balance', 'frozen')}; but its transaction took its snapshot before a write to its tables, and misses that write without any lag`,
         `${prepared}: stale 1: ${old}`,
+        ...['explained', 'relaxed'].map(
+          (name) => `select balance ${name} from users: stale 1: ${old.replace('balance', name)}`,
+        ),
         `select balance theirs from users: stale 1: ${old.replace('balance', 'theirs')}`,
         'select * from mine: unjudged 1: its answer depends on its user, whose password replab lacks',
         `${fallback}: recovered 1: ${absent}`,
