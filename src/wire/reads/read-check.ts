@@ -4,7 +4,20 @@ import { matchesStatement } from '../../model/statement-pattern.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { CommitLedger, isInDatabase, mayHaveWritten } from './ledger.ts';
 import { ReadFindings, type OpenFinding } from './findings.ts';
-import type { OpenTransaction, ReadWatch, Repeated, ReplicaRead, SuspectRead } from './read.ts';
+import {
+  hasOldSnapshot,
+  type BegunRead,
+  type OpenTransaction,
+  type ReadWatch,
+  type Repeated,
+  type ReplicaRead,
+  type SuspectRead,
+} from './read.ts';
+
+/** Null stands for commits that nobody knows. */
+type Lacking = readonly (Commit | null)[];
+
+const mostBegun = 1000;
 
 type Verdict = Pick<OpenFinding, 'list' | 'detail' | 'missed'>;
 
@@ -20,6 +33,8 @@ export class ReadCheck {
   readonly #repeating = new Set<Promise<void>>();
   readonly #findings: ReadFindings;
   readonly #transactions = new Set<OpenTransaction>();
+  /** Each judges a read whose answer has not ended. */
+  readonly #begun = new Set<() => void>();
   #reads = 0;
   #readsWhileLate = 0;
 
@@ -52,16 +67,38 @@ export class ReadCheck {
           written !== null && isInDatabase(written, database) ? [written] : [],
         ),
       isLate: (moment) => this.ledger.listLacking(moment).next().done !== true,
-      judge: (read, resume) => this.#judge(node, read)?.then(() => wake(resume), fail) !== undefined,
+      begin: (read) => this.#begin(node, read),
+      judge: (read, resume) =>
+        this.#judge(node, read, this.#listLacking(read))?.then(() => wake(resume), fail) !== undefined,
     };
   }
 
+  #listLacking({ moment }: Pick<ReplicaRead, 'moment'>): Lacking {
+    return moment === null ? [null] : [...this.ledger.listLacking(moment)];
+  }
+
+  #begin(node: NodeId, read: BegunRead): () => void {
+    // After a reset, the ledger no longer knows them.
+    const lacking = this.#listLacking(read);
+    const repeat = 'its answer broke off after some rows';
+    const giveUp = (): void => {
+      this.#begun.delete(giveUp);
+      if (read.hasRows())
+        void this.#judge(
+          node,
+          { ...read, error: null, repeat, doubt: null, rows: null, uncommitted: [] },
+          lacking,
+        );
+    };
+    if (this.#begun.add(giveUp).size > mostBegun) this.#begun.values().next().value!();
+    return () => void this.#begun.delete(giveUp);
+  }
+
   /** Null if the verdict needs no repeat at the leader. */
-  #judge(node: NodeId, read: ReplicaRead): Promise<void> | null {
+  #judge(node: NodeId, read: ReplicaRead, lacking: Lacking): Promise<void> | null {
     const { name, moment, tables, error, repeat } = read;
     const allowing = this.#allow.filter((pattern) => matchesStatement(pattern, name.text));
     for (const pattern of allowing) this.#unused.delete(pattern);
-    const lacking = moment === null ? [null] : [...this.ledger.listLacking(moment)];
     this.#reads += 1;
     if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
     const { resets } = this.ledger;
@@ -103,6 +140,7 @@ export class ReadCheck {
   }
 
   async report(): Promise<Omit<ReadReport, 'unread'>> {
+    for (const giveUp of this.#begun) giveUp();
     await Promise.all(this.#repeating);
     return {
       commits: this.ledger.acknowledged,
@@ -114,7 +152,7 @@ export class ReadCheck {
   }
 
   /** Null: the read is right. */
-  #decide(read: ReplicaRead, lacking: readonly (Commit | null)[], repeated: Repeated): Verdict | null {
+  #decide(read: ReplicaRead, lacking: Lacking, repeated: Repeated): Verdict | null {
     if (repeated.kind === 'same') return null;
     const { moment, error, doubt } = read;
     const tables = findTables(read, repeated);
@@ -138,9 +176,7 @@ export class ReadCheck {
       return leaveOpen('the program wrote to its tables meanwhile, which may explain the difference');
     const { atSnapshot: acknowledged = moment.acknowledged } = moment;
     if (this.ledger.hasLaterWrite({ ...moment, acknowledged }, tables, repeated.snapshot))
-      return leaveOpen(
-        `${repeated.detail}; but its transaction took its snapshot before a write to its tables, and misses that write without any lag`,
-      );
+      return leaveOpen(`${repeated.detail}; but ${hasOldSnapshot}`);
     if (doubt !== null) return leaveOpen(doubt);
     const { detail, cause = '' } = repeated;
     const fits = ({ statement }: Commit): number => Number(statement.toLowerCase().startsWith(cause));
@@ -162,10 +198,7 @@ function findUncommitted({ uncommitted, tables }: ReplicaRead): Verdict | null {
   return missed.length === 0 ? null : { list: 'uncommitted', detail, missed };
 }
 
-function keepWriters(
-  commits: readonly (Commit | null)[],
-  tables: readonly string[] | null,
-): readonly (Commit | null)[] {
+function keepWriters(commits: Lacking, tables: readonly string[] | null): Lacking {
   return tables?.length === 0 ? [] : commits.filter((one) => one === null || mayHaveWritten(one, tables));
 }
 

@@ -4,6 +4,8 @@ import type { ReplayPoint } from './visibility.ts';
 
 /** A larger answer is not compared. */
 export const mostAnswerBytes = 4 << 20;
+export const hasOldSnapshot =
+  'its transaction took its snapshot before a write to its tables, and misses that write without any lag';
 export const answerTooLong = 'its answer has more than 4 MiB';
 
 /** The moment of a read's snapshot. */
@@ -103,6 +105,11 @@ export interface ReplicaRead {
   readonly uncommitted: readonly Commit[];
 }
 
+/** A client can use the first rows of an answer that never ends, or ends with an error. */
+export interface BegunRead extends Pick<ReplicaRead, 'name' | 'moment' | 'tables'> {
+  hasRows(): boolean;
+}
+
 /** The check for stale reads, as a conversation sees it. */
 export interface ReadWatch {
   /** The number of commits that clients have heard of so far. */
@@ -115,6 +122,8 @@ export interface ReadWatch {
   listUncommitted(database: ReadMoment['database']): readonly Commit[];
   /** Whether the replica lacked a commit of the program. If not, the tables of a read do not matter. */
   isLate(moment: ReadMoment): boolean;
+  /** Call this before the answer begins, and the result before `judge`. Otherwise the read is not judged, if it has had rows. */
+  begin(read: BegunRead): () => void;
   /** True: the leader repeats the read. The client must then wait until `resume`, or its next write could change the rows. */
   judge(read: ReplicaRead, resume: () => void): boolean;
 }

@@ -59,16 +59,17 @@ test('a full ledger says what it does not know, until a reset', () => {
   expect(listLacking(ledger, 1)).toEqual([]);
 });
 
+const name = {
+  statement: 'read 1',
+  pattern: 'read *',
+  text: 'read 1',
+  identify: () => 1,
+  findOrigin: () => ({ acceptAs: 'read *', comment: '', parameters: [] }),
+};
+
 async function checkOneRead(repeated: Repeated, meanwhile?: (ledger: CommitLedger) => unknown) {
   const check = new ReadCheck([], () => Promise.resolve(repeated));
   check.ledger.begin(write(1))(true);
-  const name = {
-    statement: 'read 1',
-    pattern: 'read *',
-    text: 'read 1',
-    identify: () => 1,
-    findOrigin: () => ({ acceptAs: 'read *', comment: '', parameters: [] }),
-  };
   const read = {
     name,
     moment: now(check.ledger, 1),
@@ -136,4 +137,20 @@ test('the check passes only if it knows that no read was stale', async () => {
   expect([right, ...open].map((report) => judgeReadReport(report).exit)).toEqual([0, 2, 2, 2, 2, 2]);
   for (const empty of [{ reads: 0 }, { commits: 0 }])
     expect(judgeReadReport({ ...right, ...empty })).toMatchObject({ exit: 0, tone: 'caution' });
+});
+
+test('a read whose answer breaks off after a row is not judged, also after a reset', async () => {
+  const check = new ReadCheck([], () => expect.unreachable());
+  check.ledger.begin(write(1))(true);
+  const watch = check.watchAt('n2', () => {}, expect.unreachable);
+  const begin = (hasRows: boolean) =>
+    watch.begin({ name, moment: now(check.ledger, 1), tables: null, hasRows: () => hasRows });
+  begin(true);
+  begin(false);
+  begin(true)();
+  check.ledger.forget();
+  expect(await check.report()).toMatchObject({
+    reads: 1,
+    unjudged: [{ times: 1, detail: 'its answer broke off after some rows' }],
+  });
 });

@@ -6,6 +6,7 @@ import { cutOutMiddle, type ReadGroup } from '../../../model/read-report.ts';
 import { shortenLists } from '../../../model/trap-words.ts';
 import type { Style } from '../../../lib/style.ts';
 import { usesPgCursor } from '../../../wire/postgres/reads/repeatable.ts';
+import { hasOldSnapshot } from '../../../wire/reads/read.ts';
 import type { ReviewedReads } from './accept-reads.ts';
 import { judgeReadReport } from './read-verdict.ts';
 
@@ -133,6 +134,8 @@ function listHints(report: ReviewedReads, hadFaults: boolean): readonly string[]
       'No replica was late during a read, so this proves little. Add `--lag 1s`.',
     unjudged.some(({ detail }) => detail.includes(usesPgCursor)) &&
       "replab can judge a read only without a cursor. For Django's .iterator(), set DISABLE_SERVER_SIDE_CURSORS in the replica's entry of DATABASES.",
+    unjudged.some(({ detail }) => detail.includes(hasOldSnapshot)) &&
+      'To get a new snapshot, end the transaction before the read, or use autocommit or READ COMMITTED.',
     first !== undefined && 'The usual fix is to read at the leader after a write.',
     first !== undefined &&
       `If a statement may read old rows, accept it with \`--allow ${quoteLiterally(shortenPattern(first.pattern))}\`.`,

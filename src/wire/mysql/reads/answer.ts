@@ -16,6 +16,7 @@ export interface MysqlRawRows {
 /** Gets the rows of a read while they pass. */
 export class MysqlAnswerNotes implements MysqlRawRows {
   width = 0;
+  readonly progress = { hasRows: false };
   readonly rows: Uint8Array[] = [];
   /** The order of the rows does not count. */
   digest = 0;
@@ -28,6 +29,7 @@ export class MysqlAnswerNotes implements MysqlRawRows {
   }
 
   add(row: Uint8Array, length: number): void {
+    this.progress.hasRows = true;
     this.digest = addHash(this.digest, hash48(readLatin1(row, 0, Math.min(row.length, 0xffff))));
     this.room -= 4 + length;
     if (this.room >= 0) this.rows.push(row);

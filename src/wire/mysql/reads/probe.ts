@@ -64,14 +64,16 @@ export class MysqlReadProbe {
     if (runsSql && this.#snapshot === null && this.#mayTakeSnapshot(statement))
       this.#snapshot = (yield* this.#ask(watch))?.moment ?? null;
     const read = yield* this.#open(watch, request, statement);
+    const end = read !== null && this.#isAtReplica ? beginRead(watch, read) : null;
     yield* steps;
     if (runsSql && request.errno === null) {
       this.#followIsolation(statement, ends);
       this.#leader.noteRun(watch, statement);
     }
     if (read === null) return;
-    if (this.#isAtReplica) {
+    if (end !== null) {
       const described = this.#describe(watch, read);
+      if (described !== null || !request.answer!.progress.hasRows) end();
       if (described !== null) yield* this.#exchange.awaitVerdict((resume) => watch.judge(described, resume));
     } else if (runsSql && request.errno === null && !request.opensCursor)
       this.#leader.noteRead(watch, read.name, request.answer!.digest, read.sentAt);
@@ -178,6 +180,14 @@ export class MysqlReadProbe {
     const way = command === commands.query ? 'query' : command === commands.prepare ? 'prepare' : 'execute';
     return { sql, way, binding, answer: { width: answer!.width, rows: answer!.rows } };
   }
+}
+
+function beginRead(watch: ReadWatch, read: OpenRead): () => void {
+  const { name, moment, statement, request } = read;
+  const tables = mayUseData(statement, read) ? null : [];
+  // The check keeps this for long, so it must not hold the rows.
+  const { progress } = request.answer!;
+  return watch.begin({ name, moment, tables, hasRows: () => progress.hasRows });
 }
 
 /** False for such as `select @@version`, which drivers send all the time. */

@@ -75,6 +75,8 @@ export class PgReadProbe {
   #isOff = false;
   /** The replies to the request that the probe has sent. */
   #answer: ByteBuffer | null = null;
+  /** Those replies have a row. */
+  #progress = { hasRows: false };
   /** A question that has failed, and with it the client's statement. */
   #failed: PgRequest | null = null;
 
@@ -150,6 +152,7 @@ export class PgReadProbe {
   #noteReply(request: PgRequest, type: string, bytes: Uint8Array, isEnd: boolean): void {
     this.#rows.add(type, bytes, isEnd);
     if (this.#answer !== null) {
+      this.#progress.hasRows ||= type === 'D' || type === 'd';
       if (this.#answer.length <= mostAnswerBytes) this.#answer.add(bytes);
       return;
     }
@@ -216,9 +219,15 @@ export class PgReadProbe {
     const exchange = this.#exchange;
     const answer = (this.#answer = new ByteBuffer());
     exchange.replies.hold('outcome');
-    const request = yield* exchange.finish(send());
+    const request = send();
+    const progress = (this.#progress = { hasRows: false });
+    const name = namePgRead(read.statement, request, exchange.session);
+    const tables = readsNoPgTable(read.statement, name) ? [] : null;
+    const end = read.watch.begin({ name, moment: read.moment, tables, hasRows: () => progress.hasRows });
+    yield* exchange.finish(request);
     this.#answer = null;
     const described = yield* this.#describe(read, request, answer.take(), limit);
+    if (described !== null || !progress.hasRows) end();
     let isJudged = false;
     const resume = (): void => {
       isJudged = true;
