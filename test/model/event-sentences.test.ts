@@ -25,6 +25,11 @@ test.for([
     { from: 'n1', by: 'pg_rewind', ms: 9 },
   ],
   [
+    'replab gave n2 a dump of the leader, which rewound its log by 1 entry: the errant 2:7',
+    'rewound',
+    { entries: 1, by: 'mysqldump', errant: '2:7' },
+  ],
+  [
     String.raw`The trap f1 dropped n2's reply to select pay(\u001b)`,
     'trap-fired',
     { id: 'f1', effect: 'lose-reply', statement: 'select\n  pay(\u001B)' },

@@ -58,6 +58,9 @@ export interface FailoverSteps {
    * covers every write that it has acknowledged or will acknowledge. `false` ends that, and so do `follow` and a restart.
    */
   holdWrites(isHeld: boolean): Promise<void>;
-  /** `holdWrites` stops reads too. So an old leader that stays out (`rejoin=refuse`) restarts as a follower instead. */
-  readonly holdsReads?: true;
+  /**
+   * An old leader becomes a follower without a source, and keeps its data. `restart`: the server cannot do that while it
+   * runs, so the supervisor restarts it.
+   */
+  resign(): Promise<'done' | 'restart'>;
 }

@@ -98,7 +98,7 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     return 'own';
   }
 
-  protected async stepDown(): Promise<'done'> {
+  async resign(): Promise<'done'> {
     // Commits that wait for a follower would be acknowledged when semi-synchronous replication ends.
     if (await this.#mayHaveWaitingCommits()) await this.admin.closeClients();
     await this.admin.ask('SET GLOBAL read_only = ON');

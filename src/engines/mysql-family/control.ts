@@ -73,6 +73,8 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
 
   abstract skip(): Promise<void>;
   abstract detach(): Promise<void>;
+  /** No commit that still waits for a follower may be acknowledged. */
+  abstract resign(): Promise<'done' | 'restart'>;
   protected abstract probe(): Promise<FamilyProbe>;
   /** Waits until the server has applied its relay log, unless it has halted or a fault has paused it. */
   protected abstract applyReceived(): Promise<void>;
@@ -83,8 +85,6 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   protected abstract beginBranch(taken: readonly string[]): Promise<void>;
   /** After a start: says whose branch the log ends on, and gets ready to continue the server's own. */
   protected abstract resumeBranch(): Promise<'own' | 'other' | 'none'>;
-  /** Turns a leader into a server that refuses writes. No commit that still waits for a follower may be acknowledged. */
-  protected abstract stepDown(): Promise<'done' | 'restart'>;
   /** With 0 followers, semi-synchronous replication is off. */
   protected abstract formatSemiSync(followers: number, timeoutMs: number): string;
   protected abstract readTail(fork: BinlogFork): Promise<DroppedTail>;
@@ -184,6 +184,11 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     } finally {
       await this.admin.ask('SET lock_wait_timeout = DEFAULT');
     }
+  }
+
+  /** Before an old leader follows. */
+  protected stepDown(): Promise<'done' | 'restart'> {
+    return this.resign();
   }
 
   protected async setSemiSync(leads: boolean): Promise<void> {

@@ -90,7 +90,8 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     if (entries > 0 && node.readSetting().options['rejoin'] === 'refuse') return;
     if (entries === 0 && subtractGtids(log.purged, executed).size === 0) return this.startFollowing(source);
     await this.#copy(node, source);
-    if (entries > 0) node.note('rewound', { entries, by: 'mysqldump' });
+    const errant = formatGtidSet(subtractGtids(own, log.executed));
+    if (entries > 0) node.note('rewound', { entries, by: 'mysqldump', ...(errant !== '' && { errant }) });
   }
 
   protected startFollowing(source: NodeId): Promise<void> {
@@ -112,21 +113,24 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     return 'own';
   }
 
-  /**
-   * A commit that waits for a follower blocks `read_only`. And after any new commit, the log may have forked since the
-   * supervisor compared it. A restart ends such clients without an answer, and compares the logs again.
-   */
-  protected async stepDown(): Promise<'done' | 'restart'> {
-    const compared = this.last!.applied;
+  /** A commit that waits for a follower blocks `read_only`. A restart ends its client without an answer. */
+  async resign(): Promise<'done' | 'restart'> {
     if ((await this.probe()).pending > 0) return 'restart';
     const isHeld = await this.holdWrites(true).then(
       () => true,
       () => false,
     );
-    if (!isHeld || (await this.probe()).log.applied !== compared) return 'restart';
+    if (!isHeld) return 'restart';
     this.leads = false;
     await this.setSemiSync(false);
     return 'done';
+  }
+
+  /** After any new commit, the log may have forked since the supervisor compared it. A restart compares the logs again. */
+  protected override async stepDown(): Promise<'done' | 'restart'> {
+    const compared = this.last!.applied;
+    const isDone = (await this.resign()) === 'done' && (await this.probe()).log.applied === compared;
+    return isDone ? 'done' : 'restart';
   }
 
   protected formatSemiSync(followers: number, timeoutMs: number): string {

@@ -139,9 +139,15 @@ export class RedisControl implements LeaderControl {
   }
 
   #listSteps(): FailoverSteps {
+    // No server can listen on port 0. The replica keeps its offset, so it can continue later.
+    const detach = async (): Promise<void> => void (await this.#line.call(['REPLICAOF', '127.0.0.1', '0']));
     return {
-      // No server can listen on port 0. The replica keeps its offset, so it can continue later.
-      detach: async () => void (await this.#line.call(['REPLICAOF', '127.0.0.1', '0'])),
+      detach,
+      resign: async () => {
+        await detach();
+        if (this.#isHeld) await this.#hold(false);
+        return 'done';
+      },
       promote: async () => {
         await this.#line.call(['REPLICAOF', 'NO', 'ONE']);
         await this.#save(null);

@@ -143,7 +143,15 @@ export const logFields = {
   'entries-refused': { from: 'string|null', after: 'string', why: 'string' },
   halted: { at: 'string', reason: 'string' },
   skipped: { at: 'string?', from: 'string?', reason: 'string?' },
-  rewound: { to: 'string?', entries: 'number?', from: 'string?', by: 'string?', ms: 'number?' },
+  /** `errant` has the GTIDs that the node has lost. */
+  rewound: {
+    to: 'string?',
+    entries: 'number?',
+    from: 'string?',
+    by: 'string?',
+    ms: 'number?',
+    errant: 'string?',
+  },
   /** `entry` is the kind of an entry without a `key`. */
   discarded: {
     at: 'string',

@@ -78,6 +78,30 @@ async function expectSwitchover(own: Shell): Promise<void> {
   expect((await readRoles(own)).leader.id).not.toBe(leader.id);
 }
 
+/** With its old epoch, a later failover would prefer the branch in between, and lose the new writes. */
+async function expectOldLeaderToLeadAgain(own: Shell, staysOut: boolean): Promise<void> {
+  const { ok, json } = own;
+  const { leader, follower } = await readRoles(own);
+  const promote = async (id: string) =>
+    Number.parseInt((await json<{ epoch: string }>('promote', id, '--force')).epoch);
+  await ok('set', 'sync=none', ...(staysOut ? ['rejoin=refuse'] : []));
+  await ok('isolate', leader.id);
+  await ok('put', 'fork', 'old');
+  const between = await promote(follower.id);
+  if (staysOut) {
+    await ok('heal');
+    const isOut = async () => {
+      const old = (await json<Snapshot>('status')).nodes.find(({ id }) => id === leader.id)!;
+      return old.role === 'follower' && old.troubles.includes('kept-out');
+    };
+    await until('the old leader stays out as a follower', isOut, { deadlineMs: 60_000 });
+  }
+  expect(await promote(leader.id)).toBe(between + 1);
+  await ok('heal');
+  if (staysOut) await ok('set', 'rejoin=discard');
+  await expectEverywhere(own, 'fork', 'old');
+}
+
 async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promise<void> {
   const { ok, json, say } = own;
   const { leader, follower } = await readRoles(own);
@@ -232,6 +256,15 @@ for (const engine of engines) {
     test('a switchover keeps every write', long, () => expectSwitchover(own));
     test('a lag acts on the next write, and stays with the role', long, () =>
       expectLagToFollowRole(own, engine),
+    );
+    test.skipIf(engine.database === null || !sync)(
+      'an old leader that leads again has a new epoch',
+      long,
+      () =>
+        expectOldLeaderToLeadAgain(
+          own,
+          options.some((option) => option.name === 'rejoin'),
+        ),
     );
     test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
   });

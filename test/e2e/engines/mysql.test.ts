@@ -90,6 +90,7 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
       await until('n1 has discarded it', async () => (await ok('events')).match(/rewound/g)?.length === 2, {
         deadlineMs: 60_000,
       });
+      expect(await ok('events')).toMatch(/rewound .*errant=00000001-/);
       await awaitStatus(shell, /contents equal/);
 
       await (

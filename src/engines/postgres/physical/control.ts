@@ -68,7 +68,7 @@ export class PhysicalControl implements LeaderControl {
           promote: (taken) => this.#promote(taken),
           follow: (source, isForked) => this.#follow(source, isForked),
           holdWrites: (isHeld) => this.#holdWrites(isHeld),
-          holdsReads: true,
+          resign: () => Promise.resolve('restart'),
         };
   }
 

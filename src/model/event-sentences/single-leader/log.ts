@@ -28,8 +28,14 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from ?? 'another node'}`}${sayIf(reason, `: ${reason}`)}`,
   // No server rewinds its log itself. `by` is the program that replab has run.
-  rewound: (who, { entries, from, by }) =>
-    `${by === undefined ? `${who} rewound its log` : `replab ran ${by} on ${who}, which rewound its log`} ${entries === undefined ? `to match ${from ?? 'the leader'}` : `by ${sayCount(entries, 'entry')}`}`,
+  rewound: (who, { entries, from, by, errant }) => {
+    const how = by?.endsWith('dump')
+      ? `replab gave ${who} a dump of the leader`
+      : `replab ran ${by} on ${who}`;
+    const extent =
+      entries === undefined ? `to match ${from ?? 'the leader'}` : `by ${sayCount(entries, 'entry')}`;
+    return `${by === undefined ? who : `${how}, which`} rewound its log ${extent}${sayIf(errant, `: the errant ${errant}`)}`;
+  },
   discarded: {
     sentence: (who, { at, key, acknowledged }) => {
       const write = acknowledged ? 'an acknowledged write' : 'a write';

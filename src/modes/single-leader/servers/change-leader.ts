@@ -203,15 +203,12 @@ async function promoteServer(
   fields: { readonly force?: boolean; readonly handover: boolean },
   heldAtMs?: number,
 ): Promise<ChangedLeader> {
-  const { id, control, status } = heir;
+  const { id } = heir;
   const event = world.events.append(id, 'promote', fields);
   // The record comes first. If the step fails halfway, the node may lead, so the choice stands.
   recordLeader(world, id, false);
   world.detached.delete(id);
-  const taken = before.lineage.map(({ branch }) => branch);
-  // An old leader that stays out holds its writes back.
-  const step = status.leads ? control.steps!.holdWrites(false) : control.steps!.promote(taken);
-  const failure = await finishStep(step).then(() => null, messageOf);
+  const failure = await finishStep(beginLeading(before, heir)).then(() => null, messageOf);
   const look = await lookUntil(
     world,
     failure === null ? stepMs : 0,
@@ -230,6 +227,14 @@ async function promoteServer(
     ...(heldAtMs !== undefined && { heldMs: Math.round(performance.now() - heldAtMs) }),
   });
   return { ...changed, event };
+}
+
+/** An old leader that still leads needs a new branch too. Otherwise later failovers would prefer the branch that it replaces. */
+async function beginLeading({ lineage }: ServersLook, { control, status }: LiveServer): Promise<void> {
+  const steps = control.steps!;
+  const isOld = status.branch !== lineage.at(-1)?.branch;
+  const goesOn = status.leads && !(isOld && (await steps.resign()) === 'done');
+  await (goesOn ? steps.holdWrites(false) : steps.promote(lineage.map(({ branch }) => branch)));
 }
 
 async function awaitElection(

@@ -90,12 +90,11 @@ export class Reconciler {
     if (steps === undefined || process === null) return;
     if (status.leads && look.options['fencing'] === 'off' && !this.#world.handedOver.has(id)) return;
     const staysOut = isForked && look.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id);
-    if (staysOut && !(status.leads && steps.holdsReads === true))
-      return await finishStep(status.leads ? steps.holdWrites(true) : steps.detach());
+    if (staysOut && !status.leads) return await finishStep(steps.detach());
     recordFollower(this.#world, node.disk);
     const fields = { leader: leader.id, epoch: epochOfServer(look, leader), by: 'replab' };
-    if (staysOut || (await finishStep(steps.follow(leader.id, isForked))) === 'restart')
-      await node.restart(process);
+    const step = staysOut ? steps.resign() : steps.follow(leader.id, isForked);
+    if ((await finishStep(step)) === 'restart') await node.restart(process);
     detached.delete(id);
     this.#world.handedOver.delete(id);
     if (status.leads)
