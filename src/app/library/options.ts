@@ -134,7 +134,7 @@ export interface Fault {
 export interface TrapOptions extends FaultOptions, TrapManner {
   /** Fire at this one of the matching commits. The default is 1. */
   readonly nth?: number;
-  /** A part of a statement, in which `*` stands for any text, or on PostgreSQL the name of a table. */
+  /** A part of a statement, in which `*` stands for any text, or on an SQL server the name of a table. */
   readonly match?: string;
 }
 

@@ -18,7 +18,7 @@ export const trapCommand = defineCommand({
   notes: [
     `Effects:\n${trapEffects.map((effect) => `  ${effect}\n      ${trapEffectSummaries[effect]}`).join('\n')}`,
     'A trap fires once. It counts the writes that commit, on all connections of your programs together. Reads, failed writes and the commands of replab do not count, except a command with --as-app.',
-    'A PATTERN is a part of a statement, in which * stands for any text, or on PostgreSQL the name of a table. Letter case does not count.',
+    'A PATTERN is a part of a statement, in which * stands for any text, or on an SQL server the name of a table. Letter case does not count.',
     `\`replab faults\` names the statement that a trap hit, and \`replab heal\` removes the trap. Traps work on ${nameEngines(engines, findsCommits)}. \`replab help traps\` has the details.`,
   ],
   args: { effect: requiredChoice('EFFECT', trapEffects.join(', '), trapEffects) },

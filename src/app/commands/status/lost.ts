@@ -28,7 +28,7 @@ export const lostCommand = defineCommand({
   name: 'lost',
   summary: 'list the acknowledged writes that are gone: key, value, client and time; exit 1 if there are any',
   notes: [
-    'replab reads the disks of all nodes, also of dead and cut-off ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), `manual` for other single commands, or a load and its process (`l1/3`); a plain Redis client has no name.',
+    'On the built-in nodes, replab reads the disks of all nodes, also of dead and cut-off ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), `manual` for other single commands, or a load and its process (`l1/3`); a plain Redis client has no name.',
     'STATE `stranded`: an old leader or its follower still has the write, but the cluster has gone on without it. `discarded`: this node has rejoined. `kept`: it has rejoined under `--rejoin keep`. `gone`: only a history has the write.',
     'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had, or that the write timed out and was replicated later: its client then got `ok` only if it repeated the write.',
     '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
