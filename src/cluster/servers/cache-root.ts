@@ -21,7 +21,7 @@ export function openCacheDir(path: string, whyNot: (path: string) => string | nu
     if (existing !== path) makePrivateDir(path);
     accessSync(path, constants.W_OK);
   } catch (error) {
-    throw new ReplabError('cache-unusable', { path, detail: 'replab cannot write there' }, { cause: error });
+    throw new ReplabError('cache-unusable', { path, detail: 'It cannot write there' }, { cause: error });
   }
   const detail = whyNot(path);
   if (detail !== null) throw new ReplabError('cache-unusable', { path, detail });

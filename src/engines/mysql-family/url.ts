@@ -24,7 +24,8 @@ const tlsModes: Readonly<Record<string, string>> = {
 
 /** Reads a URL as MySQL Shell does. Without `ssl-mode`, a connection uses TLS if the server has it. */
 export const readMysqlUrl: UrlReader = (url, { env }) => {
-  refuseOtherParameters(url.parameters.keys(), [...Object.keys(tlsNames), ...tlsParameters]);
+  // The URLs of applications often have `charset`. replab always reads in utf8mb4.
+  refuseOtherParameters(url.parameters.keys(), [...Object.keys(tlsNames), ...tlsParameters, 'charset']);
   const parameters = new Map([...url.parameters].map(([name, value]) => [tlsNames[name] ?? name, value]));
   const given = chooseValue(
     findSetting(Object.fromEntries(parameters), 'sslmode'),

@@ -61,7 +61,7 @@ const cases: readonly (readonly [statements: readonly string[], list?: string, d
   [['select * from audit'], 'stale', absent],
   [['select * from unnamed'], 'unjudged', `${absent}; it lacked writes of the program, but none that names these tables`],
   [['select @@server_id, connection_id(), concat(@@port, 1), upper(@@port)']],
-  [['select md5(rand()), @id'], ],
+  [['select hex(rand()), @id'], ],
   [['select now(), now(6) `a, b`, uuid(), users.* from users where id = 2']],
   [['select id from users order by rand()']],
   [['select id from mine']],
