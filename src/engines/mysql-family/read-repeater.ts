@@ -10,6 +10,7 @@ import {
   type MysqlRepeat,
   type MysqlSuspectRead,
 } from '../../wire/mysql/reads/repeatable.ts';
+import { findMysqlSources } from '../../wire/mysql/sources.ts';
 import { compareAnswers, type Compared } from '../../wire/reads/compare-answers.ts';
 import { answerTooLong, qualifyTable, type Repeated } from '../../wire/reads/read.ts';
 import { readGtids } from '../../wire/reads/visibility.ts';
@@ -61,7 +62,7 @@ async function judgeAtLeader(connection: MysqlConnection, read: MysqlSuspectRead
   const catalog = new MysqlCatalog(
     answers.flat().map((row) => row.map((one) => String((one as string | Buffer | null) ?? ''))),
   );
-  const sources = catalog.findSources(code ?? '', database);
+  const sources = findMysqlSources(catalog, code ?? '', database);
   const { codes, unfollowed } = sources;
   const isKnown = code !== null && sources.isComplete;
   const tables = isKnown ? sources.tables.map((table) => qualifyTable(table.database, table.name)) : null;

@@ -2,7 +2,7 @@
 import type { Commit } from '../../model/commit.ts';
 import { ByteBuffer } from '../buffers.ts';
 import type { ConversationHost } from '../conversation.ts';
-import type { MysqlEffect } from './catalog.ts';
+import { findMysqlEffect, type MysqlEffect } from './effects.ts';
 import type { MysqlExchange, MysqlSteps } from './exchange.ts';
 import { copyMysqlBinding, readMysqlParameters } from './parameters.ts';
 import { mysqlCommands, mysqlStatus } from './protocol.ts';
@@ -119,9 +119,9 @@ function* runStatement(
   statement: MysqlStatement,
 ): MysqlSteps {
   const { session, host } = exchange;
-  const { transaction, catalog, temporaryTables, isInAutocommit, hasLockedTables } = session;
+  const { transaction, isInAutocommit, hasLockedTables } = session;
   const { kind } = statement;
-  const findEffect = (one: MysqlStatement): MysqlEffect | null => catalog.findEffect(one, temporaryTables);
+  const findEffect = (one: MysqlStatement): MysqlEffect | null => findMysqlEffect(session, one);
   const describe = (parts: Pick<MysqlCommitParts, 'transaction' | 'last' | 'isCertain'>): Commit | null =>
     describeMysqlCommit({ ...parts, findEffect, isTraced: host.trace !== undefined });
   const effect = findEffect(statement);

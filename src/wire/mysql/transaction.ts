@@ -3,7 +3,7 @@ import { SpelledWrites } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { mayChangeData, traceSql, type TracedStatement } from '../../model/statement-kind.ts';
 import { hideParameter, mayBindSecret, unknownWording } from '../wording.ts';
-import type { MysqlEffect } from './catalog.ts';
+import type { MysqlEffect } from './effects.ts';
 import type { MysqlStatement } from './statement.ts';
 
 /** A statement that the server has run, or is about to run. */

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { mysqlGrammar } from '../../../src/lib/sql/mysql.ts';
 import { MysqlCatalog } from '../../../src/wire/mysql/catalog.ts';
+import { findMysqlEffect } from '../../../src/wire/mysql/effects.ts';
+import { findMysqlSources } from '../../../src/wire/mysql/sources.ts';
 import { MysqlStatement, readsMysqlDiagnostics, stripMysqlSql } from '../../../src/wire/mysql/statement.ts';
 
 /** Each begins or ends like a word that the reader looks for. */
@@ -16,14 +18,14 @@ const rows = [
 ];
 const catalog = new MysqlCatalog(rows);
 const findEffect = (sql: string, known = catalog) =>
-  known.findEffect(
+  findMysqlEffect(
+    { catalog: known, temporaryTables: new Set() },
     new MysqlStatement(Buffer.from(sql), { grammar: mysqlGrammar, hasAnsiQuotes: false, database: 'app' }),
-    new Set(),
   );
 
 test.for(names)('a table may have the name %s', (name) => {
   const code = stripMysqlSql(`select error_count from/**/${name} where a = 'execute old'`, mysqlGrammar);
-  expect(catalog.findSources(code, 'app')).toMatchObject({ tables: [{ name }], isComplete: true });
+  expect(findMysqlSources(catalog, code, 'app')).toMatchObject({ tables: [{ name }], isComplete: true });
   expect(readsMysqlDiagnostics(code)).toBe(false);
   expect(findEffect(`insert into ${name} values (1)`)?.tables).toEqual([{ database: 'app', name }]);
 });

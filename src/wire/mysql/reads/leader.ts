@@ -1,5 +1,6 @@
 import type { Commit } from '../../../model/commit.ts';
 import type { OpenTransaction, ReadName, ReadWatch } from '../../reads/read.ts';
+import { findMysqlEffect } from '../effects.ts';
 import type { MysqlExchange } from '../exchange.ts';
 import type { MysqlStatement } from '../statement.ts';
 import { describeMysqlCommit, type MysqlTransaction } from '../transaction.ts';
@@ -24,7 +25,7 @@ export class MysqlLeaderProbe implements OpenTransaction {
       this.#written = describeMysqlCommit({
         transaction: this.#writing,
         last: null,
-        findEffect: (one) => session.catalog.findEffect(one, session.temporaryTables),
+        findEffect: (one) => findMysqlEffect(session, one),
         isTraced: false,
       });
     return this.#written;
@@ -32,9 +33,10 @@ export class MysqlLeaderProbe implements OpenTransaction {
 
   /** The server has run the statement without an error. */
   noteRun(watch: ReadWatch, statement: MysqlStatement): void {
-    const { catalog, temporaryTables, transaction, isInTransaction } = this.#exchange.session;
+    const { session } = this.#exchange;
+    const { transaction, isInTransaction } = session;
     if (statement.kind === 'savepoint') this.#written = undefined;
-    if (catalog.findEffect(statement, temporaryTables) === null) return;
+    if (findMysqlEffect(session, statement) === null) return;
     this.#wroteAt = watch.countFindings();
     if (!isInTransaction) return;
     [this.#writing, this.#written] = [transaction, undefined];

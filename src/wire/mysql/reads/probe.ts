@@ -5,6 +5,7 @@ import { readUtf8 } from '../../utf8.ts';
 import type { MysqlExchange, MysqlSteps } from '../exchange.ts';
 import { mysqlCommands as commands } from '../protocol.ts';
 import type { MysqlRequest } from '../request.ts';
+import { findMysqlSources } from '../sources.ts';
 import { readsMysqlDiagnostics, type MysqlStatement } from '../statement.ts';
 import { MysqlAnswerNotes } from './answer.ts';
 import { buildMysqlFactsQuestion, readMysqlFacts, type MysqlReadFacts } from './facts.ts';
@@ -133,7 +134,7 @@ export class MysqlReadProbe {
     if (errno === null ? !request.runsSql : !schemaErrors.has(errno) && !(isLate && dataErrors.has(errno)))
       return null;
     // The replica's catalog may be older than its tables. So it serves only for hints, and the leader finds the tables.
-    const sources = this.#exchange.session.catalog.findSources(code, statement.lexing.database);
+    const sources = findMysqlSources(this.#exchange.session.catalog, code, statement.lexing.database);
     const { unfollowed } = sources;
     return {
       name,
