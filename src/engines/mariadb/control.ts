@@ -27,11 +27,6 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
   /** A connection keeps the id that the server had when it began. That does no harm until it can write. */
   #hasClientsOfOldId = false;
 
-  override begin(node: ServerNode): Promise<void> {
-    if (node.isFirstStart) this.admin.forgetFilters();
-    return super.begin(node);
-  }
-
   /** It logs an empty transaction with that GTID. `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass. */
   async skip(): Promise<void> {
     const { server, sequence } = (await this.#readState()).at(-1)!;

@@ -1,4 +1,7 @@
 import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { tryOr } from '../../lib/try-or.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import { describeFilter, type ConfigValues } from '../../cluster/servers/setting-table.ts';
@@ -60,6 +63,7 @@ export abstract class FamilyAdmin {
   protected readonly node: ServerView;
   /** The data keep the gaps of a filter after it is gone, and a promotion removes the filters of a channel. */
   #seenFilters: ConfigValues = {};
+  #filterFile: string | null = null;
 
   constructor(node: ServerView) {
     this.node = node;
@@ -85,14 +89,21 @@ export abstract class FamilyAdmin {
     return isKnown ? null : describeFilter(binlogFilters, this.#seenFilters);
   }
 
-  /** For a server whose data begin anew. */
-  forgetFilters(): void {
-    this.#seenFilters = {};
+  /** The gaps of a filter are on the disk, so the memory of it stays there too. */
+  keepFiltersIn(dir: string): void {
+    const file = (this.#filterFile = join(dir, 'filters.json'));
+    this.#noteFilters(tryOr(() => JSON.parse(readFileSync(file, 'utf8')) as ConfigValues, {}));
+  }
+
+  #noteFilters(filters: ConfigValues): void {
+    if (Object.entries(filters).every(([name, value]) => this.#seenFilters[name] === value)) return;
+    this.#seenFilters = { ...this.#seenFilters, ...filters };
+    if (this.#filterFile !== null) writeFileSync(this.#filterFile, JSON.stringify(this.#seenFilters));
   }
 
   toChannels(answer: MysqlAnswer): readonly Channel[] {
     return nameColumns(answer).map((row) => {
-      this.#seenFilters = { ...this.#seenFilters, ...pickFilters(row) };
+      this.#noteFilters(pickFilters(row));
       const read = (column: string): string => {
         const inMaria = column.replace('Source', 'Master').replace('Replica', 'Slave');
         const value = (row[column] ?? row[inMaria] ?? '') as string | number;

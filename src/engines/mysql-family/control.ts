@@ -108,6 +108,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   async begin(node: ServerNode): Promise<void> {
     [this.#started, this.#highest, this.#hasResetLog] = [node, 0, false];
     this.leads = false;
+    this.admin.keepFiltersIn(node.dir);
     await this.admin.pace.change(node);
     const [channel] = await this.admin.listChannels();
     if (node.source !== null || (channel !== undefined && !node.leads)) await this.#openMemoryTables();

@@ -165,6 +165,9 @@ for (const [engine, setFilter] of [
       const { ok, say } = shell;
       await (await connect(shell, 'n2', '--admin')).query(`stop replica; ${setFilter}; start replica`);
       await ok('put', 'x', '1');
+      // The restart ends the filter, and the gap stays.
+      await ok('wait', 'caught-up');
+      await ok('restart', 'n2');
       await ok('switchover');
       const { exit, stdout } = await say(['lost', '--json']);
       expect({ exit, ...JSON.parse(stdout) }).toMatchObject({
