@@ -25,25 +25,15 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
   #loginState: string | null = null;
 
   override async begin(node: ServerNode): Promise<void> {
-    if (node.isFirstStart) this.admin.forgetFilters();
     await super.begin(node);
     // A copy of the accounts has emptied the cache.
     await this.probe();
   }
 
-  /** In an orderly end, MySQL acknowledges the commits that wait for a follower. So their clients go first. */
+  /** In an orderly end, MySQL acknowledges the commits that wait for a follower. */
   async prepareStop(): Promise<void> {
     const { options, members } = this.node.readSetting();
-    if (!this.leads || countSyncFollowers(options, members) === 0) return;
-    // The connection for orders may wait for such a commit itself.
-    const admin = new MysqlAdmin(this.node);
-    try {
-      await admin.ask('SET GLOBAL offline_mode = ON');
-      await admin.closeClients();
-      await admin.ask('SET GLOBAL rpl_semi_sync_source_enabled = OFF');
-    } finally {
-      admin.close();
-    }
+    if (this.leads && countSyncFollowers(options, members) > 0) await this.#dropWaitingCommits();
   }
 
   async skip(): Promise<void> {
@@ -113,14 +103,17 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     return 'own';
   }
 
-  /** A commit that waits for a follower blocks `read_only`. A restart ends its client without an answer. */
-  async resign(): Promise<'done' | 'restart'> {
-    if ((await this.probe()).pending > 0) return 'restart';
-    const isHeld = await this.holdWrites(true).then(
-      () => true,
-      () => false,
-    );
-    if (!isHeld) return 'restart';
+  /** A commit that waits for a follower blocks `read_only`. One can also begin just after the probe. */
+  async resign(): Promise<'done'> {
+    const hold = (): Promise<boolean> =>
+      this.holdWrites(true).then(
+        () => true,
+        () => false,
+      );
+    if ((await this.probe()).pending > 0 || !(await hold())) {
+      await this.#dropWaitingCommits();
+      await this.holdWrites(true).finally(() => this.admin.ask('SET GLOBAL offline_mode = OFF'));
+    }
     this.leads = false;
     await this.setSemiSync(false);
     return 'done';
@@ -129,8 +122,8 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
   /** After any new commit, the log may have forked since the supervisor compared it. A restart compares the logs again. */
   protected override async stepDown(): Promise<'done' | 'restart'> {
     const compared = this.last!.applied;
-    const isDone = (await this.resign()) === 'done' && (await this.probe()).log.applied === compared;
-    return isDone ? 'done' : 'restart';
+    await this.resign();
+    return (await this.probe()).log.applied === compared ? 'done' : 'restart';
   }
 
   protected formatSemiSync(followers: number, timeoutMs: number): string {
@@ -141,6 +134,19 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
 
   protected readTail(fork: BinlogFork): Promise<DroppedTail> {
     return readBinlogTail(fork);
+  }
+
+  /** Their clients go first, so that none gets an answer. The server then stays closed to clients. */
+  async #dropWaitingCommits(): Promise<void> {
+    // The connection for orders may wait for such a commit itself.
+    const admin = new MysqlAdmin(this.node);
+    try {
+      await admin.ask('SET GLOBAL offline_mode = ON');
+      await admin.closeClients();
+      await admin.ask('SET GLOBAL rpl_semi_sync_source_enabled = OFF');
+    } finally {
+      admin.close();
+    }
   }
 
   async #copy(node: ServerNode, source: NodeId): Promise<void> {

@@ -100,6 +100,7 @@ async function expectOldLeaderToLeadAgain(own: Shell, staysOut: boolean): Promis
   await ok('heal');
   if (staysOut) await ok('set', 'rejoin=discard');
   await expectEverywhere(own, 'fork', 'old');
+  if (staysOut) await expectOldLeaderToLeadAgain(own, false);
 }
 
 async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promise<void> {

@@ -1,3 +1,4 @@
+import { existsSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import { assert } from '../../../lib/assert.ts';
@@ -10,10 +11,16 @@ import type { FailoverSteps, LeaderControl, TailReader } from '../../../cluster/
 import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';
 import { PgLine } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
-import { pgNodeRole } from '../data-dir.ts';
+import { pgNodeRole, writePgFile } from '../data-dir.ts';
 import { flushWal, readOldestWal, readPgFacts } from '../wal-point.ts';
 import { PhysicalProbe } from './probe.ts';
-import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
+import {
+  listPhysicalSettings,
+  locateResignation,
+  locateStandbySignal,
+  readStandbyPlan,
+  writeStandbyPlan,
+} from './settings.ts';
 import { askPgSource } from './source.ts';
 import { reserveTimelines } from './timelines.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
@@ -68,7 +75,7 @@ export class PhysicalControl implements LeaderControl {
           promote: (taken) => this.#promote(taken),
           follow: (source, isForked) => this.#follow(source, isForked),
           holdWrites: (isHeld) => this.#holdWrites(isHeld),
-          resign: () => Promise.resolve('restart'),
+          resign: () => this.#resign(),
         };
   }
 
@@ -84,8 +91,11 @@ export class PhysicalControl implements LeaderControl {
   async begin(node: ServerNode): Promise<void> {
     this.#started = node;
     this.#source = readStandbyPlan(node.dir).source;
+    const hasResigned = existsSync(locateResignation(node.dir));
+    rmSync(locateResignation(node.dir), { force: true });
     // A kill has interrupted its promotion.
-    if (node.leads && node.source === null && !(await this.#probe.read()).leads) await this.#promote([]);
+    if (node.leads && node.source === null && !hasResigned && !(await this.#probe.read()).leads)
+      await this.#promote([]);
   }
 
   async configure(): Promise<void> {
@@ -201,6 +211,12 @@ export class PhysicalControl implements LeaderControl {
     );
     const receiver = waiting === undefined ? null : identify(Number(waiting.pid));
     if (receiver !== null) killIdentity(receiver, 'SIGTERM');
+  }
+
+  #resign(): Promise<'restart'> {
+    const { dir } = this.#node;
+    for (const file of [locateStandbySignal(dir), locateResignation(dir)]) writePgFile(dir, file, '');
+    return Promise.resolve('restart');
   }
 
   async #promote(taken: readonly string[]): Promise<void> {

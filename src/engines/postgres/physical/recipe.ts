@@ -1,16 +1,21 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { writePgConfig } from '../config.ts';
-import { buildPgCommand, hasPgData, initPgData, locatePgFiles, writePgFile } from '../data-dir.ts';
+import { buildPgCommand, hasPgData, initPgData, writePgFile } from '../data-dir.ts';
 import { cleanUpPostgres } from '../clean-up.ts';
 import { PhysicalControl } from './control.ts';
 import { copyPgSource } from './copy.ts';
 import { awaitFirstCopy, giveFirstCopies } from './first-copy.ts';
 import { rewindPgData } from './rewind.ts';
-import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan, type StandbyPlan } from './settings.ts';
+import {
+  listPhysicalSettings,
+  locateStandbySignal,
+  readStandbyPlan,
+  writeStandbyPlan,
+  type StandbyPlan,
+} from './settings.ts';
 import { forgetUnusedTimelines } from './timelines.ts';
 
 export const physicalRecipe: ServerRecipe<LeaderControl> = {
@@ -27,7 +32,7 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
       await initPgData(node);
       await giveFirstCopies(node);
     } else writeStandbyPlan(node.dir, { source: null, repair: null });
-    if (existsSync(locateSignal(node))) forgetUnusedTimelines(node.dir);
+    if (existsSync(locateStandbySignal(node.dir))) forgetUnusedTimelines(node.dir);
     return { server: buildPgCommand(node) };
   },
   control: (node) => new PhysicalControl(node),
@@ -36,7 +41,7 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
 
 /** A node that cannot be mended now starts as it is. The supervisor sees if its log has forked, and restarts it later. */
 async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPlan): Promise<void> {
-  const hasLed = !existsSync(locateSignal(node));
+  const hasLed = !existsSync(locateStandbySignal(node.dir));
   const mayDiscard = node.readSetting().options['rejoin'] !== 'refuse';
   const repair = plan.repair ?? (hasLed && mayDiscard ? 'rewind' : null);
   writeStandbyPlan(node.dir, { source, repair });
@@ -47,10 +52,6 @@ async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPla
     const isRewound = repair === 'rewind' && (await rewindPgData(node, source));
     if (!isRewound) await copyPgSource(node, source);
   }
-  writePgFile(node.dir, locateSignal(node), '');
+  writePgFile(node.dir, locateStandbySignal(node.dir), '');
   writeStandbyPlan(node.dir, { source, repair: null });
-}
-
-function locateSignal({ dir }: ServerNode): string {
-  return join(locatePgFiles(dir).data, 'standby.signal');
 }

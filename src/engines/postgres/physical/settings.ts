@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { buildPgConninfo, type PgSettings } from '../config.ts';
-import { writePgFile } from '../data-dir.ts';
+import { locatePgFiles, writePgFile } from '../data-dir.ts';
 import { resolveSettings } from '../../../cluster/servers/setting-table.ts';
 import { pgCommonRows, pgLeaderRows, pgPhysicalRows } from '../setting-table.ts';
 
@@ -31,4 +31,14 @@ export function listPhysicalSettings(node: ServerNode, source: NodeId | null): P
     ...resolveSettings([...pgCommonRows, ...pgLeaderRows, ...pgPhysicalRows], node),
     primary_conninfo: source !== null && source in peers ? buildPgConninfo(node, source, node.id) : '',
   };
+}
+
+/** With this file, the server starts as a standby. */
+export function locateStandbySignal(dir: string): string {
+  return join(locatePgFiles(dir).data, 'standby.signal');
+}
+
+/** With this file, the next start promotes nothing. The supervisor does that, because it knows the timelines of the others. */
+export function locateResignation(dir: string): string {
+  return join(dir, 'resigned');
 }

@@ -9,6 +9,7 @@ import {
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { findRunning } from '../operator/running-node.ts';
 import {
@@ -230,11 +231,13 @@ async function promoteServer(
 }
 
 /** An old leader that still leads needs a new branch too. Otherwise later failovers would prefer the branch that it replaces. */
-async function beginLeading({ lineage }: ServersLook, { control, status }: LiveServer): Promise<void> {
+async function beginLeading({ lineage }: ServersLook, { control, status, node }: LiveServer): Promise<void> {
   const steps = control.steps!;
-  const isOld = status.branch !== lineage.at(-1)?.branch;
-  const goesOn = status.leads && !(isOld && (await steps.resign()) === 'done');
-  await (goesOn ? steps.holdWrites(false) : steps.promote(lineage.map(({ branch }) => branch)));
+  if (status.leads && status.branch === lineage.at(-1)?.branch) return await steps.holdWrites(false);
+  if (status.leads && (await steps.resign()) === 'restart') await node.restart(node.process!);
+  // Each process has its own control.
+  const now = node.process?.control as LeaderControl | null | undefined;
+  await now?.steps!.promote(lineage.map(({ branch }) => branch));
 }
 
 async function awaitElection(
