@@ -110,10 +110,13 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
         () => true,
         () => false,
       );
-    if ((await this.probe()).pending > 0 || !(await hold())) {
-      await this.#dropWaitingCommits();
-      await this.holdWrites(true).finally(() => this.admin.ask('SET GLOBAL offline_mode = OFF'));
-    }
+    if ((await this.probe()).pending > 0 || !(await hold()))
+      try {
+        await this.#dropWaitingCommits();
+        await this.holdWrites(true);
+      } finally {
+        await this.admin.ask('SET GLOBAL offline_mode = OFF');
+      }
     this.leads = false;
     await this.setSemiSync(false);
     return 'done';
