@@ -65,7 +65,7 @@ test.for<readonly [string, string, Env?]>([
   ['redis://h?protocol=3', 'protocol'],
   ['redis://h/1?db=2', 'another with db'],
   ['redis://h?sslrootcert=ca.crt', 'rediss://'],
-  ['mysql://h?charset=utf8', 'charset'],
+  ['mysql://h?charset=utf8&compress=1', 'compress'],
   ['mysql://h?ssl-mode=on', 'verify_identity'],
   ['mysql://10.0.0.1?ssl-mode=VERIFY_IDENTITY', 'name of the host'],
 ])('the refusal of %s names %s', async ([url, named, env]) => {
