@@ -1,4 +1,4 @@
-import { Agent, request, type IncomingMessage } from 'node:http';
+import { request, type IncomingMessage } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
@@ -9,6 +9,7 @@ import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
+import { OneSocketAgent } from '../../cluster/servers/one-socket-agent.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
@@ -150,23 +151,6 @@ export class EtcdGateway {
         .on('error', reject)
         .end(JSON.stringify(body));
     });
-  }
-}
-
-/** A usual agent would connect again by itself, and the caller could not tell whether a request was sent. */
-class OneSocketAgent extends Agent {
-  #unused: Socket | null;
-
-  constructor(socket: Socket) {
-    super({ keepAlive: true, maxSockets: 1 });
-    this.#unused = socket;
-  }
-
-  override createConnection(_: unknown, done?: (error: Error | null, socket: Socket) => void): Socket | null {
-    const socket = this.#unused;
-    this.#unused = null;
-    if (socket === null) done?.(new Error(connectionEndings.earlier), undefined as never);
-    return socket;
   }
 }
 
