@@ -3,6 +3,7 @@ import { quorumOf, isRegional, unmetIn } from '../levels.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ReportedFinding } from '../observer.ts';
 import { versionPartitions } from '../versions-core.ts';
+import { listSuspected } from './agreement.ts';
 import type { Ring } from './ring.ts';
 import type { LeaderlessSettings } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
@@ -40,12 +41,7 @@ export function listFindings(
     const text = `${joining === undefined ? 'gives its keys to' : 'gets its keys from'} the other nodes (${change.phase})`;
     found.push({ level: 'caution', node, text, next: encodeAdvice('wait', ['moved']) });
   }
-  for (const { id } of answered) {
-    const by = answered.flatMap(({ id: one, status }) => (status.suspects.includes(id) ? [one] : []));
-    if (by.length > 0)
-      found.push({ level: 'caution', node: id, text: `is suspected by ${someOf(by)}`, next: null });
-  }
-  return found;
+  return [...found, ...listSuspected(answered)];
 }
 
 /** A level for people: its number, unless regions matter. */

@@ -1,5 +1,5 @@
 import { firstLayout } from '../layout.ts';
-import { compareNodes, type NodeId } from '../node-id.ts';
+import type { NodeId } from '../node-id.ts';
 import {
   type ProbeAnswer,
   type ClusterReport,
@@ -10,8 +10,8 @@ import {
   type ShardReport,
   type NodeDifference,
   differAt,
-  noDifference,
 } from '../observer.ts';
+import { findUnheard, fingerprintReplicas, judgeAgreement } from './agreement.ts';
 import { listFindings, showLevel, type AnsweredReplica, type PlacedCluster } from './findings.ts';
 import { Ring } from './ring.ts';
 import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from './settings.ts';
@@ -36,7 +36,7 @@ interface HintsView extends HintTotals {
   readonly homes: HintCounts['held'];
 }
 
-/** Judges a cluster by comparing each two nodes on the keys that both keep. No node is the reference for the others. */
+/** Judges the built-in nodes without a leader, by their digests and their hints. */
 export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
@@ -49,7 +49,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
 
   note(answers: readonly ProbeAnswer<LeaderlessStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
-    const fingerprint = fingerprintOf(answered);
+    const fingerprint = fingerprintReplicas(answered);
     this.#isMoving =
       fingerprint !== this.#fingerprint ||
       answered.some(({ status }) => status.pending > 0 || status.round?.running === true);
@@ -95,27 +95,18 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
   const answered = nodes.flatMap(({ id, replicas }): readonly AnsweredReplica[] =>
     replicas === null ? [] : [{ id, status: replicas[0]! }],
   );
-  const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
-  const differing = new Map(answered.map((one) => [one.id, differencesOf(one, answered)]));
-  const { clause, ...compared } = compareContents(nodes, differing, findUndelivered(answered));
-  const working = answered.filter(({ status }) => status.stopped === null).map(({ id }) => id);
-  const minority = Math.floor((ids.length - 1) / 2);
+  const members = nodes.map(({ id }) => id);
+  // Before this check, a digest only says what the data should be.
+  const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited)?.id;
+  const undelivered = findUndelivered(answered);
+  const { report, clause, differing } = judgeAgreement({ members, answered, unaudited, undelivered });
   const { n, w, r, writeLevel, readLevel } = cluster.settings;
   return {
     summary: `each key is on ${n} of ${nodes.length} nodes (w ${showLevel(writeLevel, w)}, r ${showLevel(readLevel, r)}), and ${clause}`,
     findings: listFindings(answered, cluster),
-    missing: missingIn(nodes, answered),
-    ...compared,
-    fingerprint: fingerprintOf(answered),
-    writers: working,
-    lastWriter: null,
+    missing: findUnheard(members, answered, ({ status }, other) => status.heard.includes(other)),
+    ...report,
     writes: answered.reduce((sum, { status }) => sum + status.written, 0),
-    roles: {
-      replicas: working,
-      replica: working,
-      minority: ids.slice(0, minority),
-      majority: ids.slice(minority),
-    },
     replicas: Object.fromEntries(
       answered.map(({ id, status }): [NodeId, LeaderlessReplicaReport] => {
         const differsFrom = differing.get(id)!;
@@ -134,42 +125,6 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
       }),
     ),
   };
-}
-
-/** `clause` is for the summary. */
-function compareContents(
-  nodes: readonly SeenNode[],
-  differing: ReadonlyMap<NodeId, readonly NodeId[]>,
-  undelivered: NodeDifference | null,
-): NodeDifference & Pick<ShardReport, 'contents' | 'isUnaudited'> & { readonly clause: string } {
-  // Before this check, a digest only says what the data should be.
-  const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
-  if (unaudited !== undefined) {
-    const found = differAt(unaudited.id, 'has yet to check its data');
-    return { contents: 'unknown', ...found, isUnaudited: true, clause: found.difference };
-  }
-  const first = [...differing].find(([, others]) => others.length > 0);
-  const found =
-    undelivered ??
-    (first === undefined
-      ? noDifference
-      : differAt(first[0], `and ${first[1][0]} have different versions of some keys`));
-  if (differing.size < nodes.length)
-    return { contents: 'unknown', ...found, clause: 'not all of them answer' };
-  return found === noDifference
-    ? { contents: 'equal', ...found, clause: 'all of them agree' }
-    : { contents: 'behind', ...found, clause: 'some nodes lack versions' };
-}
-
-/** Two nodes have the same versions of the keys that both keep if they report the same digest for each other. */
-function differencesOf({ id, status }: AnsweredReplica, all: readonly AnsweredReplica[]): readonly NodeId[] {
-  return all.flatMap((other) =>
-    other.id === id || status.shared[other.id] === other.status.shared[id] ? [] : [other.id],
-  );
-}
-
-function fingerprintOf(answered: readonly AnsweredReplica[]): string {
-  return answered.map(({ id, status }) => `${id} ${Object.values(status.shared).join(' ')}`).join();
 }
 
 function viewHints({ held: homes, delivered, expired }: HintCounts): HintsView {
@@ -204,24 +159,6 @@ function findUndelivered(answered: readonly AnsweredReplica[]): NodeDifference |
     const home = answered.find((one) => one.id in status.hints.held);
     if (home !== undefined) return differAt(home.id, `has yet to get hints from ${id}`);
     if (status.leftover > 0) return differAt(id, 'still has keys that have moved');
-  }
-  return null;
-}
-
-/**
- * Why the nodes do not know everything about each other yet: one does not answer, or has not heard from another one.
- */
-function missingIn(
-  nodes: readonly SeenNode<LeaderlessStatus>[],
-  answered: readonly AnsweredReplica[],
-): string | null {
-  const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
-  if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
-  for (const { id, status } of answered) {
-    const unheard = nodes.find(
-      (other) => other.id !== id && (!status.heard.includes(other.id) || status.suspects.includes(other.id)),
-    );
-    if (unheard !== undefined) return `waiting for ${id} to hear ${unheard.id}`;
   }
   return null;
 }
