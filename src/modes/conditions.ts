@@ -106,7 +106,10 @@ function suspects(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | nu
   const { regional } = rules;
   const watchesFollowers = engine.namesSuspects === 'all';
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
-  const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
+  const isSilent = (from: NodeView, to: NodeId): boolean =>
+    isAsleep(from) ||
+    losesHeartbeats(from.id, to) ||
+    (engine.suspectsBothWays === true && losesHeartbeats(to, from.id));
   return firstMissing(
     snapshot.nodes.filter((node) => !isAsleep(node)),
     ({ id, suspects: suspected }) => {

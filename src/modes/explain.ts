@@ -96,7 +96,7 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
       checkCause({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });
   if (ofLeader.includes(code)) return (snapshot, from) => leaderFacts(snapshot, node ?? null, from);
   // In a mode where any node takes writes, the answer names the nodes that have this write.
-  if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;
+  if (code === 'not-replicated' && holders === undefined && !facts.isBelowQuorum) return silentReplicaFacts;
   if (code === 'not-replicated' || ofReplicas.includes(code))
     return (snapshot, from) =>
       checkCause({ ...(suspectTrouble(facts, snapshot, from) ?? lagTrouble(null, snapshot)) });

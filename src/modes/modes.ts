@@ -39,6 +39,10 @@ const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], Mod
       loadRules: async () => (await import('./leaderless/client/client-rules.ts')).leaderlessClient,
       loadOperator: async () => (await import('./leaderless/operator/operator.ts')).createLeaderlessOperator,
     },
+    servers: {
+      loadRules: async () => (await import('./leaderless/servers/client-rules.ts')).quorumClient,
+      loadOperator: async () => (await import('./leaderless/servers/operator.ts')).createQuorumOperator,
+    },
   },
 };
 

@@ -1,5 +1,6 @@
 import { hash48 } from '../lib/hash.ts';
 import { formatActor, parseActor } from './actor.ts';
+import { parseRevisionContext, shortenRevision } from './revisions.ts';
 import { includesClock, joinClocks, type VersionVector } from './version-vector.ts';
 
 /** The knowledge of a client about one key. */
@@ -58,13 +59,18 @@ function tagOfKey(key: string): string {
   return (hash48(key) & 0xffff).toString(16).padStart(keyTagLength, '0');
 }
 
-/** The versions that a context covers, for people: `n1:5, n2:7` are the first 5 writes of n1 and the first 7 of n2. */
+/**
+ * The versions that a context covers, for people: `n1:5, n2:7` are the first 5 writes of n1 and the first 7 of n2. The
+ * context of a server names its revisions.
+ */
 export function namedVersions(key: string, text: string): string | null {
+  const revisions = parseRevisionContext(text);
+  if (revisions !== null) return revisions.map(shortenRevision).join(', ') || '-';
   const context = parseContext(key, text);
   return context === null ? null : formatClock(context.seen).replaceAll(',', ', ');
 }
 
-/** Both are contexts of this key. */
+/** Both are contexts of this key. Revisions do not say which of them replace others, so there `b` alone counts. */
 export function joinContexts(key: string, a: string, b: string): string {
   const [one, other] = [parseContext(key, a), parseContext(key, b)];
   if (one === null || other === null) return one === null ? b : a;

@@ -1,6 +1,7 @@
 import type { ValueEdit } from './edit.ts';
 import type { NodeId } from './node-id.ts';
-import type { Epoch, Position } from './position.ts';
+import { formatPosition, type Epoch, type Position } from './position.ts';
+import { shortenRevision, type Revision } from './revisions.ts';
 import type { SqlReadOp, SqlResult, SqlWriteOp, TablesResult } from './sql/tables.ts';
 
 /** Chosen by the host, and unique within a boot. */
@@ -89,6 +90,12 @@ export interface Request {
 export interface Version {
   readonly at: Position;
   readonly value: string | null;
+  /** On a server that keeps revisions, this names the version, and `at` is the zero position. */
+  readonly revision?: Pick<Revision, 'id' | 'replaces'>;
+}
+
+export function nameVersion({ at, revision }: Version): string {
+  return revision === undefined ? formatPosition(at) : shortenRevision(revision.id);
 }
 
 /** Writes of one key that a node keeps for a replica that has missed them. */
@@ -237,6 +244,8 @@ export type Outcome =
       readonly detail?: string;
       readonly at?: Position;
       readonly copies?: number;
+      /** The server has answered although too few replicas took part. `detail` has its words. */
+      readonly isBelowQuorum?: true;
       /** The nodes that are known to have the write. */
       readonly holders?: readonly NodeId[];
       readonly standIns?: readonly StandIn[];

@@ -51,11 +51,16 @@ export interface ClientRules {
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
   readonly back: 'caught-up' | 'suspects';
-  /** For modes in which only some nodes keep a key. */
+  /** For modes in which each key has replicas of its own. `partition` is null if all nodes keep all keys. */
   locateKey?(
     snapshot: Snapshot,
     key: string,
-  ): { partition: number; homes: readonly NodeId[]; others: readonly NodeId[] };
+  ): { partition: number | null; homes: readonly NodeId[]; others: readonly NodeId[] };
+  /**
+   * For servers that answer a read with too few replicas, and do not say how many took part: a clause if the snapshot
+   * shows that this node misses the level of the read; else null.
+   */
+  doubtReadQuorum?(snapshot: Snapshot, node: NodeId, level: string | null): string | null;
   /** For nodes that keep a log: the named node, or else the best one to read. The snapshot shows one shard. */
   chooseLog?(snapshot: Snapshot, named: NodeId | null): NodeView;
   /** The commands of an operator that `chaos` mixes with its faults. */

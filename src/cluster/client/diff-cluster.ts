@@ -4,6 +4,7 @@ import type { Snapshot, NodeView } from '../../model/snapshot.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
+import type { Version } from '../../replication/request.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
@@ -42,6 +43,9 @@ export function sampleKeys<T>(
   return sample.toSorted(([a], [b]) => compareText(a, b));
 }
 
+/** If all nodes agree on all keys, `placed` lists them only if there are at most this many. */
+export const mostEqualKeys = 100;
+
 /** A key, and its versions on the nodes that keep it. */
 export interface PlacedKey {
   readonly key: string;
@@ -54,7 +58,7 @@ export interface Holding {
   /** Another node has a version that these lack, or knows that one of theirs is replaced. */
   readonly isBehind: boolean;
   /** The oldest first. The value of a deletion is null. */
-  readonly versions: readonly { readonly at: Position; readonly value: string | null }[];
+  readonly versions: readonly Version[];
 }
 
 interface Reference {

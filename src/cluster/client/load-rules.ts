@@ -10,7 +10,7 @@ import type { EventName } from '../../replication/events/event.ts';
 /** The rules for loads that depend on the mode. */
 export interface LoadRules {
   /** Chooses the final reads, once the nodes agree or the time for that is over. Absent: each node is read by itself. */
-  planFinals?(snapshot: Snapshot): FinalPlan;
+  planFinals?(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan;
   /** For `--repair`. True if all replicas must be equal afterwards. */
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
   watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;

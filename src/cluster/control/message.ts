@@ -155,7 +155,11 @@ export interface Methods {
   repair: {
     params: { readonly nodes: readonly NodeId[] };
     result: Changed & {
-      readonly nodes: readonly (RepairCounts & { readonly id: NodeId })[];
+      /** A database server compares no hashes, so only `keysCopied` is known of it. */
+      readonly nodes: readonly (Partial<RepairCounts> & {
+        readonly id: NodeId;
+        readonly keysCopied: number;
+      })[];
       readonly skipped: readonly NodeId[];
     };
     item: { readonly progress: string };

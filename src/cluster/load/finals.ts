@@ -54,7 +54,8 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     if (!areSettled(seen) && mustEnd() && performance.now() < endMs)
       return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
     return (
-      rules?.planFinals?.({ ...seen, options: { ...seen.options, ...levels } }) ?? planByNode(cluster, seen)
+      rules?.planFinals?.({ ...seen, options: { ...seen.options, ...levels } }, cluster) ??
+      planByNode(cluster, seen)
     );
   };
   const settled = await settle(cluster, endMs, mustEnd);

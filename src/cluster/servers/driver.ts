@@ -2,7 +2,8 @@ import type { Paged } from '../../lib/paged.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import type { Op, Outcome, Result } from '../../replication/request.ts';
+import type { Op, Outcome, Request, Result } from '../../replication/request.ts';
+import type { Revision } from '../../replication/revisions.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../control/attachment.ts';
@@ -28,7 +29,9 @@ export interface Driver {
    * All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. Rows
    * and keys go into a `PagePacker` as they arrive. A part that breaks off is `unread`, or the call rejects.
    */
-  readContents(isAttached?: boolean): Promise<EngineContents>;
+  readContents?(isAttached?: boolean): Promise<EngineContents>;
+  /** A server that keeps revisions has this in place of `readContents`. */
+  readonly ownCopy?: OwnCopyReader;
   /** The same walk, in the form in which `sweep` compares runs. Only an engine with traps needs it. */
   readStoredData?(only?: DataChoice): Promise<StoredData>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
@@ -41,7 +44,23 @@ export interface Driver {
   close(): void;
 }
 
-export interface DriverContext {
+/** Reads the server's own copy of the data. It asks no other server, and so it repairs nothing. */
+export interface OwnCopyReader {
+  /** The keys that begin with `prefix`, also deleted ones. Their revisions lack `replaces`, which costs more to read. */
+  readParts(prefix: string): Promise<readonly CopyPart[]>;
+  /** The revisions of a key, with `replaces`. */
+  readKey(key: string): Promise<readonly Revision[]>;
+}
+
+/** Keys that are placed together. Only servers that have a part of this name must agree on them. */
+export interface CopyPart {
+  readonly name: string;
+  /** Its keys describe the data, as the list of databases does. They must be equal, but they do not count as keys. */
+  readonly isCatalog: boolean;
+  readonly keys: Map<string, readonly Revision[]>;
+}
+
+export interface DriverContext extends Pick<Request, 'client' | 'level' | 'replicas' | 'context'> {
   /** The options in force, such as `sync` and `write-timeout`. */
   readonly options: ModeOptions;
   readonly members: readonly NodeId[];
@@ -55,15 +74,18 @@ export type DriverOutcome =
   | {
       readonly type: 'ok';
       readonly result: Result;
-      /** A log that contains this point contains the write, or all that the read has seen. It may be later than they are. */
-      readonly point: LogPoint;
-      /** The number of servers that are known to have a write, including this one. */
+      /**
+       * A log that contains this point contains the write, or all that the read has seen. It may be later than they are.
+       * Absent if the server has no log.
+       */
+      readonly point?: LogPoint;
+      /** The number of servers that are known to have a write. */
       readonly copies: number;
+      /** See `Request.context`. */
+      readonly context?: string;
     }
   | Extract<Outcome, { readonly type: 'refused' }>
-  | (Pick<Extract<Outcome, { readonly type: 'unknown' }>, 'type' | 'code' | 'copies' | 'detail'> & {
-      readonly point?: LogPoint;
-    });
+  | (Omit<Extract<Outcome, { readonly type: 'unknown' }>, 'at'> & { readonly point?: LogPoint });
 
 export interface EngineContents {
   readonly point: LogPoint | null;

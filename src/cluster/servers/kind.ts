@@ -35,6 +35,7 @@ export interface Engine {
   readonly warning?: string;
   /** The product that users mean by `--shards`, and that replab does not run. */
   readonly shardedProduct?: string;
+  /** The first is the default. */
   readonly modes: Readonly<Partial<Record<ModeName, EngineMode>>>;
   /** The product that the machine must have, and that errors name. Null: replab brings the program itself. */
   readonly database: Database | null;
@@ -68,6 +69,8 @@ export interface Engine {
   readonly filters?: RegExp;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
+  /** Two nodes have one connection for both directions, so a silence in one of them makes each suspect the other. */
+  readonly suspectsBothWays?: true;
 }
 
 export interface EngineMode {

@@ -30,7 +30,6 @@ export function killTree(root: ProcessIdentity): readonly ProcessIdentity[] {
 
 interface Surroundings extends RunOptions {
   readonly prefix?: readonly string[];
-  readonly signal?: AbortSignal;
 }
 
 /**

@@ -14,7 +14,9 @@ export interface ServerEngine
   extends
     Database,
     Pick<Engine, 'aliases' | 'databaseNames' | 'warning' | 'wire'>,
-    Partial<Pick<Engine, 'namesSuspects' | 'variables' | 'urlForms' | 'drops' | 'filters'>> {
+    Partial<
+      Pick<Engine, 'namesSuspects' | 'suspectsBothWays' | 'variables' | 'urlForms' | 'drops' | 'filters'>
+    > {
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];
   /** Absent if `attach` cannot connect to this engine. */
@@ -31,6 +33,8 @@ export interface ServerEngine
   isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
+  /** Its client libraries expect the URL of the server, and name the database in each call. */
+  readonly urlOmitsDatabase?: true;
   /** The user with all rights, if that of `login` lacks some. Both have the same password. */
   readonly adminUser?: string;
   readonly modes: Readonly<Partial<Record<ModeName, ServerMode>>>;

@@ -1,7 +1,7 @@
 import type { ReplicaStatus } from '../../replication/protocol.ts';
 import type { Endpoint } from '../control/attachment.ts';
 import { quoteServerError } from './server-error.ts';
-import type { ServerControl } from './server.ts';
+import type { ServerControl, ServerDigest } from './server.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { messageOf } from '../../lib/text.ts';
 import { within } from '../control/poll.ts';
@@ -10,8 +10,6 @@ import { within } from '../control/poll.ts';
 const digestShare = 0.05;
 /** A probe waits this long for a digest. After that, a later probe gets it. */
 const digestWaitMs = 150;
-
-type Digest = Awaited<ReturnType<ServerControl['digest']>>;
 
 /** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
 export class ServerProber {
@@ -26,7 +24,7 @@ export class ServerProber {
   #probeError: string | null = null;
   #isRefused = false;
   #lastState = '';
-  #digest: (Digest & { readonly state: string }) | null = null;
+  #digest: (ServerDigest & { readonly state: string }) | null = null;
   #hashing: Promise<void> | null = null;
   #digestDueMs = 0;
   readonly #configuring = new SerialQueue();
@@ -38,7 +36,7 @@ export class ServerProber {
   ) {
     this.control = control;
     this.#endpoint = options.endpoint;
-    this.#hasDigests = options.hasDigests;
+    this.#hasDigests = options.hasDigests && control.digest !== undefined;
     this.#onFailure = options.onFailure;
   }
 
@@ -125,7 +123,7 @@ export class ServerProber {
 
   async #hash(state: string): Promise<void> {
     const fromMs = performance.now();
-    const digest = await this.control.digest().catch(() => null);
+    const digest = await this.control.digest!().catch(() => null);
     const after = await this.#readStatus();
     this.#digestDueMs = fromMs + (performance.now() - fromMs) / digestShare;
     this.#digest =

@@ -130,12 +130,14 @@ export class ServerProcess implements NodeProcess {
     await prober.control.configure();
     this.#serves = true;
     const { port } = node.endpoint;
-    return { boot: 1, replicationPort: port, clientPort: port, listenerPorts: {}, servicePorts: node.ports };
+    const replicationPort = node.ports[recipe.peerService ?? 'server']!;
+    return { boot: 1, replicationPort, clientPort: port, listenerPorts: {}, servicePorts: node.ports };
   }
 
   async #describeNode({ self: id, dir, durability }: NodeInit): Promise<ServerNode> {
     const world = this.#world;
-    const services = [...new Set(['server', ...(world.recipe.services ?? [])])];
+    const { peerService = 'server', services: withHubs = [] } = world.recipe;
+    const services = [...new Set(['server', peerService, ...withHubs])];
     const { signal } = this.#ended;
     const free = await reservePorts(services.length, signal);
     const note = this.#start.onEvent;
@@ -170,7 +172,7 @@ export class ServerProcess implements NodeProcess {
           ...options,
           env: { ...env, ...options?.env },
           prefix: world.user.prefix,
-          signal,
+          signal: AbortSignal.any([signal, options?.signal ?? signal]),
         }),
     };
   }

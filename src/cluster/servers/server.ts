@@ -15,6 +15,8 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
    * of the proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
    */
   readonly services?: readonly string[];
+  /** The name of a port in `ports` that only other nodes call. The links in `peers` then lead there. */
+  readonly peerService?: string;
   /** The programs dial from `sourceAddressOf` their node, which spares a hub the search for the calling process. */
   readonly dialsFromOwnAddress?: boolean;
   /** The programs refuse to run as root, so they run as another user then. */
@@ -52,7 +54,7 @@ export interface ServerSetting extends ServerPace {
   readonly options: ModeOptions;
   /** The user's settings of all servers. */
   readonly config?: ServerConfig | undefined;
-  /** The port on 127.0.0.1 of the link to each other node. It leads to `endpoint.port` of that node. */
+  /** The port on 127.0.0.1 of the link to each other node. It leads to its `peerService`, or else to its `endpoint.port`. */
   readonly peers: Readonly<Record<NodeId, number>>;
   /** The ports on 127.0.0.1 at which all nodes reach a service of a node, by node and service. It includes this node. */
   readonly hubs: Readonly<Record<NodeId, Readonly<Record<string, number>>>>;
@@ -107,6 +109,8 @@ export interface ServerNode extends ServerView {
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: string;
+  /** Ends the program before the node ends. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -125,7 +129,15 @@ export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
   readonly baseline?: BaselineControl;
   /** At a leader: repeats a read of a replica, and compares the rows. It writes nothing, and keeps no lock. */
   repeatRead?(read: SuspectRead): Promise<Repeated>;
-  /** A hash of all data of the users that does not depend on their order on disk, and the number of keys. */
-  digest(): Promise<{ readonly value: string; readonly keys: number }>;
+  /**
+   * A hash of all data of the users that does not depend on their order on disk, and the number of keys. Absent if
+   * `status` has both.
+   */
+  digest?(): Promise<ServerDigest>;
   close(): void;
+}
+
+export interface ServerDigest {
+  readonly value: string;
+  readonly keys: number;
 }

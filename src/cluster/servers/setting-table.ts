@@ -39,8 +39,8 @@ export interface SettingTable {
   readonly separator?: '-' | '_';
   /** No two nodes can have the same value of these. */
   readonly perNode?: readonly string[];
-  /** A command that reads the settings and starts no server. `dir` is empty. */
-  planTrial(installation: Installation, settings: ConfigValues, dir: string): SettingTrial;
+  /** A command that reads the settings and starts no server. `dir` is empty. Absent if the server checks none. */
+  planTrial?(installation: Installation, settings: ConfigValues, dir: string): SettingTrial;
 }
 
 export interface SettingTrial {

@@ -18,6 +18,11 @@ export interface ClusterOperator {
   chooseSavedDisk?(node: NodeId, saved: readonly NodeId[]): NodeId | null;
   /** For modes in which the nodes of the cluster decide which data each one has. No process has these disks open yet. */
   fitSavedDisks?(nexts: readonly NextDisk[], saved: readonly NodeId[]): void;
+  /**
+   * For servers that start slowly: a function that removes all data while they keep running. Null if that would not be
+   * exact now.
+   */
+  planEmptying?(): Promise<(() => Promise<void>) | null>;
   /** Completes operations that a dead supervisor has left unfinished. Called while a cluster with kept data starts. */
   finishEarlier?(round: Round): Promise<void>;
   promote(

@@ -36,7 +36,7 @@ export async function resetCluster(
   await faults.heal(null);
   const inPlace =
     baseline === undefined
-      ? null
+      ? await emptyInPlace(cluster, progress)
       : await sampler.withoutDigests(() => resetInPlace(cluster, baseline, progress));
   const { event, led } = inPlace ?? (await replaceDisks(cluster, baseline, progress));
   return {
@@ -71,6 +71,20 @@ async function resetInPlace(
     await Promise.all(servers.map((server) => server.closeClients()));
     await servers[0]!.restore();
     return await resumeService(cluster, event, baseline, progress);
+  } catch (error) {
+    console.error(error);
+    return null;
+  }
+}
+
+/** Null as for `resetInPlace`. */
+async function emptyInPlace(cluster: RunningCluster, progress: Progress): Promise<Renewed | null> {
+  try {
+    const empty = await cluster.operator.planEmptying?.();
+    if (empty == null) return null;
+    const event = beginLife(cluster, undefined);
+    await empty();
+    return await resumeService(cluster, event, undefined, progress);
   } catch (error) {
     console.error(error);
     return null;

@@ -6,7 +6,7 @@ import type { MeshStatus } from '../../replication/multi-leader/servers/status.t
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
-import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
+import type { ServerDigest, ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
 import type { Channel } from '../mysql-family/admin.ts';
 import { MariaAdmin } from './admin.ts';
 import { copyMariaData } from './copy.ts';
@@ -92,7 +92,7 @@ class MariaMeshControl implements MeshControl {
     for (const { name } of others) await connection.ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`);
   }
 
-  digest(): ReturnType<MeshControl['digest']> {
+  digest(): Promise<ServerDigest> {
     return this.#admin.digest();
   }
 

@@ -1,7 +1,7 @@
 /** The part of steering a leader and its followers that is the same on MariaDB and MySQL. */
 import { within } from '../../cluster/control/poll.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
-import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import type { ServerDigest, ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
 import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
@@ -126,7 +126,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     await this.admin.pace.change(this.node);
   }
 
-  digest(): ReturnType<LeaderControl['digest']> {
+  digest(): Promise<ServerDigest> {
     return this.admin.digest();
   }
 

@@ -71,6 +71,6 @@ function revealUrl(
   endClientFact(cluster.dir, 'password-is-secret');
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
-  const path = database === null ? '' : `/${encodeURIComponent(database)}`;
+  const path = database === null || engine.urlOmitsDatabase ? '' : `/${encodeURIComponent(database)}`;
   return { url: `${engine.schemes[0]}://${login}${host}:${port}${path}` };
 }

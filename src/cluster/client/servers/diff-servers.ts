@@ -1,3 +1,4 @@
+import { assert } from '../../../lib/assert.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
@@ -92,6 +93,7 @@ async function readServer(
 ): Promise<ServerRead | string> {
   const use = async (driver: Driver): Promise<ServerRead | string> => {
     const { point: before, leads } = await driver.locate();
+    assert(driver.readContents !== undefined, 'a server without revisions shows its contents');
     const contents = await driver.readContents(cluster.attached !== undefined);
     if (contents.point === null && cluster.kind.rules.hasCommonLog) return 'it has no data yet';
     return { ...contents, view, leads, isStill: before?.offset === contents.point?.offset };

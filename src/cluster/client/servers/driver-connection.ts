@@ -73,6 +73,7 @@ export class DriverConnection implements NodeConnection {
       const members = snapshot.nodes.map(({ id }) => id);
       const options = findOptionsInForce(snapshot, this.#cluster.spec.options);
       outcome = await driver.run(op, {
+        ...parts,
         options,
         members,
         isLocal: parts.local === true,
@@ -130,8 +131,8 @@ export class DriverConnection implements NodeConnection {
 
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
     const { rules } = this.#cluster.kind;
-    const resolve = async (point: LogPoint): Promise<Position> =>
-      (await rules.points?.resolve(this.#cluster, snapshot, point)) ?? zeroPosition;
+    const resolve = async (point: LogPoint | undefined): Promise<Position> =>
+      (point && (await rules.points?.resolve(this.#cluster, snapshot, point))) ?? zeroPosition;
     if (outcome.type === 'refused') {
       const leader = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
       return rules.leader?.refusals.includes(outcome.code) === true ? { ...outcome, leader } : outcome;

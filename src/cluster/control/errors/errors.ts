@@ -248,6 +248,7 @@ export function errorOfOutcome<Given>(
         ...facts,
         at: outcome.at === undefined ? null : formatPosition(outcome.at),
         copies: outcome.copies ?? null,
+        ...(outcome.isBelowQuorum && { isBelowQuorum: true }),
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
         ...(outcome.holders === undefined
           ? {}

@@ -179,11 +179,11 @@ export const nodeErrors = {
   ),
 
   // Operations of clients: the outcome is not known.
-  'not-replicated': row<CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context'>(
+  'not-replicated': row<CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context' | 'isBelowQuorum'>(
     unknown,
-    'The write was not acknowledged in time.',
-    whereWritten,
-    (f) => `The other replicas may still receive it. ${riskOfLoss(f)}${lookFirst(f)}`,
+    (f) => (f.isBelowQuorum ? 'The write missed its quorum.' : 'The write was not acknowledged in time.'),
+    (f) => (f.isBelowQuorum ? `${f.detail}. ${because(f, '')}`.trim() : whereWritten(f)),
+    (f) => `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${lookFirst(f)}`,
   ),
   recovered: row<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,

@@ -11,6 +11,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { covers, positionOfDot } from '../../../replication/version-vector.ts';
 import {
+  mostEqualKeys,
   sampleKeys,
   type ClusterDiff,
   type Holding,
@@ -20,9 +21,6 @@ import {
 } from '../../../cluster/client/diff-cluster.ts';
 import { showValues } from '../../../cluster/client/node-connection.ts';
 import { findVersions, joinNodeVersions, type NodeVersions } from './read-versions.ts';
-
-/** If all nodes agree on all keys, the keys are listed only if there are at most this many. */
-const mostEqualKeys = 100;
 
 export interface ReadNode {
   readonly node: NodeId;

@@ -1,4 +1,4 @@
-import { count, someOf } from '../../../lib/text.ts';
+import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { PlacedCluster } from '../../../replication/leaderless/findings.ts';
 import { joinVersions, valuesOf } from '../../../replication/leaderless/siblings.ts';
@@ -9,10 +9,9 @@ import { leaderlessConditions } from './conditions.ts';
 import { findVersions, readVersions, type NodeVersions } from './read-versions.ts';
 import { readPlacement, readReplicaReport } from './view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { FinalPlan, LoadRules } from '../../../cluster/client/load-rules.ts';
 import { ReplicaProbe } from './replica-probe.ts';
-import { hasFaultBesidesTraps } from '../../../faults/trap.ts';
+import { planReplicaFinals, repairAll } from '../final-plan.ts';
 
 export const leaderlessLoads: LoadRules = {
   planFinals,
@@ -20,45 +19,25 @@ export const leaderlessLoads: LoadRules = {
   watchWrites: (snapshot) => new ReplicaProbe(snapshot),
 };
 
-/**
- * Decides which final values are known. Every acknowledged write is on w disks, so w silent nodes may hide one, and
- * then no value is final. If replicas differ although nothing keeps them apart any more, their values are shown as they
- * are. Otherwise the replicas may still come to agree, so only their joined contents are final.
- */
 function planFinals(snapshot: Snapshot): FinalPlan {
-  const { nodes, faults, health, cluster } = snapshot;
+  const { nodes, cluster } = snapshot;
   const placed = readPlacement(snapshot);
   const { n, w, sloppy } = placed.settings;
   const hasStandIns = nodes.length > n;
   // A sloppy write may be on a single home.
-  const copies = sloppy && hasStandIns ? 1 : w;
-  const answering = nodes.filter(({ state, role }) => state === 'running' && role !== null);
-  const silent = nodes.flatMap((node) => (answering.includes(node) ? [] : [node.id]));
-  if (silent.length >= copies)
-    return {
-      readings: [],
-      doubt: `${someOf(silent)} did not answer, and may have writes that no other node has`,
-    };
-  const hints = answering.reduce((sum, node) => sum + readReplicaReport(node)!.hints.held, 0);
-  if (hasStandIns && hints > 0)
-    return {
-      readings: [],
-      doubt: `nodes still hold ${count(hints, 'hint')}, with writes that no replica may have`,
-    };
-  const doubt = health.shards[0]!.difference || null;
-  const isOver = !hasFaultBesidesTraps(faults) && silent.length === 0;
-  const shown = doubt === null || isOver ? answering.map(({ id }) => id) : [null];
-  const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
+  const plan = planReplicaFinals(snapshot, sloppy && hasStandIns ? 1 : w, async (answering, prefix) => {
     const all = await Promise.all(answering.map((view) => readVersions(view, cluster, prefix)));
     const contents = new Map(
       all.flatMap((one, i) => (typeof one === 'string' ? [] : [[answering[i]!.id, one]])),
     );
-    const isKnown = nodes.length - contents.size < copies;
-    return shown.map((id) =>
-      isKnown && (id === null || contents.has(id)) ? pageAt(id, contents, placed) : null,
-    );
+    return { nodes: [...contents.keys()], pageAt: (id) => pageAt(id, contents, placed) };
+  });
+  const hints = nodes.reduce((sum, node) => sum + (readReplicaReport(node)?.hints.held ?? 0), 0);
+  if (plan.readings.length === 0 || !hasStandIns || hints === 0) return plan;
+  return {
+    readings: [],
+    doubt: `nodes still hold ${count(hints, 'hint')}, with writes that no replica may have`,
   };
-  return { doubt, readings: [{ nodes: shown, read }] };
 }
 
 /** A node that has no replica of a key asks those that have one, so it shows their joined contents. */
@@ -96,12 +75,5 @@ async function repairAtEnd(
     },
     settleMs,
   );
-  if (mustEnd()) return false;
-  try {
-    const { skipped } = await cluster.request('repair', { nodes: [] });
-    return missing === null && !hasFaultBesidesTraps(snapshot.faults) && skipped.length === 0;
-  } catch (error) {
-    if (error instanceof ReplabError && error.code !== 'internal') return false;
-    throw error;
-  }
+  return !mustEnd() && (await repairAll(cluster, snapshot)) && missing === null;
 }

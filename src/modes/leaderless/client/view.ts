@@ -7,12 +7,18 @@ import { leaderlessSettings } from '../../../replication/leaderless/settings.ts'
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 
-/** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `hints`. */
+/** Throws `unsupported` for a cluster of another mode, or of database servers. `subject` is what only this mode has, such as `hints`. */
 export function readPlacement(
   snapshot: Snapshot & { readonly layout?: Layout },
   subject = 'partitions',
 ): PlacedCluster {
-  const { cluster, mode, options, layout } = snapshot;
+  const { cluster, mode, engine, options, layout } = snapshot;
+  if (layout === undefined && mode === 'leaderless')
+    throw new ReplabError('unsupported', {
+      cluster,
+      detail: `The engine ${engine} has no ${subject}`,
+      advice: `\`replab engines ${engine}\` says why.`,
+    });
   if (layout === undefined)
     throw new ReplabError('unsupported', {
       cluster,

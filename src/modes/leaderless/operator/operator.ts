@@ -1,6 +1,6 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { refusePromotion } from '../refusals.ts';
 import { KeyMover } from './key-mover.ts';
 import { repairNodes } from './repair.ts';
 import { dealSavedDisks } from './saved-disks.ts';
@@ -10,11 +10,7 @@ export function createLeaderlessOperator(dependencies: OperatorDependencies): Cl
   return {
     ...keepConfiguration(dependencies),
     ...dealSavedDisks(dependencies),
-    promote() {
-      const detail = `The mode ${spec.mode} has no leader, so there is none to replace`;
-      const advice = `Every node takes writes, also while others are down. \`replab status -c ${spec.name}\` shows whether enough of them answer.`;
-      return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail, advice }));
-    },
+    promote: () => refusePromotion(spec),
     repair: (nodes, call) => repairNodes(dependencies, nodes, call),
     members: new KeyMover(dependencies),
   };

@@ -7,6 +7,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { orderReplica, readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { requireRepairable } from '../refusals.ts';
 import { probeLiving } from './probe-living.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import { pollUntil } from '../../../cluster/control/poll.ts';
@@ -27,15 +28,7 @@ export async function repairNodes(
   const { layout } = readConfiguration(dependencies);
   if (layout.change !== null || layout.nodes.length !== nodes.length)
     throw new ReplabError('keys-moving', { cluster: spec.name });
-  const absent = nodes.filter(({ state }) => state !== 'running');
-  const running = spec.nodes.filter((id) => !absent.some((one) => one.id === id));
-  const needed = absent.find(({ id }) => named.includes(id) || running.length < 2);
-  if (needed !== undefined)
-    throw new ReplabError('not-repaired', {
-      cluster: spec.name,
-      awaited: needed.id,
-      detail: `A repair needs ${needed.id}`,
-    });
+  const { running, skipped } = requireRepairable(dependencies, named);
   const event = events.append(null, 'repair', { nodes: named.join() || 'all' });
   const counts = new Map(running.map((node) => [node, noRepairCounts]));
   const run = async (orders: readonly PullOrder[]): Promise<void> => {
@@ -69,7 +62,7 @@ export async function repairNodes(
     changed: true,
     event,
     nodes: Array.from(counts, ([id, own]) => ({ id, ...own })),
-    skipped: absent.map(({ id }) => id),
+    skipped,
   };
 }
 

@@ -65,6 +65,8 @@ function listSettings({ setup, nodes, happened }: RecordedLoad): readonly Leader
   });
 }
 
+const belowQuorum = 'a server that misses its quorum answers a read all the same, with the data that it has';
+
 /** A write under any of the settings can meet a read under any other, so the weakest ones count. */
 function factsOf(load: RecordedLoad): Facts {
   const { setup, nodes, model, happened } = load;
@@ -90,6 +92,7 @@ function factsOf(load: RecordedLoad): Facts {
   );
   const ofReads = findReason(
     [true, ofAll],
+    [setup.engine !== undefined, belowQuorum],
     [model === 'set', 'a set is read with a scan, which shows what one node has'],
   );
   const overlaps = all.every((a) =>

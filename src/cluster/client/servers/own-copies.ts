@@ -1,0 +1,106 @@
+import { assert } from '../../../lib/assert.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { identifyRevisions, joinRevisions, type Revision } from '../../../replication/revisions.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import type { CopyPart, OwnCopyReader } from '../../servers/driver.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import type { Patience } from '../engine-access.ts';
+import { explainUnread } from '../exchange-errors.ts';
+import { askServer, findPatience } from './drivers.ts';
+
+/** A key at the servers that should have it. */
+export interface CopiedKey {
+  readonly key: string;
+  /** See `CopyPart.isCatalog`. */
+  readonly isCatalog: boolean;
+  /** The leaves at each of these servers. The list is empty at one that lacks the key. */
+  readonly copies: ReadonlyMap<NodeId, readonly Revision[]>;
+  /** The leaves that all of them have after a complete exchange. */
+  readonly joined: readonly Revision[];
+}
+
+export interface OwnCopies {
+  readonly keys: readonly CopiedKey[];
+  /** For each server that could not be read, the reason as a clause. */
+  readonly unread: ReadonlyMap<NodeId, string>;
+}
+
+/** Reads the keys under `prefix` at each of these servers, which keep revisions. It passes the proxy, and repairs nothing. */
+export async function readOwnCopies(
+  cluster: ClusterConnection,
+  views: readonly NodeView[],
+  prefix = '',
+  { withinMs, signal }: Patience = findPatience(cluster),
+): Promise<OwnCopies> {
+  const endMs = performance.now() + withinMs;
+  const read = new Map<NodeId, readonly CopyPart[]>();
+  const unread = new Map<NodeId, string>();
+  const ask = async (view: NodeView, use: (reader: OwnCopyReader) => Promise<unknown>): Promise<void> => {
+    const reason = await askOwnCopy(cluster, view, { withinMs: endMs - performance.now(), signal }, use);
+    if (reason === null) return;
+    unread.set(view.id, reason);
+    read.delete(view.id);
+  };
+  await Promise.all(
+    views.map((view) => ask(view, async (one) => read.set(view.id, await one.readParts(prefix)))),
+  );
+  // Only the ancestors tell an older revision from a sibling, and only keys that differ need them.
+  const differing = new Set(
+    listKeys(views, read).flatMap((one) => (isEqualEverywhere(one) ? [] : [one.key])),
+  );
+  const addAncestors = (view: NodeView, parts: readonly CopyPart[]): Promise<void> =>
+    ask(view, async (reader) => {
+      for (const { keys } of parts)
+        for (const [key, leaves] of keys)
+          if (differing.has(key) && leaves.some(({ id }) => !id.startsWith('1-')))
+            keys.set(key, await reader.readKey(key));
+    });
+  if (differing.size > 0)
+    await Promise.all(
+      views.flatMap((view) => (read.has(view.id) ? [addAncestors(view, read.get(view.id)!)] : [])),
+    );
+  return { keys: listKeys(views, read), unread };
+}
+
+export function isEqualEverywhere({ copies }: CopiedKey): boolean {
+  return new Set(Array.from(copies.values(), identifyRevisions)).size <= 1;
+}
+
+/** Null if `use` has ended; otherwise the reason why not, as a clause. */
+async function askOwnCopy(
+  cluster: ClusterConnection,
+  view: NodeView,
+  patience: Patience,
+  use: (reader: OwnCopyReader) => Promise<unknown>,
+): Promise<string | null> {
+  if (view.state !== 'running') return `it is ${view.state}`;
+  try {
+    await askServer(
+      cluster,
+      view,
+      ({ ownCopy }) => {
+        assert(ownCopy !== undefined, 'a server with revisions shows its own copy');
+        return use(ownCopy);
+      },
+      patience,
+    );
+    return null;
+  } catch (error) {
+    if (error instanceof ReplabError && error.code !== 'internal') return explainUnread(error);
+    throw error;
+  }
+}
+
+function listKeys(
+  views: readonly NodeView[],
+  read: ReadonlyMap<NodeId, readonly CopyPart[]>,
+): readonly CopiedKey[] {
+  const parts = views.flatMap(({ id }) => (read.get(id) ?? []).map((part) => ({ ...part, node: id })));
+  return [...Map.groupBy(parts, ({ name }) => name).values()].flatMap((replicas) =>
+    Array.from(new Set(replicas.flatMap(({ keys }) => [...keys.keys()])), (key) => {
+      const copies = new Map(replicas.map(({ node, keys }) => [node, keys.get(key) ?? []]));
+      return { key, isCatalog: replicas[0]!.isCatalog, copies, joined: joinRevisions([...copies.values()]) };
+    }),
+  );
+}

@@ -1,0 +1,38 @@
+import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ServerControl } from './server.ts';
+
+/** The ids of the newest versions of each key, by the part of the data that has the key. */
+export type VersionIds = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
+
+/**
+ * A server in a cluster without a leader. All servers start together, and `begin` must not wait for another one.
+ * `configure` switches anti-entropy on or off. A server that starts later with an empty disk gets its data from
+ * anti-entropy.
+ */
+export interface QuorumControl extends ServerControl<QuorumStatus> {
+  /**
+   * Creates the empty place for replab's keys, and connects to the other servers. All servers get the same `life`,
+   * which is new after each reset. The place must not take late messages of an earlier life.
+   */
+  createKeySpace(life: string): Promise<void>;
+  listVersions(): Promise<VersionIds>;
+  /**
+   * Those of the `wanted` keys that this server should keep, but for which it lacks a version and all that replace it.
+   * `isComplete` is false if it also lacks other data, such as the definition of a database.
+   */
+  findLacking(
+    wanted: VersionIds,
+  ): Promise<{ readonly keys: readonly string[]; readonly isComplete: boolean }>;
+  /** Runs one round of the server's own anti-entropy, also while that is off. It may leave out a peer that it cannot reach. */
+  pushTo(peers: readonly NodeId[], signal: AbortSignal): Promise<void>;
+  /** Without it, each reset gives all nodes new disks. */
+  readonly emptying?: InPlaceEmptying;
+}
+
+/** A reset in which all servers keep running. */
+export interface InPlaceEmptying {
+  /** `empty` is exact if all servers give the same text. Null: this one has state that `empty` would leave. */
+  readFingerprint(): Promise<string | null>;
+  empty(): Promise<void>;
+}

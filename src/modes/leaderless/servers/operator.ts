@@ -1,0 +1,64 @@
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { within } from '../../../cluster/control/poll.ts';
+import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
+import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
+import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { refusePromotion } from '../refusals.ts';
+import { repairServers } from './repair.ts';
+
+/** A server that takes longer is in trouble, and gets a new disk instead. */
+const emptyingMs = 10_000;
+
+/** Operates database servers without a leader. They replicate by themselves, so it only sets them up and repairs them. */
+export function createQuorumOperator(dependencies: OperatorDependencies): ClusterOperator {
+  const { spec, kind, record } = dependencies;
+  const configuration = keepConfiguration(dependencies);
+  const repairs = new SerialQueue();
+  const refuseMembers = (): Promise<never> =>
+    Promise.reject(
+      new ReplabError('unsupported', {
+        cluster: spec.name,
+        detail: `On ${kind.engine.title}, every node keeps every key, and replab cannot change the nodes of a cluster`,
+        advice: 'Start a new cluster with another --nodes.',
+      }),
+    );
+  return {
+    set: configuration.set,
+    async setUp(kept, isRestored = false) {
+      await configuration.setUp(kept);
+      // A supervisor may have died before the first start was complete.
+      if (record.now.servedLife === record.now.life || isRestored) return [];
+      const controls = listControls(dependencies);
+      if (controls === null)
+        throw new ReplabError('not-ready', {
+          cluster: spec.name,
+          detail: 'a node has ended during the start',
+        });
+      await Promise.all(controls.map((one) => one.createKeySpace(record.now.life)));
+      return [];
+    },
+    planEmptying: () => planEmptying(dependencies),
+    promote: () => refusePromotion(spec),
+    repair: (nodes, call) => repairs.run(() => repairServers(dependencies, nodes, call)),
+    members: { findSource: refuseMembers, release: refuseMembers },
+  };
+}
+
+/** Null unless all nodes run. */
+function listControls({ nodes }: OperatorDependencies): readonly QuorumControl[] | null {
+  const controls = nodes.flatMap(({ state, process }) =>
+    state === 'running' ? (process?.control ?? []) : [],
+  );
+  return controls.length === nodes.length ? (controls as QuorumControl[]) : null;
+}
+
+async function planEmptying(dependencies: OperatorDependencies): Promise<(() => Promise<void>) | null> {
+  const servers = listControls(dependencies)?.flatMap(({ emptying }) => emptying ?? []) ?? [];
+  const fingerprints = await within(Promise.all(servers.map((one) => one.readFingerprint())), emptyingMs);
+  if (fingerprints === null || fingerprints.includes(null) || new Set(fingerprints).size !== 1) return null;
+  return async () => {
+    if ((await within(Promise.all(servers.map((one) => one.empty())), emptyingMs)) === null)
+      throw new Error('a server did not remove its data in time');
+  };
+}

@@ -1,0 +1,148 @@
+import { parseDuration } from '../../../lib/duration.ts';
+import { count, messageOf } from '../../../lib/text.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import type { QuorumControl, VersionIds } from '../../../cluster/servers/quorum-control.ts';
+import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
+import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { requireRepairable } from '../refusals.ts';
+
+/** Servers that have lost their connection need time to open it again. A repair without progress ends after that. */
+const reconnectMs = 8000;
+/** A round of anti-entropy leaves out a node that has no connection yet, so the rounds are repeated. */
+const roundPauseMs = 500;
+/** A server has this long to list its versions. */
+const listingMs = 60_000;
+
+interface RepairedServer {
+  readonly id: NodeId;
+  readonly control: QuorumControl;
+  readonly peers: readonly NodeId[];
+}
+
+/**
+ * Lets the servers run their own anti-entropy, until each has the versions that its peers had when the repair began. So
+ * it also ends while clients write.
+ */
+export async function repairServers(
+  dependencies: OperatorDependencies,
+  named: readonly NodeId[],
+  call: ChangeCall,
+): Promise<Methods['repair']['result']> {
+  const { running, skipped } = requireRepairable(dependencies, named);
+  const event = dependencies.events.append(null, 'repair', { nodes: named.join() || 'all' });
+  const isChosen = (id: NodeId): boolean => named.length === 0 || named.includes(id);
+  const servers = running.map((id) => ({
+    id,
+    control: dependencies.roster.requireNode(id).process!.control as QuorumControl,
+    peers: running.filter((other) => other !== id && (isChosen(id) || isChosen(other))),
+  }));
+  const repair = new ServerRepair(dependencies, servers, call);
+  try {
+    return { changed: true, event, nodes: await repair.run(), skipped };
+  } finally {
+    await repair.end();
+  }
+}
+
+class ServerRepair {
+  readonly #dependencies: OperatorDependencies;
+  readonly #servers: readonly RepairedServer[];
+  readonly #call: ChangeCall;
+  readonly #ended = new AbortController();
+  /** The keys that each server was seen to lack. */
+  readonly #lacked: ReadonlyMap<NodeId, Set<string>>;
+  #rounds: readonly Promise<unknown>[] = [];
+
+  constructor(dependencies: OperatorDependencies, servers: readonly RepairedServer[], call: ChangeCall) {
+    [this.#dependencies, this.#servers, this.#call] = [dependencies, servers, call];
+    this.#lacked = new Map(servers.map(({ id }) => [id, new Set()]));
+  }
+
+  async run(): Promise<Methods['repair']['result']['nodes']> {
+    const all = await Promise.all(this.#servers.map((one) => this.#ask(one, one.control.listVersions())));
+    const wanted = this.#servers.map(({ peers }) =>
+      joinIds(all.filter((_, i) => peers.includes(this.#servers[i]!.id))),
+    );
+    let left = await this.#countLacking(wanted);
+    if (left.some(Boolean)) this.#begin();
+    const stallMs =
+      reconnectMs + parseDuration(readConfiguration(this.#dependencies).options['election-timeout']!)!;
+    let progressMs = performance.now();
+    const isDone = async (): Promise<boolean> => {
+      const late = this.#servers[left.findIndex(Boolean)];
+      if (late === undefined) return true;
+      this.#call.refuseIfEnded();
+      this.#call.item({ progress: `${late.id} lacks versions of ${count(left.find(Boolean)!, 'key')}` });
+      if (performance.now() - progressMs > stallMs)
+        throw this.#fail(late.id, `${late.id} does not get the versions that it lacks`);
+      const before = left;
+      left = await this.#countLacking(wanted);
+      if (left.some((now, i) => now < before[i]!)) progressMs = performance.now();
+      return !left.some(Boolean);
+    };
+    await pollUntil(isDone, { pauseMs: growingPause(10) });
+    return Array.from(this.#lacked, ([id, keys]) => ({ id, keysCopied: keys.size }));
+  }
+
+  async end(): Promise<void> {
+    this.#ended.abort();
+    await Promise.all(this.#rounds);
+  }
+
+  #begin(): void {
+    const { signal } = this.#ended;
+    // The counts show whether the rounds work, so their errors only go to the log.
+    const runRound = ({ control, peers }: RepairedServer): Promise<void> =>
+      control
+        .pushTo(peers, signal)
+        .catch((error: unknown) => void (signal.aborted || console.error(messageOf(error))));
+    this.#rounds = this.#servers.map((server) =>
+      pollUntil(() => runRound(server), { pauseMs: roundPauseMs, signal }).catch(() => {}),
+    );
+  }
+
+  #countLacking(wanted: readonly VersionIds[]): Promise<readonly number[]> {
+    return Promise.all(
+      this.#servers.map(async (server, i) => {
+        const { keys, isComplete } = await this.#ask(server, server.control.findLacking(wanted[i]!));
+        for (const key of keys) this.#lacked.get(server.id)!.add(key);
+        return keys.length + Number(!isComplete);
+      }),
+    );
+  }
+
+  /** A paused server would never answer, so the state of the node ends the wait too. */
+  async #ask<T>({ id }: RepairedServer, asked: Promise<T>): Promise<T> {
+    const endMs = performance.now() + listingMs;
+    const answer = asked.catch((error: unknown) => {
+      throw this.#fail(id, `${id} did not show its versions: ${messageOf(error)}`);
+    });
+    for (;;) {
+      const found = await within(answer, 200);
+      if (found !== null) return found;
+      this.#call.refuseIfEnded();
+      if (this.#dependencies.roster.requireNode(id).state !== 'running' || performance.now() > endMs)
+        throw this.#fail(id, `${id} did not show its versions`);
+    }
+  }
+
+  #fail(awaited: NodeId, detail: string): ReplabError {
+    const { spec, faults } = this.#dependencies;
+    const asker = spec.nodes.find((other) => other !== awaited && !faults.linksPass(awaited, other));
+    return new ReplabError('not-repaired', { cluster: spec.name, awaited, detail, ...(asker && { asker }) });
+  }
+}
+
+function joinIds(all: readonly VersionIds[]): VersionIds {
+  const parts = new Map<string, Map<string, readonly string[]>>();
+  for (const [name, keys] of all.flatMap((one) => [...one])) {
+    const joined = parts.get(name) ?? new Map<string, readonly string[]>();
+    for (const [key, ids] of keys) joined.set(key, [...new Set([...(joined.get(key) ?? []), ...ids])]);
+    parts.set(name, joined);
+  }
+  return parts;
+}

@@ -1,0 +1,127 @@
+import { count, someOf } from '../../../lib/text.ts';
+import type { NodeId } from '../../node-id.ts';
+import type {
+  ClusterReport,
+  ObservedCluster,
+  Observer,
+  ProbeAnswer,
+  ReplicaReport,
+  ReportedFinding,
+  SeenNode,
+} from '../../observer.ts';
+import { findUnheard, fingerprintReplicas, judgeAgreement, listSuspected } from '../agreement.ts';
+import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from '../settings.ts';
+import type { QuorumStatus } from './status.ts';
+
+/** The facts about a server that answered, as snapshots contain them. */
+export interface QuorumReplicaReport extends ReplicaReport {
+  /** Nodes whose versions of the shared keys differ from those of this node. */
+  readonly differsFrom: readonly NodeId[];
+  /** The number of keys that have several values; null if they are not counted yet. */
+  readonly siblings: number | null;
+}
+
+interface AnsweredServer {
+  readonly id: NodeId;
+  readonly status: QuorumStatus;
+}
+
+/** Judges database servers without a leader, by the digests that each has for the others. */
+export class QuorumObserver implements Observer<QuorumStatus> {
+  readonly #cluster: ObservedCluster;
+  #fingerprint = '';
+  #isMoving = false;
+
+  constructor(cluster: ObservedCluster) {
+    this.#cluster = cluster;
+  }
+
+  note(answers: readonly ProbeAnswer<QuorumStatus>[]): void {
+    const fingerprint = fingerprintReplicas(
+      answers.map(({ id, replicas }) => ({ id, status: replicas[0]! })),
+    );
+    this.#isMoving = fingerprint !== this.#fingerprint;
+    this.#fingerprint = fingerprint;
+  }
+
+  isMoving(): boolean {
+    return this.#isMoving;
+  }
+
+  forget(): void {
+    this.#fingerprint = '';
+  }
+
+  report(nodes: readonly SeenNode<QuorumStatus>[]): ClusterReport {
+    const { options } = this.#cluster.readConfiguration?.() ?? this.#cluster;
+    const members = nodes.map(({ id }) => id);
+    const answered = nodes.flatMap(({ id, replicas }) =>
+      replicas === null ? [] : [{ id, status: replicas[0]! }],
+    );
+    const unaudited = answered.find(({ status }) => !status.isAudited)?.id;
+    const { report, clause, differing } = judgeAgreement({ members, answered, unaudited });
+    const settings = leaderlessSettings(options, members);
+    const { n, w, r } = settings;
+    const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${clause}`;
+    const shard = {
+      summary,
+      findings: [...findMissedQuorums(answered, settings), ...listSuspected(answered)],
+      missing: findUnheard(members, answered),
+      ...report,
+      writes: Math.max(0, ...answered.map(({ status }) => status.stored)),
+      replicas: Object.fromEntries(
+        answered.map(({ id, status }) => [
+          id,
+          reportServer(status, unaudited === undefined ? differing.get(id)! : null),
+        ]),
+      ),
+    };
+    const notes = listNotes(answered, settings).map((text) => ({ text }));
+    return { cluster: {}, options, summary, facts: {}, notes, shards: [shard] };
+  }
+}
+
+/** `differsFrom` is null while the digests cannot be compared. */
+function reportServer(status: QuorumStatus, differsFrom: readonly NodeId[] | null): QuorumReplicaReport {
+  const { keys, siblings, isAudited, suspects, stopped, pending } = status;
+  return {
+    role: 'replica',
+    behind: differsFrom?.length === 0 ? 0 : null,
+    troubles: [],
+    keys: isAudited ? keys : null,
+    suspects,
+    stopped,
+    pending,
+    differsFrom: differsFrom ?? [],
+    siblings: isAudited ? siblings : null,
+  };
+}
+
+/** A server that misses its quorum refuses nothing, so users need to be told what its answers are worth. */
+function findMissedQuorums(
+  answered: readonly AnsweredServer[],
+  { n, w, r }: LeaderlessSettings,
+): readonly ReportedFinding[] {
+  const byReach = Map.groupBy(answered, ({ status }) => n - status.suspects.length);
+  return [...byReach].flatMap(([reach, servers]): readonly ReportedFinding[] => {
+    const effects = [
+      ...(reach < w ? [`writes have an unknown outcome (w is ${w})`] : []),
+      ...(reach < r ? [`reads answer all the same, and may be old (r is ${r})`] : []),
+    ];
+    if (effects.length === 0) return [];
+    const brief = `${someOf(servers.map(({ id }) => id))} ${servers.length > 1 ? 'miss their' : 'misses its'} quorum`;
+    const text = `${brief} with ${reach} of ${n} replicas: ${effects.join('; ')}`;
+    const level = servers.length === answered.length ? 'bad' : 'caution';
+    return [{ level, node: null, text, topic: 'refusal', brief, next: null }];
+  });
+}
+
+function listNotes(answered: readonly AnsweredServer[], settings: LeaderlessSettings): readonly string[] {
+  const siblings = Math.max(0, ...answered.map(({ status }) => status.siblings));
+  return [
+    ...(quorumsOverlap(settings)
+      ? []
+      : ['w + r is not larger than n, so a read can miss an acknowledged write']),
+    ...(siblings === 0 ? [] : [`a node has ${count(siblings, 'key')} with siblings`]),
+  ];
+}
