@@ -1,4 +1,5 @@
 import type { ModeName } from '../replication/modes.ts';
+import { couchdbEngine } from './couchdb/couchdb.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
 import { mysqlEngine } from './mysql/mysql.ts';
@@ -18,12 +19,17 @@ export const engines: readonly EngineRow[] = [
   mariadbEngine,
   mysqlEngine,
   etcdEngine,
+  couchdbEngine,
 ];
 
 export const engineNames: readonly string[] = engines.map(({ name }) => name);
 
 export function findEngine(name: string): EngineRow | null {
   return engines.find((engine) => engine.name === name) ?? null;
+}
+
+export function nameDefaultMode({ modes }: Pick<EngineRow, 'modes'>): string {
+  return Object.keys(modes)[0]!;
 }
 
 /** Null if there is no such engine, or if it lacks the mode. */

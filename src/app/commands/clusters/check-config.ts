@@ -108,6 +108,7 @@ async function findRefused(
   installation: Installation,
   settings: ConfigValues,
 ): Promise<{ readonly name: string; readonly words: string } | null> {
+  if (table.planTrial === undefined) return null;
   const execa = await loadExeca();
   const dir = await mkdtemp(join(tmpdir(), 'replab-config-'));
   try {

@@ -1,7 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { findKind } from '../../../engines/engines.ts';
+import { findKind, nameDefaultMode } from '../../../engines/engines.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { modeNames } from '../../../replication/modes.ts';
 import { checkedEngines, requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
 import { choice, repeated, text, UsageError } from '../params.ts';
@@ -38,6 +37,7 @@ export function requireCheckable(
       '--accept needs --check stale-reads, because a run has no other results to accept.',
     );
   if (options.check !== 'stale-reads' || typeof context.typedCluster === 'string') return;
-  const kind = findKind({ engine: findEngineOf(options.engine).name, mode: options.mode ?? modeNames[0]! });
+  const engine = findEngineOf(options.engine);
+  const kind = findKind({ engine: engine.name, mode: options.mode ?? nameDefaultMode(engine) });
   if (kind !== null) requireStandbys(kind, pickModeOptions(options));
 }

@@ -10,7 +10,6 @@ import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import { type ClusterSpec, type Durability } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
-import { replicationModes } from '../../../replication/modes.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
 import { renewKeptOptions } from '../../../replication/check-options.ts';
 import type { Context } from '../command.ts';
@@ -20,7 +19,7 @@ import { expandPreset } from '../shared/presets.ts';
 import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
 import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
-import { findEngine, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
+import { findEngine, nameDefaultMode, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
@@ -202,15 +201,12 @@ function chooseKind(
   kept: EngineAndMode | null,
 ): ClusterKind {
   if (kept !== null) refuseNewerKind(cluster, kept);
-  const chosen = {
-    mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
-    engine: findEngineOf(asked.engine ?? kept?.engine ?? null).name,
-  };
+  const engine = findEngineOf(asked.engine ?? kept?.engine ?? null);
+  const chosen = { mode: asked.mode ?? kept?.mode ?? nameDefaultMode(engine), engine: engine.name };
   for (const field of ['mode', 'engine'] as const) {
     if (kept !== null && kept[field] !== chosen[field])
       throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
   }
-  const engine = findEngine(chosen.engine)!;
   if (!Object.hasOwn(engine.modes, chosen.mode)) {
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
     throw usageError('up', message);

@@ -37,7 +37,10 @@ function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
 /** The options that describe a cluster. `up`, `run` and replab.yaml have them, beside those of the modes. */
 export const startOptions = {
   nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), startDefaults.nodes),
-  mode: orAsKept(choice('MODE', 'the replication protocol', modeNames), modeNames[0]!),
+  mode: orAsKept(
+    choice('MODE', 'the replication protocol; an engine without the default takes its first mode', modeNames),
+    modeNames[0]!,
+  ),
   engine: offerEngines(engineNames),
   preset: presetOption,
   durability: orAsKept(

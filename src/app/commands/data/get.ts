@@ -8,6 +8,7 @@ import { siblingsIn, valueIn, resultAs } from '../../../cluster/client/node-conn
 import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
+import { nameVersion, type Version } from '../../../replication/request.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
@@ -108,7 +109,7 @@ export const getCommand = defineCommand({
         }),
       );
       const siblings = siblingsIn(read);
-      const reader = { session, cluster, warning: await warnOfOldData(read, cluster, snapshot) };
+      const reader = { session, cluster, warning: await warnOfOldData(read, cluster, snapshot, options) };
       return siblings === null
         ? oneValue(args.key, read, reader)
         : allValues(args.key, read, reader, siblings, replicas);
@@ -127,8 +128,12 @@ async function warnOfOldData(
   read: SessionRead,
   cluster: ClusterConnection,
   fresh: Snapshot | null,
+  { r, replicas }: Readonly<Record<'r' | 'replicas', string | null>>,
 ): Promise<readonly string[]> {
-  const { leader, regional } = cluster.kind.rules;
+  const { leader, regional, doubtReadQuorum } = cluster.kind.rules;
+  // The read may have waited until its node noticed a cut, so only a later snapshot shows that.
+  if (doubtReadQuorum !== undefined && replicas === null)
+    return [doubtReadQuorum(await cluster.freshSnapshot(), read.node, r) ?? []].flat();
   if (regional === undefined) return [(fresh && leader?.ahead(read, fresh)) ?? []].flat();
   const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
@@ -173,6 +178,8 @@ function allValues(
 ): DocumentResult {
   const { cluster, warning } = reader;
   const { node, copies } = read;
+  const { regional, doubtReadQuorum } = cluster.kind.rules;
+  const isCounted = doubtReadQuorum === undefined || replicas !== null;
   const of = replicas?.length ?? keyRulesOf(cluster).replicas;
   const from =
     replicas?.length === copies
@@ -181,7 +188,7 @@ function allValues(
   const holders =
     replicas?.length === copies ? null : describeHoldersBriefly(holderFields(read, cluster.spec));
   const describeSource = (style: Style): string => {
-    if (from === node || cluster.kind.rules.regional !== undefined) return `${node} answered`;
+    if (from === node || regional !== undefined || !isCounted) return `${node} answered`;
     return isBrief(style) && holders !== null && of > 1 ? `from ${holders}` : `${node} read from ${from}`;
   };
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
@@ -193,7 +200,7 @@ function allValues(
       value: valueIn(read),
       values: siblings,
       context: read.context ?? null,
-      copies,
+      copies: isCounted ? copies : null,
       of,
     }),
     text: () => siblings.join('\n'),
@@ -219,7 +226,8 @@ interface Shown {
   readonly values?: readonly string[];
   /** Names the versions that the answer shows. */
   readonly context?: string | null;
-  readonly copies?: number;
+  /** Null: the server does not say how many replicas have answered. */
+  readonly copies?: number | null;
   readonly of?: number;
 }
 
@@ -255,10 +263,10 @@ async function showVersions(
   const rows = replicas.flatMap(({ node, versions }): readonly (readonly TableCell[])[] => {
     if (versions === null) return [[node, '?', { text: 'no answer', paint: 'caution' }]];
     if (versions.length === 0) return [[node, '-', { text: 'none', paint: 'dim' }]];
-    return versions.map(({ at, value }) => [
+    return versions.map((version) => [
       node,
-      formatPosition(at),
-      value === null ? { text: 'deleted', paint: 'dim' } : quoted(value),
+      nameVersion(version),
+      version.value === null ? { text: 'deleted', paint: 'dim' } : quoted(version.value),
     ]);
   });
   const silent = replicas.find(({ versions }) => versions === null);
@@ -270,7 +278,7 @@ async function showVersions(
     node: answered.node,
     replicas: replicas.map(({ node, versions }) => ({
       node,
-      versions: versions?.map(({ at, value }) => ({ at: positionView(at), value })) ?? null,
+      versions: versions?.map(viewVersion) ?? null,
     })),
   };
   return {
@@ -280,4 +288,10 @@ async function showVersions(
     note: () =>
       `${answered.node} asked the replicas${vector}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
   };
+}
+
+function viewVersion({ at, value, revision }: Version): object {
+  return revision === undefined
+    ? { at: positionView(at), value }
+    : { at: null, revision: revision.id, value };
 }

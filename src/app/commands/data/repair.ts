@@ -21,6 +21,7 @@ export const repairCommand = defineCommand({
     'For leaderless clusters. Each named node exchanges keys with all other running nodes, in both directions. Two nodes compare one hash first, then those of partitions, buckets and keys, and only where the level above differs. The messages use the links, so faults affect them.',
     'A row counts the work of the node that asked. It compares ranges and keys by their hashes, and fetches each key that differs, also if its own copy turns out to be newer. A key counts once for each node that gets it. Bytes are those of the messages in both directions. The repair ends with exit 9 at the first node that does not answer.',
     'A repair also collects the tombstones that all replicas of their keys have, except with `versions` lww and single. `replab set anti-entropy=2s` does all this in the background.',
+    'On CouchDB, the servers run their own anti-entropy, which compares no hashes: each sends the changes since its last exchange with a peer. The repair ends when each node has the revisions that the others had at its start, and with exit 9 if they stop arriving.',
   ],
   args: {
     nodes: severalNodes('nodes or selectors; the default is all running nodes', false),
@@ -42,22 +43,34 @@ export const repairCommand = defineCommand({
       const tookMs = Math.round(performance.now() - beganMs);
       const { nodes, skipped, event } = answer;
       const total = nodes.reduce(addRepairCounts, noRepairCounts);
-      const rows = nodes.map((one) => [
-        one.id,
-        `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,
-        `${count(one.keysCopied, 'newer key')} (${describeBytes(one.bytesCopied)})`,
-      ]);
+      // A database server does not tell what it has compared, and a zero would be wrong.
+      const isCounted = nodes.every(({ hashesCompared }) => hashesCompared !== undefined);
+      const rows = nodes.map(({ id, ...counts }) => {
+        const one = addRepairCounts(noRepairCounts, counts);
+        if (!isCounted) return [id, count(one.keysCopied, 'newer key')];
+        return [
+          id,
+          `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,
+          `${count(one.keysCopied, 'newer key')} (${describeBytes(one.bytesCopied)})`,
+        ];
+      });
       const collected =
         total.tombstonesCollected === 0
           ? ''
           : ` and ${count(total.tombstonesCollected, 'tombstone')} collected`;
       return {
         kind: 'document',
-        json: { schema: 'replab.repair/1', cluster: cluster.name, ...answer, ...total, tookMs },
+        json: {
+          schema: 'replab.repair/1',
+          cluster: cluster.name,
+          ...answer,
+          ...(isCounted ? total : { keysCopied: total.keysCopied }),
+          tookMs,
+        },
         text: (style) =>
           [
             `${count(total.keysCopied, 'key')} copied${collected} in ${formatDuration(tookMs)}`,
-            table(['NODE', 'COMPARED', 'FETCHED'], rows, style),
+            table(['NODE', ...(isCounted ? ['COMPARED'] : []), 'FETCHED'], rows, style),
             ...(skipped.length === 0
               ? []
               : [style.caution(`not compared, because not running: ${nodeList(skipped)}`)]),

@@ -21,7 +21,7 @@ export const ringCommand = defineCommand({
         nodes
           .map((node) => (spec.regions === undefined ? node : `${node}@${spec.regions.of[node]}`))
           .join(' ');
-      const why = located ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
+      const why = partition !== null ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
       return {
         kind: 'document',
         json: { schema: 'replab.ring/1', cluster, key, partition, homes, others },

@@ -246,8 +246,7 @@ export async function writeKeys(
     const isIdle =
       op.kind === 'del' &&
       !rules.hasCommonLog &&
-      position !== null &&
-      samePosition(answered.at, zeroPosition);
+      (position === null ? copies === 0 : samePosition(answered.at, zeroPosition));
     const spread = `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
     const isSimple = !hasLeader && of > 1 && !holders.standIns?.length && where + why === '';
     const names = isSimple ? describeHoldersBriefly(holders) : null;

@@ -1,6 +1,6 @@
 import type { PlacedKey } from '../../../cluster/client/diff-cluster.ts';
 import { someOf } from '../../../lib/text.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { nameVersion } from '../../../replication/request.ts';
 import { safe, type Line, type Span, widthOf } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { tableLines, type Column } from '../table.ts';
@@ -25,10 +25,10 @@ export function placedLines(keys: readonly PlacedKey[], { ascii, glyphs }: Scene
         nodes: isBehind ? (['caution', `${someOf(nodes)} (behind)`] as const) : someOf(nodes),
       };
       if (versions.length === 0) return [{ ...first, at: '-', value: ['dim', '(none)'] }];
-      return versions.map(({ at, value }, j) => ({
+      return versions.map((version, j) => ({
         ...(j === 0 ? first : { key: '', nodes: '' }),
-        at: formatPosition(at),
-        value: value === null ? ['dim', '(deleted)'] : text(value),
+        at: text(nameVersion(version)),
+        value: version.value === null ? ['dim', '(deleted)'] : text(version.value),
       }));
     }),
   );

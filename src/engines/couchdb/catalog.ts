@@ -1,0 +1,57 @@
+/** Changes the catalog of one node. Equal changes give equal revisions, so nodes that all make them stay equal. */
+import { hash48 } from '../../lib/hash.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { nullAt, path, type CouchConnection } from './connection.ts';
+import { catalogDatabase, nameErlangNode } from './documents.ts';
+import { listShardsOf, locateShard, readLeafDocuments, walkDocuments } from './shards.ts';
+
+const wholeRange = '00000000-ffffffff';
+const ownCatalog = locateShard(catalogDatabase);
+
+/** A server that has got the document from another one by then answers 409. */
+export async function enrollMembers(connection: CouchConnection, members: readonly NodeId[]): Promise<void> {
+  for (const id of members)
+    await connection.send('PUT', path`/_node/_local/_nodes/${nameErlangNode(id)}`, {}).catch(nullAt(409));
+}
+
+/**
+ * `PUT /DATABASE` would name the files after the current second. Two lives of a cluster could then share a name, and a
+ * late message of the first would bring its data back.
+ */
+export async function createDatabase(
+  connection: CouchConnection,
+  database: string,
+  members: readonly NodeId[],
+  life: string,
+): Promise<void> {
+  const names = members.map(nameErlangNode);
+  const map = {
+    shard_suffix: [...Buffer.from(`.${1e9 + (hash48(life) % 1e9)}`)],
+    changelog: names.map((name) => ['add', wholeRange, name]),
+    by_node: Object.fromEntries(names.map((name) => [name, [wholeRange]])),
+    by_range: { [wholeRange]: names },
+    props: {},
+  };
+  await connection.send('PUT', ownCatalog + path`/${database}`, map).catch(nullAt(409));
+  // The server creates the file a moment later by itself, and would refuse the first request until then.
+  await connection.send('PUT', locateShard(listShardsOf(database, map)[0]!.name)).catch(nullAt(412));
+}
+
+export async function deleteAllDatabases(connection: CouchConnection): Promise<void> {
+  for await (const { id, leaves } of walkDocuments(connection, ownCatalog))
+    for (const { id: rev } of leaves.filter(({ value }) => value !== null))
+      await connection
+        .send('PUT', ownCatalog + path`/${id}`, { _rev: rev, _deleted: true })
+        .catch(nullAt(409));
+  for (const name of await connection.get<readonly string[]>('/_node/_local/_all_dbs'))
+    if (name.startsWith('shards/')) await connection.send('DELETE', locateShard(name)).catch(nullAt(404));
+}
+
+/** Fetches the catalog of another node over the link. */
+export async function pullCatalog(connection: CouchConnection, from: NodeId): Promise<void> {
+  const theirs = locateShard(catalogDatabase, from);
+  for await (const { id } of walkDocuments(connection, theirs)) {
+    const docs = await readLeafDocuments(connection, theirs, id);
+    await connection.send('POST', `${ownCatalog}/_bulk_docs`, { docs, new_edits: false });
+  }
+}

@@ -1,0 +1,95 @@
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { listKegs } from '../../cluster/servers/find-program.ts';
+import type { Installation } from '../../cluster/servers/kind.ts';
+import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
+import { parseDuration } from '../../lib/duration.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import { defineQuorumEngineMode } from '../../replication/leaderless/servers/mode.ts';
+import type { OptionSpec } from '../../replication/mode.ts';
+import { durationFrom, electionTimeout } from '../../replication/shared-options.ts';
+import { defineServerEngine } from '../engine-row.ts';
+
+const defaultDatabase = 'replab';
+
+/** Erlang calls it the tick time, and takes only whole seconds. */
+export const tickTimeOption: OptionSpec = {
+  ...electionTimeout,
+  fallback: '3s',
+  changesAtStart: true,
+  check: (text, members) =>
+    durationFrom(1000)(text, members) ??
+    (parseDuration(text)! % 1000 === 0 ? null : 'whole seconds, such as 3s'),
+};
+
+const lagging: Lagging = {
+  ...laggingByLink,
+  caveat:
+    'CouchDB gives up a connection that is silent for election-timeout, and cannot open a new one while a round trip takes longer than that.',
+  growsSlowly: true,
+};
+
+function findMisfit({ version }: Installation): string | null {
+  return /^([12]|3\.[01])\./.test(version)
+    ? `replab needs CouchDB 3.2 or newer, and this is ${version}.`
+    : null;
+}
+
+const quorumMode: ServerMode = {
+  face: defineQuorumEngineMode({
+    summary: 'every node takes reads and writes, and asks all others; a missed quorum is no error',
+    options: [tickTimeOption],
+  }),
+  lagging: () => lagging,
+  findMisfit,
+  loadRecipe: async () => (await import('./recipe.ts')).couchQuorumRecipe,
+};
+
+/** `couchdb --version` would start a server, so the versions of Erlang and CouchDB come from a file of the release. */
+function inspectRelease(server: string): Promise<Installation | null> {
+  const root = join(realpathSync(server), '../..');
+  const text = tryOr(() => readFileSync(join(root, 'releases/start_erl.data'), 'utf8'), '');
+  const [, erts, release, version] = /^(\S+) ((\d+(?:\.\d+)+)\S*)/.exec(text) ?? [];
+  if (version === undefined) return Promise.resolve(null);
+  const programs = {
+    erlexec: join(root, `erts-${erts}/bin/erlexec`),
+    boot: join(root, `releases/${release}/start_clean.boot`),
+  };
+  return Promise.resolve(Object.values(programs).every(existsSync) ? { version, server, programs } : null);
+}
+
+export const couchdbEngine = defineServerEngine({
+  name: 'couchdb',
+  aliases: ['couch'],
+  title: 'CouchDB',
+  packages: { brew: 'couchdb', conda: ['couchdb'] },
+  schemes: ['http'],
+  namesSuspects: 'all',
+  suspectsBothWays: true,
+  login: { user: 'admin', database: defaultDatabase },
+  urlOmitsDatabase: true,
+  databaseNames: {
+    pattern: /^[a-z][a-z0-9_-]{0,99}$/,
+    expected: 'a name of small letters, digits, _ and - that begins with a letter',
+    fallback: defaultDatabase,
+  },
+  variables: {
+    url: 'COUCHDB_URL',
+    list: ({ user, password }) => ({ COUCHDB_USER: user, COUCHDB_PASSWORD: password }),
+  },
+  lacks: {
+    'hints and sloppy quorums': 'CouchDB keeps no writes for other nodes; anti-entropy brings them later',
+    '--read-repair': 'CouchDB always repairs the replicas that differ among the answers to a read',
+    '--versions': 'CouchDB always keeps a tree of revisions, and chooses the winner without a clock',
+    '--tombstones': 'CouchDB keeps each deletion',
+    '--guarantee': 'a read does not say which older revisions its answer replaces',
+    'local-quorum and each-quorum': 'a quorum of CouchDB is a number of nodes, wherever they are',
+    'node add and node rm': 'CouchDB moves no data by itself, and replab keeps every key on every node',
+  },
+  modes: { leaderless: quorumMode },
+  majorParts: 2,
+  search: { names: ['couchdb'], versionedDirs: listKegs('couchdb'), inspect: inspectRelease },
+  loadSettingTable: async () => (await import('./setting-table.ts')).couchSettingTable,
+  loadDriver: async () => (await import('./driver.ts')).openCouchDriver,
+});

@@ -1,0 +1,55 @@
+/** Translates between replab's keys and values, and the documents of CouchDB. */
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Revision } from '../../replication/revisions.ts';
+
+export interface CouchDocument {
+  readonly _id: string;
+  readonly _rev: string;
+  readonly _deleted?: true;
+  readonly _conflicts?: readonly string[];
+  /** The hashes of the revision and its ancestors, the newest first. `start` is the depth of the first. */
+  readonly _revisions?: { readonly start: number; readonly ids: readonly string[] };
+  readonly [field: string]: unknown;
+}
+
+export interface DocumentPlace {
+  readonly database: string;
+  readonly id: string;
+}
+
+/** The database in which each node keeps a document for each database of the cluster. */
+export const catalogDatabase = '_dbs';
+
+/** No document of a user can have an id that begins like this, so such keys are free to name those of other databases. */
+const otherDatabases = '_db/';
+
+export function nameErlangNode(node: NodeId): string {
+  return `${node}@127.0.0.1`;
+}
+
+export function parseErlangNode(name: string): NodeId {
+  return name.split('@')[0]!;
+}
+
+/** `home` is the database of replab's keys. Other keys are `_db/DATABASE/ID`, and `_db/DATABASE` in the catalog. */
+export function nameKey(home: string, { database, id }: DocumentPlace): string {
+  if (database === home) return id;
+  const escape = (name: string): string => name.replaceAll('/', '%2F');
+  return otherDatabases + (database === catalogDatabase ? escape(id) : `${escape(database)}/${id}`);
+}
+
+export function placeKey(home: string, key: string): DocumentPlace {
+  if (!key.startsWith(otherDatabases)) return { database: home, id: key };
+  const [first = '', ...rest] = key.slice(otherDatabases.length).split('/');
+  const name = first.replaceAll('%2F', '/');
+  return rest.length === 0 ? { database: catalogDatabase, id: name } : { database: name, id: rest.join('/') };
+}
+
+/** A document of replab has one field, `value`. Any other document shows as its JSON. */
+export function readRevision(document: CouchDocument): Revision {
+  const { _id, _rev: id, _deleted: isDeleted, _conflicts, _revisions: history, ...fields } = document;
+  const replaces = history?.ids.slice(1).map((hash, i) => `${history.start - 1 - i}-${hash}`) ?? [];
+  if (isDeleted) return { id, value: null, replaces };
+  const text = Object.keys(fields).length === 1 ? fields['value'] : undefined;
+  return { id, value: typeof text === 'string' ? text : JSON.stringify(fields), replaces };
+}

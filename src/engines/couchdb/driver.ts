@@ -1,0 +1,157 @@
+import type {
+  CopyPart,
+  Driver,
+  DriverContext,
+  DriverOutcome,
+  OpenDriver,
+} from '../../cluster/servers/driver.ts';
+import { isRegional, levelOf } from '../../replication/levels.ts';
+import { nodeList } from '../../replication/node-id.ts';
+import { zeroPosition } from '../../replication/position.ts';
+import { namedKeys, type Op, type RefusedCode } from '../../replication/request.ts';
+import {
+  formatRevisionContext,
+  joinRevisions,
+  listRevisionValues,
+  parseRevisionContext,
+  type Revision,
+} from '../../replication/revisions.ts';
+import { CouchConnection, CouchError } from './connection.ts';
+import { catalogDatabase, nameKey, placeKey, type DocumentPlace } from './documents.ts';
+import { readOwnLeaves, readReplicaCopies, readSiblings, scanOwnCopy } from './reads.ts';
+import { catalogShard, listOwnShards, locateShard, readOwnNode, walkDocuments } from './shards.ts';
+import { deleteDocument, putDocument } from './writes.ts';
+
+/** The key is part of the URL, where each byte may need three, and CouchDB limits the first line of a request. */
+const longestKeyBytes = 2048;
+
+export const openCouchDriver: OpenDriver = async (endpoint, signal) => {
+  const connection = await CouchConnection.open(endpoint, signal);
+  const home = endpoint.database!;
+  return {
+    run: (op, context) => runOperation(connection, home, op, context).catch(refuseAfter),
+    locate: () => Promise.resolve({ leads: true, point: null }),
+    ownCopy: {
+      readParts: (prefix) => readParts(connection, home, prefix),
+      readKey: (key) => readOwnLeaves(connection, placeKey(home, key)),
+    },
+    readLog: () =>
+      Promise.resolve('CouchDB keeps no log of its writes, only the newest change of each document'),
+    isOpen: () => connection.isOpen(),
+    close: () => connection.close(),
+  } satisfies Driver;
+};
+
+function refuse(code: RefusedCode, detail: string): DriverOutcome {
+  return { type: 'refused', code, detail };
+}
+
+/** Writes throw an error of the server only if nothing was stored. */
+function refuseAfter(error: unknown): DriverOutcome {
+  if (!(error instanceof CouchError)) throw error;
+  const code = error.status === 413 ? 'too-large' : error.status >= 500 ? 'unavailable' : 'unsupported';
+  return refuse(code, `CouchDB answered ${error.message}`);
+}
+
+async function runOperation(
+  connection: CouchConnection,
+  home: string,
+  op: Op,
+  context: DriverContext,
+): Promise<DriverOutcome> {
+  if (op.kind === 'scan') return { type: 'ok', result: await scanOwnCopy(connection, home, op), copies: 1 };
+  const [key = '', ...more] = namedKeys(op) ?? [];
+  if (more.length > 0)
+    return refuse('unsupported', 'CouchDB changes each document by itself, so name one key');
+  if (Buffer.byteLength(key) > longestKeyBytes)
+    return refuse('too-large', `On CouchDB, a key has at most ${longestKeyBytes} bytes`);
+  const place = placeKey(home, key.toWellFormed());
+  const isWrite = op.kind === 'put' || op.kind === 'del';
+  if (isReserved(place, isWrite))
+    return refuse('unsupported', 'CouchDB keeps ids that begin with _ for itself, and allows no empty id');
+  const level = countLevel(isWrite ? 'w' : 'r', context);
+  if (typeof level !== 'number') return level;
+  if (op.kind === 'versions') return await showVersions(connection, place, context);
+  if (op.kind === 'get') return await readKey(connection, place, level, context);
+  const known = parseRevisionContext(context.context ?? '');
+  // A user with a name replaces only what it has seen. As on the built-in nodes, its first deletion reads the key.
+  const seen = known ?? (context.client === undefined || op.kind === 'del' ? null : []);
+  const write = { connection, place, members: context.members, w: level, seen };
+  return await (op.kind === 'put' ? putDocument(write, op.value) : deleteDocument(write));
+}
+
+function isReserved({ database, id }: DocumentPlace, isWrite: boolean): boolean {
+  if (id === '' || database === '') return true;
+  if (isWrite) return id.startsWith('_') || database === catalogDatabase;
+  return id.startsWith('_') && !id.startsWith('_design/') && database !== catalogDatabase;
+}
+
+/** CouchDB would take a level above n, and then answer each write with 202. A mode without levels has one replica. */
+function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext): number | DriverOutcome {
+  const text = level ?? options[name] ?? 'one';
+  if (isRegional(text))
+    return refuse('unsupported', `CouchDB has no level ${text}: it counts nodes, wherever they are`);
+  const needed = levelOf(text, members.length)!;
+  return needed > members.length
+    ? refuse('bad-quorum', `The level is ${needed}, and each key has ${members.length} replicas`)
+    : needed;
+}
+
+function answerWith(leaves: readonly Revision[], copies: number): DriverOutcome {
+  const context = formatRevisionContext(leaves.flatMap(({ id, value }) => (value === null ? [] : [id])));
+  return { type: 'ok', result: { kind: 'siblings', values: listRevisionValues(leaves) }, copies, context };
+}
+
+/** CouchDB does not say how many replicas have answered an ordinary read, so only one is certain. */
+async function readKey(
+  connection: CouchConnection,
+  place: DocumentPlace,
+  r: number,
+  { replicas, level, members, isLocal }: DriverContext,
+): Promise<DriverOutcome> {
+  if (isLocal || (replicas === undefined && place.database === catalogDatabase))
+    return answerWith(await readOwnLeaves(connection, place), 1);
+  if (replicas === undefined) return answerWith(await readSiblings(connection, place, r), 1);
+  const needed = level === undefined ? replicas.length : r;
+  if (needed > replicas.length)
+    return refuse('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
+  const copies = await readReplicaCopies(connection, place, members, replicas);
+  const answered = copies.flatMap(({ leaves }) => (leaves === null ? [] : [leaves]));
+  if (answered.length >= needed) return answerWith(joinRevisions(answered), answered.length);
+  const suspects = copies.filter(({ leaves }) => leaves === null).map(({ node }) => node);
+  const detail = `The node that was asked does not reach ${nodeList(suspects)}`;
+  return { type: 'refused', code: 'unavailable', detail, suspects };
+}
+
+async function showVersions(
+  connection: CouchConnection,
+  place: DocumentPlace,
+  { members, replicas: only }: DriverContext,
+): Promise<DriverOutcome> {
+  const replicas = (await readReplicaCopies(connection, place, members, only)).map(({ node, leaves }) => ({
+    node,
+    versions: leaves?.map(({ value, ...revision }) => ({ at: zeroPosition, value, revision })) ?? null,
+  }));
+  const copies = replicas.filter(({ versions }) => versions !== null).length;
+  return { type: 'ok', result: { kind: 'replicas', replicas }, copies };
+}
+
+async function readParts(
+  connection: CouchConnection,
+  home: string,
+  prefix: string,
+): Promise<readonly CopyPart[]> {
+  const parts: CopyPart[] = [];
+  for (const { name, database } of [
+    catalogShard,
+    ...(await listOwnShards(connection, await readOwnNode(connection))),
+  ]) {
+    const keys = new Map<string, readonly Revision[]>();
+    for await (const { id, leaves } of walkDocuments(connection, locateShard(name))) {
+      const key = nameKey(home, { database, id });
+      if (key.startsWith(prefix)) keys.set(key, leaves);
+    }
+    parts.push({ name, isCatalog: database === catalogDatabase, keys });
+  }
+  return parts;
+}

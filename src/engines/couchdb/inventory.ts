@@ -1,0 +1,120 @@
+import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { identifyRevisions, listRevisionValues } from '../../replication/revisions.ts';
+import { nullAt, type CouchConnection } from './connection.ts';
+import {
+  catalogShard,
+  listOwnShards,
+  locateShard,
+  readChanges,
+  type ChangedDocument,
+  type Shard,
+} from './shards.ts';
+
+interface DocumentSummary {
+  readonly revs: readonly string[];
+  readonly hash: Hash48;
+  readonly values: number;
+}
+
+interface FileInfo {
+  readonly uuid: string;
+  readonly update_seq: number;
+  readonly purge_seq: number;
+}
+
+/** The documents of one file, without their bodies. */
+export class ShardInventory {
+  readonly documents = new Map<string, DocumentSummary>();
+  /** It does not depend on the order in which the documents came. */
+  digest: Hash48 = 0;
+  keys = 0;
+  siblings = 0;
+  seq = 0;
+  /** A new file of the same name starts its numbers again, and a purge leaves no change in the feed. */
+  #generation = '';
+
+  /** False if the file has more changes than were read until `endMs`. */
+  async follow(connection: CouchConnection, { name }: Shard, endMs: number): Promise<boolean> {
+    const file = locateShard(name);
+    const info = await connection.get<FileInfo>(file).catch(nullAt(404));
+    const generation = `${info?.uuid} ${info?.purge_seq}`;
+    if (generation !== this.#generation) this.#clear(generation);
+    while (this.seq < (info?.update_seq ?? 0)) {
+      const page = await readChanges(connection, file, this.seq);
+      for (const document of page.documents) this.#replace(document);
+      this.seq = page.isLast ? Math.max(page.seq, info!.update_seq) : page.seq;
+      if (!page.isLast && performance.now() > endMs) return false;
+    }
+    return true;
+  }
+
+  #clear(generation: string): void {
+    this.#generation = generation;
+    this.documents.clear();
+    [this.digest, this.keys, this.siblings, this.seq] = [0, 0, 0, 0];
+  }
+
+  #replace({ id, leaves }: ChangedDocument): void {
+    const { hash: oldHash = 0, values: before = 0 } = this.documents.get(id) ?? {};
+    const hash = hash48(identifyRevisions(leaves), hash48(id));
+    const values = listRevisionValues(leaves).length;
+    this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), hash, values });
+    this.digest = addHash(subtractHash(this.digest, oldHash), hash);
+    this.keys += Number(values > 0) - Number(before > 0);
+    this.siblings += Number(values > 1) - Number(before > 1);
+  }
+}
+
+export interface InventoriedShard extends Shard {
+  readonly inventory: ShardInventory;
+}
+
+/** Follows the changes of all files of one server, so that a probe reads only what is new. */
+export class ServerInventory {
+  readonly catalog: InventoriedShard = { ...catalogShard, inventory: new ShardInventory() };
+  /** The files with the data of users. */
+  shards: readonly InventoriedShard[] = [];
+  readonly #node: NodeId;
+  readonly #updates = new SerialQueue();
+  /** The digest of the catalog from which `shards` comes. */
+  #listedAt: Hash48 = 0;
+
+  constructor(node: NodeId) {
+    this.#node = node;
+  }
+
+  /** False if the time was too short for all changes. The next call goes on from there. */
+  update(connection: CouchConnection, withinMs: number): Promise<boolean> {
+    return this.#updates.run(async () => {
+      const endMs = performance.now() + withinMs;
+      const { inventory: catalog } = this.catalog;
+      if (!(await catalog.follow(connection, this.catalog, endMs))) return false;
+      if (catalog.digest !== this.#listedAt) {
+        const known = new Map(this.shards.map(({ name, inventory }) => [name, inventory]));
+        const listed = await listOwnShards(connection, this.#node);
+        this.shards = listed.map((shard) => ({
+          ...shard,
+          inventory: known.get(shard.name) ?? new ShardInventory(),
+        }));
+        this.#listedAt = catalog.digest;
+      }
+      for (const shard of this.shards)
+        if (!(await shard.inventory.follow(connection, shard, endMs))) return false;
+      return true;
+    });
+  }
+
+  sum(field: 'keys' | 'siblings' | 'seq'): number {
+    return this.shards.reduce((total, { inventory }) => total + inventory[field], 0);
+  }
+
+  /** A digest of the catalog, and of the files that this peer has too. */
+  digestSharedWith(peer: NodeId): Hash48 {
+    return this.shards
+      .filter(({ homes }) => homes!.includes(peer))
+      .map(({ name, inventory }) => hash48(name, inventory.digest))
+      .reduce(addHash, this.catalog.inventory.digest);
+  }
+}

@@ -1,0 +1,190 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { within } from '../../cluster/control/poll.ts';
+import type { InPlaceEmptying, QuorumControl, VersionIds } from '../../cluster/servers/quorum-control.ts';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { pushShards, switchAntiEntropy } from './anti-entropy.ts';
+import { createDatabase, deleteAllDatabases, enrollMembers, pullCatalog } from './catalog.ts';
+import { CouchConnection, nullAt, path, withCouchConnection } from './connection.ts';
+import { catalogDatabase, nameKey } from './documents.ts';
+import { ServerInventory, type InventoriedShard } from './inventory.ts';
+import { listConnected, locateShard } from './shards.ts';
+
+/** A probe reads changes for this long. A later one reads the rest. */
+const probeReadMs = 100;
+/** A start waits this long for the catalogs of other nodes. After that, anti-entropy or `repair` brings them. */
+const catalogWaitMs = 5000;
+const revsPerRequest = 2000;
+
+/** The supervisor's hold on one node of a cluster of CouchDB. */
+export class CouchQuorumControl implements QuorumControl {
+  readonly emptying: InPlaceEmptying = {
+    readFingerprint: () => this.#readFingerprint(),
+    empty: () => this.#use(deleteAllDatabases),
+  };
+
+  readonly #view: ServerView;
+  readonly #inventory: ServerInventory;
+  readonly #closed = new AbortController();
+  #probing: CouchConnection | null = null;
+  /** `begin` sets it. */
+  #node: ServerNode | null = null;
+  /** The settings at the start; null if a client had changed them before. */
+  #firstConfig: string | null = null;
+
+  constructor(view: ServerView) {
+    this.#view = view;
+    this.#inventory = new ServerInventory(view.id);
+  }
+
+  async status(): Promise<QuorumStatus> {
+    if (this.#probing?.isOpen() !== true)
+      this.#probing = await CouchConnection.open(this.#view.endpoint, this.#closed.signal);
+    const inventory = this.#inventory;
+    const isAudited = await inventory.update(this.#probing, probeReadMs);
+    const connected = await listConnected(this.#probing);
+    const peers = this.#listPeers();
+    return {
+      keys: inventory.sum('keys'),
+      siblings: inventory.sum('siblings'),
+      stored: inventory.sum('seq'),
+      isAudited,
+      shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
+      suspects: peers.filter((id) => !connected.includes(id)),
+      stopped: null,
+      pending: 0,
+    };
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    this.#node = node;
+    const isUnchanged = (await readFile(join(node.dir, 'local.ini'), 'utf8')) === '';
+    await this.#use(async (connection) => {
+      await enrollMembers(connection, node.readSetting().members);
+      this.#firstConfig = isUnchanged ? await readConfig(connection) : null;
+    });
+    if (node.isFirstStart || this.#inventory.catalog.inventory.documents.size > 0) return;
+    await within(
+      this.#fillCatalog(this.#listPeers().filter((id) => node.reaches(id))).catch(console.error),
+      catalogWaitMs,
+    );
+  }
+
+  /** An empty disk knows no database, so the node would answer each request with 404. */
+  #fillCatalog(reached: readonly NodeId[]): Promise<void> {
+    return this.#use(async (connection) => {
+      for (const id of reached) await pullCatalog(connection, id);
+      // Only if all nodes lack the database can a new one not hide the data of another node.
+      if (reached.length === this.#listPeers().length)
+        await connection.send('PUT', path`/${this.#view.endpoint.database!}`).catch(nullAt(412));
+    });
+  }
+
+  configure(): Promise<void> {
+    return switchAntiEntropy(this.#node!);
+  }
+
+  createKeySpace(life: string): Promise<void> {
+    const { endpoint, readSetting } = this.#view;
+    return this.#use(async (connection) => {
+      await createDatabase(connection, endpoint.database!, readSetting().members, life);
+      // A call opens the connection at once. By itself, the server tries only once a second.
+      for (const id of this.#listPeers())
+        await connection.get(locateShard(catalogDatabase, id)).catch(nullAt(500));
+    });
+  }
+
+  async listVersions(): Promise<VersionIds> {
+    await this.#use((connection) => this.#inventory.update(connection, Infinity));
+    const { catalog, shards } = this.#inventory;
+    return new Map(
+      [catalog, ...shards].map(({ name, inventory }) => [
+        name,
+        new Map(Array.from(inventory.documents, ([id, { revs }]) => [id, revs])),
+      ]),
+    );
+  }
+
+  findLacking(wanted: VersionIds): ReturnType<QuorumControl['findLacking']> {
+    return this.#use(async (connection) => {
+      // The catalog comes first, because it decides which files the node must have.
+      const isComplete = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
+      await this.#inventory.update(connection, Infinity);
+      const keys: (readonly string[])[] = [];
+      for (const shard of this.#inventory.shards) {
+        const ids = await listLackingIds(connection, shard, wanted);
+        keys.push(ids.map((id) => nameKey(this.#view.endpoint.database!, { database: shard.database, id })));
+      }
+      return { keys: keys.flat(), isComplete };
+    });
+  }
+
+  async pushTo(peers: readonly NodeId[], signal: AbortSignal): Promise<void> {
+    // A job for a node without a connection would wait until the attempt to connect has failed.
+    const connected = await this.#use(listConnected);
+    const { catalog, shards } = this.#inventory;
+    await pushShards(
+      this.#node!,
+      [catalog, ...shards],
+      peers.filter((id) => connected.includes(id)),
+      signal,
+    );
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#probing?.close();
+  }
+
+  /** Equal catalogs get equal deletions. A client may also have changed settings, or started a replication. */
+  #readFingerprint(): Promise<string | null> {
+    return this.#use(async (connection) => {
+      const { jobs } = await connection.get<{ readonly jobs: readonly unknown[] }>('/_scheduler/jobs');
+      if (jobs.length > 0 || (await readConfig(connection)) !== this.#firstConfig) return null;
+      const { catalog } = this.#inventory;
+      await this.#inventory.update(connection, Infinity);
+      return String(catalog.inventory.digest);
+    });
+  }
+
+  #listPeers(): readonly NodeId[] {
+    return this.#view.readSetting().members.filter((id) => id !== this.#view.id);
+  }
+
+  /** Each task has a connection of its own, so that it does not delay `status`. */
+  #use<T>(use: (connection: CouchConnection) => Promise<T>): Promise<T> {
+    return withCouchConnection(this.#view.endpoint, this.#closed.signal, use);
+  }
+}
+
+/** The settings of the server, without the one that replab itself changes. */
+async function readConfig(connection: CouchConnection): Promise<string> {
+  const sections = await connection.get<Record<string, Record<string, string>>>('/_node/_local/_config');
+  delete sections['mem3']?.['sync_concurrency'];
+  return Object.entries(sections)
+    .flatMap(([name, values]) => Object.entries(values).map((pair) => `${name} ${pair.join('=')}`))
+    .toSorted()
+    .join('\n');
+}
+
+/** A revision that is no leaf here may be an ancestor of one, which only the server knows. */
+async function listLackingIds(
+  connection: CouchConnection,
+  { name, inventory }: InventoriedShard,
+  wanted: VersionIds,
+): Promise<readonly string[]> {
+  const doubted = [...(wanted.get(name) ?? [])].filter(([id, revs]) =>
+    revs.some((rev) => inventory.documents.get(id)?.revs.includes(rev) !== true),
+  );
+  const lacking: string[] = [];
+  for (let at = 0; at < doubted.length; at += revsPerRequest) {
+    const asked = Object.fromEntries(doubted.slice(at, at + revsPerRequest));
+    const answer = await connection
+      .send<object>('POST', `${locateShard(name)}/_revs_diff`, asked)
+      .catch(nullAt(404));
+    lacking.push(...Object.keys(answer?.body ?? asked));
+  }
+  return lacking;
+}

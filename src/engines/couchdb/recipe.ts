@@ -1,0 +1,72 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { QuorumControl } from '../../cluster/servers/quorum-control.ts';
+import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
+import { resolveRows, resolveSettings, type ConfigValues } from '../../cluster/servers/setting-table.ts';
+import { nameErlangNode } from './documents.ts';
+import { startPortMapper } from './port-mapper.ts';
+import { CouchQuorumControl } from './quorum-control.ts';
+import { couchRows, deriveSecret, erlangRows, quorumRows } from './setting-table.ts';
+
+/** The arguments of the package's own vm.args that replab keeps. */
+const usualArguments = [
+  ['-kernel', 'error_logger', 'silent'],
+  ['-sasl', 'sasl_error_logger', 'false'],
+  ['-kernel', 'prevent_overlapping_partitions', 'false'],
+  ['+Bd', '-noinput'],
+].flat();
+
+export const couchQuorumRecipe: ServerRecipe<QuorumControl> = {
+  peerService: 'erlang',
+  // CouchDB only appends to its files, and syncs them before it answers. An orderly end would only take longer.
+  stopSignal: 'SIGKILL',
+  control: (view) => new CouchQuorumControl(view),
+  prepare: (node) => prepareCouchServer(node, resolveSettings([...couchRows, ...quorumRows], node)),
+};
+
+async function prepareCouchServer(node: ServerNode, settings: ConfigValues): Promise<ServerCommands> {
+  const { dir, installation, id } = node;
+  const [cookie, ownIni, userIni] = ['.erlang.cookie', 'replab.ini', 'local.ini'].map((name) =>
+    join(dir, name),
+  ) as [string, string, string];
+  // Erlang reads the cookie from HOME. As an argument it would show in `ps`.
+  await rm(cookie, { force: true });
+  await writeFile(cookie, deriveSecret(node, 'cookie'), { mode: 0o400 });
+  await writeFile(ownIni, formatIni(settings), { mode: 0o600 });
+  // CouchDB saves the settings that clients change in its last file.
+  if (!existsSync(userIni)) await writeFile(userIni, '', { mode: 0o600 });
+  const env = {
+    HOME: dir,
+    ERL_EPMD_PORT: await startPortMapper(node),
+    ERL_CRASH_DUMP_SECONDS: 0,
+    COUCHDB_ARGS_FILE: '/dev/null',
+  };
+  // The start script cannot follow a link if its folder has a space in its name.
+  const script = realpathSync(installation.server);
+  const flags = Object.entries(resolveRows(erlangRows, node)).flatMap(([name, value]) => [
+    ...name.split(' '),
+    value,
+  ]);
+  return {
+    server: [
+      '/usr/bin/env',
+      ...Object.entries(env).map(([name, value]) => `${name}=${value}`),
+      script,
+      ...['-name', nameErlangNode(id), ...flags, ...usualArguments],
+      ...['-couch_ini', join(script, '../../etc/default.ini'), ownIni, userIni],
+    ],
+  };
+}
+
+/** The first dot of a name ends its section, except for the few sections that have a dot themselves. */
+function formatIni(settings: ConfigValues): string {
+  return Object.entries(settings)
+    .map(([name, value]) => {
+      const [, section, key] = /^(ioq\.bypass|replicator\.shares|smoosh\.\w+(?=\.)|[^.]+)\.(.+)$/.exec(name)!;
+      if (/[\r\n]| ;|\t;/.test(value))
+        throw new Error(`the file of settings cannot hold a line break or " ;", as in ${name}`);
+      return `[${section}]\n${key} = ${value}\n`;
+    })
+    .join('');
+}

@@ -1,0 +1,129 @@
+import { createHash, pbkdf2Sync } from 'node:crypto';
+import { join } from 'node:path';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import {
+  sharedReserves,
+  sharedRows,
+  type SettingRow,
+  type SettingTable,
+} from '../../cluster/servers/setting-table.ts';
+import { parseDuration } from '../../lib/duration.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import { tickTimeOption } from './couchdb.ts';
+
+/** CouchDB hashes the password for each request, and this one is too long to guess. */
+const hashRounds = 10;
+
+/** A secret that all nodes share. The password of the cluster is random, and users have it anyway. */
+export function deriveSecret({ endpoint }: ServerView, purpose: string): string {
+  return createHash('sha256').update(`${purpose} ${endpoint.password}`).digest('hex').slice(0, 32);
+}
+
+/** The cookie of a login depends on the salt, so only an equal hash lets a session go on at another node. */
+function hashPassword(node: ServerView): string {
+  const salt = deriveSecret(node, 'salt');
+  const hash = pbkdf2Sync(node.endpoint.password!, salt, hashRounds, 20, 'sha1').toString('hex');
+  return `-pbkdf2-${hash},${salt},${hashRounds}`;
+}
+
+export function readTickSeconds(options: ModeOptions): number {
+  return parseDuration(options[tickTimeOption.name] ?? tickTimeOption.fallback)! / 1000;
+}
+
+/** Ten is CouchDB's default. */
+export function countSyncJobs(options: ModeOptions): number {
+  return options['anti-entropy'] === 'off' ? 0 : 10;
+}
+
+function pathRow(name: string): SettingRow {
+  return { name, ...sharedRows.path, ofNode: ({ dir }) => join(dir, 'data') };
+}
+
+function secretRow(name: string, why: string, ofNode: (node: ServerNode) => string): SettingRow {
+  return { name, value: '(random, and the same on all nodes)', ofNode, why, owned: true };
+}
+
+/** A name is the section of the ini file, a dot, and the key. */
+export const couchRows: readonly SettingRow[] = [
+  { name: 'chttpd.bind_address', ...sharedRows.address },
+  { name: 'chttpd.port', ...sharedRows.port },
+  pathRow('couchdb.database_dir'),
+  pathRow('couchdb.view_index_dir'),
+  pathRow('smoosh.state_dir'),
+  secretRow('admins.admin', 'other users of the machine must not get in', hashPassword),
+  secretRow('chttpd_auth.secret', 'a session of a client works at every node', (node) =>
+    deriveSecret(node, 'session'),
+  ),
+  { name: 'cluster.q', value: 1, why: 'one shard for each database is enough for one machine' },
+  { name: 'log.level', value: 'warning', why: 'the default logs each request, also the probes of replab' },
+  { name: 'log.writer', value: 'stderr', ...sharedReserves.log, owned: sharedReserves.log.instead },
+];
+
+export const quorumRows: readonly SettingRow[] = [
+  secretRow('couchdb.uuid', 'clients that replicate see one server, whichever node answers', (node) =>
+    deriveSecret(node, 'uuid'),
+  ),
+  {
+    name: 'cluster.n',
+    value: (options) => options['n'] ?? 3,
+    ofNode: (node) => node.readSetting().members.length,
+    why: 'every node keeps every key',
+    owned: '--nodes',
+  },
+  { name: 'cluster.reconnect_interval_sec', value: 1, why: 'after a heal, the default waits up to 46 s' },
+  {
+    name: 'mem3.sync_concurrency',
+    value: countSyncJobs,
+    why: 'with 0 jobs, no anti-entropy runs',
+    owned: '--anti-entropy',
+  },
+];
+
+const erlangPort = {
+  ...sharedRows.port,
+  ofNode: ({ ports }: ServerNode) => ports['erlang'],
+  owned: true,
+} as const;
+const manyNodes = { why: 'many nodes share the cores and the memory of one machine', owned: true } as const;
+const noSpinning = { value: 'none', why: 'an idle node must not keep a core busy', owned: true } as const;
+
+/** The arguments of Erlang's virtual machine. */
+export const erlangRows: readonly SettingRow[] = [
+  { name: '-kernel inet_dist_use_interface', ...sharedRows.address, value: '{127,0,0,1}' },
+  {
+    name: '-kernel inet_dist_listen_min',
+    ...erlangPort,
+    why: 'other nodes reach this one through the proxy',
+  },
+  {
+    name: '-kernel inet_dist_listen_max',
+    ...erlangPort,
+    why: 'other nodes reach this one through the proxy',
+  },
+  { name: '-start_epmd', value: 'false', why: 'replab tells each node the ports of its links', owned: true },
+  {
+    name: '-kernel net_ticktime',
+    value: readTickSeconds,
+    why: 'the default notices a cut only after a minute',
+    owned: '--election-timeout',
+  },
+  { name: '+S', value: '1:1', ...manyNodes },
+  { name: '+SDcpu', value: 1, ...manyNodes },
+  { name: '+SDio', value: 2, ...manyNodes },
+  { name: '+Q', value: 8192, ...manyNodes },
+  ...['+sbwt', '+sbwtdcpu', '+sbwtdio'].map((name) => ({ name, ...noSpinning })),
+];
+
+export const couchSettingTable: SettingTable = {
+  groups: [
+    { when: null, rows: [...couchRows, ...erlangRows] },
+    { when: '--mode leaderless', rows: quorumRows },
+  ],
+  reserved: [
+    { names: /^[^.]*$|\.$/, why: 'a setting of CouchDB is SECTION.KEY, as in chttpd.enable_cors' },
+    { names: /^(?:ssl|prometheus|httpd)\./, ...sharedReserves.listeners },
+    { names: /^log\.file$/, ...sharedReserves.log },
+    { names: /^mem3\.(?:shards_db|nodes_db)$/, why: 'replab writes the lists of nodes and databases' },
+  ],
+  unsafeInLabs: [/^(?!(?:cluster|couchdb|fabric|mem3|replicator)\.)|file|dir|path|proxy|engine/],
+};
