@@ -12,7 +12,7 @@ import { outlineFault } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Result } from '../../replication/request.ts';
+import { nameVersion, type Result } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { dotOfPosition } from '../../replication/version-vector.ts';
 import { identifyCopy, type SeenCopy, type SeenKey } from './observation.ts';
@@ -165,12 +165,13 @@ class ValueReader {
     const versions = result?.kind === 'replicas' ? result.replicas[0]?.versions : null;
     if (versions == null) return null;
     const values = versions.flatMap(({ value }) => value ?? []);
+    const shown = versions.filter(({ value }) => value !== null || values.length === 0);
     return {
       state: values.length === 0 && versions.length > 0 ? 'deleted' : 'stored',
       values,
-      versions: versions
-        .filter(({ value }) => value !== null || values.length === 0)
-        .map(({ at }) => dotOfPosition(at)),
+      ...(this.#cluster.kind.rules.lacksPositions
+        ? { revisions: shown.map(nameVersion) }
+        : { versions: shown.map(({ at }) => dotOfPosition(at)) }),
     };
   }
 

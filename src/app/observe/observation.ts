@@ -59,6 +59,8 @@ export interface SeenAnswer {
   readonly result?: string | null;
   /** For the write of a user with contexts: the last version of each maker that the user had seen. */
   readonly context?: readonly Dot[];
+  /** The same as the history words it, which is all that a context of revisions gives. */
+  readonly contextText?: string;
   /** The code of the error. */
   readonly error: string | null;
 }
@@ -85,6 +87,8 @@ export interface SeenCopy {
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */
   readonly versions?: readonly Dot[];
+  /** On a server with revisions, these stand for `versions`, in their short form. The winner is the last. */
+  readonly revisions?: readonly string[];
   /** The time that last-write-wins compares, in ms. */
   readonly timestamp?: number;
 }

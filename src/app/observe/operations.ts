@@ -86,7 +86,7 @@ function parseAnswer(
     at: textOrNull(at ?? readAt),
     replicas: isList(replicas) ? replicas.filter((one) => typeof one === 'string') : [],
     result: textOrNull(result),
-    ...(typeof context === 'string' && { context: parseDots(context) }),
+    ...(typeof context === 'string' && { context: parseDots(context), contextText: context }),
     error: textOrNull(error),
   };
 }

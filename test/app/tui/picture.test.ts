@@ -277,3 +277,34 @@ test('any text fits any size, and leaves the frames straight', () => {
     ),
   );
 });
+
+test('on a server with revisions, siblings name their winner, and only a key at rest shows a read repair', () => {
+  const base = healthy(3, 9, 0);
+  const look = (
+    lines: readonly string[],
+    x: readonly (string | null)[],
+    tMs: number,
+    antiEntropy = 'off',
+  ) => {
+    const snapshot = {
+      ...base,
+      tMs,
+      engine: 'couchdb',
+      mode: 'leaderless',
+      options: { 'anti-entropy': antiEntropy },
+    };
+    return observationOf(snapshot, operationsOf(...lines), { x });
+  };
+  const [write, read] = ['al write x A n1', 'bo read x A n1'];
+  const tell = (tMs: number, antiEntropy?: string) => {
+    const before = look([write], ['A', 'A', null], tMs, antiEntropy);
+    return asText(draw(look([write, read], ['A', 'A', 'A'], tMs + 1, antiEntropy), 120, 19, { before }));
+  };
+  expect(tell(5000)).toContain('Read repair: n3 had missed a write of x');
+  expect(tell(20) + tell(5000, 'on')).not.toMatch(/repair/i);
+  const copy = { state: 'stored' as const, values: ['B', 'A'], revisions: ['1-0a1b', '1-7051'] };
+  const keys = [{ key: 'x', shard: 0, reason: 'chosen' as const, copies: { n1: copy, n2: copy, n3: copy } }];
+  expect(asText(draw({ ...look([write], [], 5000), keys }, 120))).toMatch(
+    /1-0a1b.*1-7051.*"A" wins by its revision/,
+  );
+});

@@ -197,7 +197,7 @@ function describeAnswer(operation: SeenOperation, width: number, story: PictureS
 
 function describeDetail(operation: SeenOperation, story: PictureStory): string {
   const { error = null, replicas = [] } = operation.answer ?? {};
-  if (error !== null) return ` (${describeErrorCode(error)})`;
+  if (error !== null) return ` (${describeErrorCode(error, story.kind)})`;
   const seen = describeContext(operation, story);
   if (seen !== null) return ` (${seen})`;
   return replicas.length === 0 ? '' : ` (${operation.f === 'read' ? 'from' : 'on'} ${someOf(replicas)})`;

@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import type { FaultView, NodeView, ShardHealth } from '../../../model/snapshot.ts';
+import type { FaultView, NodeView, ShardHealth, Snapshot } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/mode-picture.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
-import { findWritten, isAcknowledgedWrite } from '../../observe/anomalies.ts';
+import { findWritten, isAcknowledgedWrite, listPossibleWrites } from '../../observe/anomalies.ts';
 import {
   identifyCopy,
   listHomeCopies,
@@ -82,6 +82,8 @@ export interface SeenRepair {
 
 /** With more shards, the boxes show only the log of the first one. */
 const mostLogs = 3;
+/** After this time, a write has reached all replicas that it will reach by itself. */
+const restMs = 500;
 
 export function tellStory(seen: Observation, { ascii, before, selected, wires }: StoryOptions): PictureStory {
   const snapshot = ofShard(seen.snapshot, 0);
@@ -115,7 +117,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     newLosses: single.filter((one) => one.isLost && isNewLoss(one, seen, before)),
     firedTraps: listFiredTraps(seen).filter(({ id }) => !listFiredTraps(before).some((old) => old.id === id)),
     hasBefore: before !== undefined,
-    repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news }),
+    repairs: before === undefined ? [] : findRepairs(before, { nodes, keys, news, snapshot }),
     expiries: before === undefined ? [] : findExpiries(before, nodes),
     wires: connectivity,
     shards,
@@ -229,9 +231,10 @@ function findExpiries(before: Observation, nodes: readonly StoryNode[]): readonl
 /** A node counts its repairs. Reads have caused them if anti-entropy has copied nothing, and the numbers agree. */
 function findRepairs(
   before: Observation,
-  { nodes, keys, news }: Pick<PictureStory, 'nodes' | 'keys' | 'news'>,
+  now: Pick<PictureStory, 'nodes' | 'keys' | 'news' | 'snapshot'>,
 ): readonly SeenRepair[] {
-  if (nodes.every(({ sketch }) => sketch.repairs === undefined)) return [];
+  const { nodes, keys, news } = now;
+  if (nodes.every(({ sketch }) => sketch.repairs === undefined)) return inferReadRepairs(before, now);
   const earlier = listStoryNodes(before);
   const countNew = ({ id, view, sketch }: StoryNode, counter: 'received' | 'copied'): number => {
     const old =
@@ -253,5 +256,33 @@ function findRepairs(
     };
     const reads = news.filter(mayHaveRepaired);
     return [{ node: node.id, count, reads: hasCopied || reads.length !== count ? [] : reads }];
+  });
+}
+
+/**
+ * A server counts no repairs. But without anti-entropy and faults, only a read can give a node the values that others had
+ * before. A write that is still under way could do that too, so the key must have been at rest.
+ */
+function inferReadRepairs(
+  before: Observation,
+  { nodes, keys, news, snapshot }: Pick<PictureStory, 'nodes' | 'keys' | 'news' | 'snapshot'>,
+): readonly SeenRepair[] {
+  const isQuiet = ({ faults, options }: Snapshot): boolean =>
+    faults.length === 0 && options['anti-entropy'] === 'off';
+  if (!isQuiet(before.snapshot) || !isQuiet(snapshot)) return [];
+  const hasRested = (key: string): boolean =>
+    listPossibleWrites(key, [...before.operations, ...news]).every(
+      ({ answer }) => answer !== null && answer.endMs < before.snapshot.tMs - restMs,
+    );
+  return nodes.flatMap(({ id }) => {
+    const reads = keys.flatMap(({ key, changed, copies }) => {
+      if (!changed.includes(id) || !hasRested(key)) return [];
+      const earlier = listHomeCopies(before.keys.find((one) => one.key === key)!);
+      if (!earlier.some(([, copy]) => identifyCopy(copy) === identifyCopy(copies[id]!))) return [];
+      return (
+        news.findLast((one) => one.key === key && one.f === 'read' && one.answer?.outcome === 'ok') ?? []
+      );
+    });
+    return reads.length === 0 ? [] : [{ node: id, count: reads.length, reads }];
   });
 }

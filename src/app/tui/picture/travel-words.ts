@@ -101,7 +101,7 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
     case 'request':
       return `${beginWith(nameWho(one.command, story), one.command)} sends ${nameRequest(one.command, story)}${one.command.answer!.node === null ? '' : ` to ${one.command.answer!.node}`}.`;
     case 'try':
-      return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${describeErrorCode(one.answer.refusal!)}), so the client tries another node.`;
+      return `${one.answer.node} refuses ${nameRequest(one.command, story)} (${describeErrorCode(one.answer.refusal!, story.kind)}), so the client tries another node.`;
     case 'store':
       return describeStore(one.node, one.write, story);
     case 'answer':
@@ -153,7 +153,7 @@ function nameRequest(command: SeenOperation, story: PictureStory): string {
 function describeReply(command: SeenOperation, isOnlyCopy: boolean, story: PictureStory): string {
   const { outcome, node, value, error, result } = command.answer!;
   const who = nameWho(command, story);
-  const why = error === null ? '' : ` (${describeErrorCode(error)})`;
+  const why = error === null ? '' : ` (${describeErrorCode(error, story.kind)})`;
   if (outcome === 'info')
     return `${beginWith(who, command)} does not learn whether the write has happened${why}.`;
   if (outcome === 'fail' || node === null)

@@ -28,7 +28,10 @@ export function labelVersions(
     );
   if (!showsVersions(key, operations)) return {};
   return Object.fromEntries(
-    copies.map(([id, { versions = [] }]) => [id, versions.map((one) => labelVersion(one, key, operations))]),
+    copies.map(([id, { versions = [], revisions }]) => [
+      id,
+      revisions ?? versions.map((one) => labelVersion(one, key, operations)),
+    ]),
   );
 }
 
@@ -36,6 +39,9 @@ export function labelVersions(
 export function describeContext(write: SeenOperation, { keys, operations }: Observation): string | null {
   const [key, seen] = [keys.find((one) => one.key === write.key), write.answer?.context];
   if (key === undefined || seen === undefined || !showsVersions(key, operations)) return null;
+  const { contextText = '-' } = write.answer!;
+  if (contextText !== '-' && listHomeCopies(key).some(([, { revisions }]) => revisions !== undefined))
+    return `had seen ${contextText}`;
   if (seen.length === 0) return 'had seen nothing';
   return `had seen up to ${seen.map((one) => labelVersion(one, key, operations)).join(' ')}`;
 }
@@ -45,7 +51,10 @@ function showsVersions(key: SeenKey, operations: readonly SeenOperation[]): bool
   const copies = listHomeCopies(key).map(([, copy]) => copy);
   if (
     key.reason !== 'chosen' ||
-    copies.some(({ versions, timestamp }) => versions === undefined || timestamp !== undefined)
+    copies.some(
+      ({ versions, revisions, timestamp }) =>
+        (versions ?? revisions) === undefined || timestamp !== undefined,
+    )
   )
     return false;
   return (

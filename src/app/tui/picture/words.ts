@@ -1,3 +1,4 @@
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
@@ -40,8 +41,9 @@ export function nameSeenClient({ client, load }: SeenOperation, look: Look): str
 }
 
 /** The code of an error in words. A write that is `not-replicated` may well be on other nodes. */
-export function describeErrorCode(code: string): string {
-  return code === 'not-replicated' ? 'not confirmed in time' : code.replaceAll('-', ' ');
+export function describeErrorCode(code: string, { rules }: ClientKind): string {
+  if (code !== 'not-replicated') return code.replaceAll('-', ' ');
+  return rules.doubtReadQuorum === undefined ? 'not confirmed in time' : 'quorum missed';
 }
 
 /** As the output of a command says it. A load records no codes, and a write of it fails only if it is refused. */

@@ -190,7 +190,7 @@ export function tellFailure(story: PictureStory): Remark | null {
   // This code alone does not say which replicas are missing.
   const finding = answer!.error === 'unavailable' ? sortByHarm(findings)[0] : undefined;
   const why = showText(
-    finding ? describeFinding(finding, story) : describeErrorCode(answer!.error!),
+    finding ? describeFinding(finding, story) : describeErrorCode(answer!.error!, story.kind),
     120,
     story,
   );

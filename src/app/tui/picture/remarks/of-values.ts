@@ -37,9 +37,11 @@ export function tellDifference(
 
 export function tellSiblings(story: PictureStory): Remark | null {
   const key = story.keys.find(({ reason }) => reason !== 'found');
-  const values = key === undefined ? [] : (listHomeCopies(key)[0]?.[1].values ?? []);
+  const { values = [], revisions } = (key && listHomeCopies(key)[0]?.[1]) ?? {};
   if (key === undefined || values.length < 2) return null;
-  const text = `Siblings: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, written without knowledge of each other.`;
+  const winner =
+    revisions === undefined ? '' : `; ${quoteSeen(values.slice(-1), story)} wins by its revision`;
+  const text = `Siblings: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, written without knowledge of each other${winner}.`;
   return {
     level: 'caution',
     text,
