@@ -83,6 +83,8 @@ async function emptyInPlace(cluster: RunningCluster, progress: Progress): Promis
     const empty = await cluster.operator.planEmptying?.();
     if (empty == null) return null;
     const event = beginLife(cluster, undefined);
+    // Clients of the old data must not go on with their connections.
+    await Promise.all(cluster.nodes.map(({ id }) => cluster.proxy.discard(id)));
     await empty();
     return await resumeService(cluster, event, undefined, progress);
   } catch (error) {
