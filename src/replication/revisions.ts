@@ -1,4 +1,5 @@
 import { compareText } from '../lib/text.ts';
+import { tryOr } from '../lib/try-or.ts';
 
 /**
  * A version of a key on a server that keeps a tree of versions for each key. A write adds a child to the revision that
@@ -55,6 +56,9 @@ export function formatRevisionContext(ids: readonly string[]): string {
 /** Null if `text` is another kind of context. */
 export function parseRevisionContext(text: string): readonly string[] | null {
   if (!text.startsWith(contextMark)) return null;
-  const ids = text.slice(contextMark.length).split(',').filter(Boolean);
-  return ids.every((id) => /^\d+-(?:[^%]|%[0-7][\dA-F])+$/.test(id)) ? ids.map(decodeURIComponent) : null;
+  const ids = tryOr(
+    () => text.slice(contextMark.length).split(',').filter(Boolean).map(decodeURIComponent),
+    null,
+  );
+  return ids?.every((id) => /^\d+-./.test(id)) === true ? ids : null;
 }

@@ -185,3 +185,10 @@ test.for([
   expect(checkText(report, plain)).toContain(`The cluster promised none of these claims. ${reason}`);
   expect(checkText(checked(history, sound), plain)).not.toContain('promised none');
 });
+
+test('a database server promises no fresh reads, whatever w and r are', () => {
+  const setup = { ...setupWith({ n: '3', w: 'all', r: 'all' }), engine: 'couchdb' };
+  const promise = promisesOf({ header: { setup, nodes, model: 'multi-value-register' }, happened: [] })!;
+  const promised = checkers.map(({ name }) => name).filter((name) => promise(name).state === 'promised');
+  expect(promised).toEqual(['lost-writes']);
+});
