@@ -55,6 +55,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['mysql', 'MySQL: versions, settings, errant transactions and limits'],
     ['mariadb', 'MariaDB: versions, settings and limits'],
     ['etcd', 'etcd: versions, settings and limits'],
+    ['couchdb', 'CouchDB: quorums, siblings and offline nodes on a real database'],
     ['redis-clients', 'the built-in nodes: connect any Redis client'],
     ['sql-tables', 'the built-in nodes: your own tables, and the limits of SQL'],
     ['attaching', 'watch and test a database cluster that runs elsewhere'],

@@ -36,6 +36,7 @@ export interface MultiLeaderSnapshot extends Snapshot, RegionsReport {
   readonly nodes: readonly NodeWith<Observed<RegionReplicaReport & { readonly role: Role }, 'traffic'>>[];
 }
 
+/** On a real engine, `layout` and `hints` are absent, and of the mode's own fields a node has only `differsFrom`. */
 export interface LeaderlessSnapshot extends Snapshot {
   readonly mode: 'leaderless';
   readonly layout: Layout;

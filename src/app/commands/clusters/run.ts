@@ -19,7 +19,7 @@ export const runProgramCommand = defineCommand({
   name: 'run',
   summary: 'run your own program on a new cluster, and clean up afterwards',
   notes: [
-    "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS), REPLICA_URL and the variables of the engine's own client. It can call `replab kill @leader` and every other command, because REPLAB_CLUSTER names its cluster.",
+    "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS, COUCHDB_URL), REPLICA_URL and the variables of the engine's own client. It can call `replab kill @leader` and every other command, because REPLAB_CLUSTER names its cluster.",
     'replab ends with the exit code of the command, and says on standard error what the program went through. With --json, that is the last line of standard output.',
     'With --check stale-reads, it exits 1 if a read at a replica missed an earlier write of the program, and 2 if it cannot decide that: see `replab help stale-reads`.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the variables, the signals and replab.yaml.',
