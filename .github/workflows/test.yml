@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v4
       # Some tests run git, which refuses a clone of another user.
       - run: chown -R root:root .
-      # `replab engines install` needs it for MySQL and the newest PostgreSQL.
+      # `replab engines install` needs it for MySQL, CouchDB and the newest PostgreSQL.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
