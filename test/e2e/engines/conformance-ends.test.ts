@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
@@ -76,7 +76,9 @@ async function expectCleanInterrupt(engine: Engine): Promise<void> {
     const proc = `/proc/${findRecord(stateHome).nodes[0]!.process!.pid}`;
     // A server that is a script shows as the first argument of its interpreter.
     const [, script] = readFileSync(`${proc}/cmdline`, 'utf8').split('\0');
-    return readlinkSync(`${proc}/exe`) === realpathSync(server) || script === server;
+    const program = readlinkSync(`${proc}/exe`);
+    // The script of a server in Erlang replaces itself with the virtual machine.
+    return program === realpathSync(server) || script === server || basename(program) === 'beam.smp';
   };
   await until('the first server', runsServer, {
     deadlineMs: 60_000,

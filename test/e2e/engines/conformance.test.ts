@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { processStateOf } from '../../../src/cluster/control/process-identity.ts';
 import { engines } from '../../../src/engines/engines.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until, atEnd } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
-import { listProcessTree, noteFootprint } from './footprint.ts';
+import { expectCleanDown, expectPauseAndKill, expectVerifiedStart } from './every-mode.ts';
 import { isEngineInstalled } from './installed.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 import { openCluster } from '../../../src/modes/open-cluster.ts';
@@ -28,18 +27,6 @@ async function expectEverywhere({ ok, json }: Shell, key: string, value: string)
   await ok('wait', 'caught-up', '--timeout', '60s');
   for (const { id } of (await json<Snapshot>('status')).nodes)
     expect(await json('get', key, '--read', id), id).toMatchObject({ value });
-}
-
-async function expectVerifiedStart(
-  { json }: Shell,
-  { database }: Engine,
-  flags: readonly string[],
-): Promise<void> {
-  const { verified } = await json<{ verified: { links: number; direct: number | null } }>('up', ...flags);
-  // `up` looks for connections past the links only in a program that replab did not write.
-  if (database === null) return expect(verified).toBeNull();
-  expect(verified.direct).toBe(0);
-  expect(verified.links).toBeGreaterThanOrEqual(2);
 }
 
 async function expectKeysOfEachNode({ ok, env }: Shell): Promise<void> {
@@ -184,13 +171,7 @@ async function expectLagToFollowRole(own: Shell, { modes }: Engine): Promise<voi
 async function expectSignalsToReachAll(own: Shell): Promise<void> {
   const { ok } = own;
   const { id, pid } = (await readRoles(own)).follower;
-  await ok('pause', id);
-  expect(new Set(listProcessTree(pid!).map(processStateOf))).toEqual(new Set(['paused']));
-  await ok('resume', id);
-  expect(listProcessTree(pid!).map(processStateOf)).not.toContain('paused');
-  const listLeft = noteFootprint(pid!);
-  await ok('kill', id);
-  expect(listLeft()).toEqual([]);
+  await expectPauseAndKill(own, id, pid!);
   await ok('put', 'after', 'kill');
   await ok('start', id);
   await expectEverywhere(own, 'after', 'kill');
@@ -223,15 +204,7 @@ async function expectKeepAndReset(own: Shell): Promise<void> {
   expect(await json('get', 'after')).toMatchObject({ value: null });
 }
 
-async function expectCleanDown({ ok, json }: Shell): Promise<void> {
-  const { clusters } = await json<{ clusters: { pid: number }[] }>('ls');
-  const listLeft = noteFootprint(clusters[0]!.pid);
-  expect(listLeft().length).toBeGreaterThan(3);
-  await ok('down');
-  await until('the end of the supervisor', () => listLeft().length === 0, { show: listLeft });
-}
-
-for (const engine of engines) {
+for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
   const { name, modes } = engine;
   const { options, accepted } = modes['single-leader']!.face;
   const sync = options.find((option) => option.name === 'sync')?.check('1', ['n1', 'n2', 'n3']) === null;
