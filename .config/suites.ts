@@ -51,6 +51,8 @@ export const longestFirst: readonly string[] = [
   'test/e2e/baseline.test.ts',
   'test/e2e/docs.test.ts',
   'test/e2e/engines/conformance.test.ts',
+  'test/e2e/engines/conformance-leaderless.test.ts',
+  'test/e2e/engines/couchdb/couchdb.test.ts',
   'test/verify/sim/single-leader/single-leader.seeds.test.ts',
   'test/verify/sim/single-leader/promises.seeds.test.ts',
   'test/verify/sim/multi-leader/multi-leader.seeds.test.ts',
