@@ -13,7 +13,7 @@ export interface PageRun {
 const tables: Readonly<Record<string, Readonly<Partial<Record<PartName, number>>>>> = {
   clusters: { up: 5, memory: 1 },
   commands: { commands: 3 },
-  engines: { engines: 3 },
+  engines: { engines: 3, couchdb: 3 },
   baseline: { baseline: 3 },
   programs: { drill: 1, sweep: 1, serve: 1 },
   data: { data: 1 },

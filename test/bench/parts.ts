@@ -17,7 +17,7 @@ import { idleRecordingCost, recordingCost } from './recording.ts';
 import { replicatedWrites } from './replicated.ts';
 import { baselineResets } from './reset.ts';
 import { resp } from './resp.ts';
-import { engineStarts, memory, up } from './starts.ts';
+import { couchdbStarts, engineStarts, memory, up } from './starts.ts';
 import { stores } from './stores.ts';
 import { drillCost, keptServerGain } from './drill.ts';
 import { sweepCost, sweepJobs } from './sweep.ts';
@@ -34,6 +34,7 @@ export const parts = {
   commands,
   baseline: baselineResets,
   engines: engineStarts,
+  couchdb: couchdbStarts,
   sweep: sweepCost,
   jobs: sweepJobs,
   drill: drillCost,

@@ -3,6 +3,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { couchdbEngine } from '../../src/engines/couchdb/couchdb.ts';
 import { databases } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
 import { load } from './load.ts';
@@ -39,18 +40,19 @@ export async function up(bench: Bench, runs: number): Promise<readonly Figure[]>
   ];
 }
 
-/** Three nodes of each real engine, beside a script with the engine's own tools. */
+/** Three nodes of each real engine with a leader, beside a script with the engine's own tools. */
 export async function engineStarts(bench: Bench, runs: number): Promise<readonly Figure[]> {
   const cache = join(bench.env['XDG_CACHE_HOME']!, 'replab/data');
   const figures: Figure[] = [];
-  for (const engine of databases) {
+  for (const engine of databases.filter(({ modes }) => 'single-leader' in modes)) {
     const { name, title } = engine;
     const installation = await engine.find(process.env);
     if (installation === null) {
       console.error(`  no ${title} here: it is skipped`);
       continue;
     }
-    const rounds = await repeat(runs, async () => {
+    // A round of MySQL takes longer than those of all others together.
+    const rounds = await repeat(name === 'mysql' ? Math.min(runs, 2) : runs, async () => {
       const plain = await withPlainCluster(name, installation.server, ({ startMs }) => startMs);
       rmSync(cache, { recursive: true, force: true });
       const first = await timeCluster(bench, 3, '--engine', name);
@@ -69,6 +71,37 @@ export async function engineStarts(bench: Bench, runs: number): Promise<readonly
     });
   }
   return figures;
+}
+
+/** Three nodes of CouchDB, beside a script with its own tools. */
+export async function couchdbStarts(bench: Bench, runs: number): Promise<readonly Figure[]> {
+  const installation = await couchdbEngine.database!.find(process.env);
+  if (installation === null) {
+    console.error('  no CouchDB here: it is skipped');
+    return [];
+  }
+  const rounds = await repeat(runs, async () => {
+    const plain = await withPlainCluster('couchdb', installation.server, ({ startMs }) => startMs);
+    const start = performance.now();
+    const timeReset = async (name: string): Promise<Record<'up' | 'reset', number>> => {
+      const upMs = performance.now() - start;
+      await bench.replab('load', 'register', '-c', name, '--ops', '50');
+      return { up: upMs, reset: (await timed(() => bench.replab('reset', '-c', name))).ms };
+    };
+    return { plain, ...(await bench.withCluster(3, timeReset, '--engine', 'couchdb')) };
+  });
+  return [
+    {
+      ...seriesOf('CouchDB: `up`', rounds, 'up'),
+      unit: 'ms',
+      beside: [seriesOf('a plain script', rounds, 'plain')],
+    },
+    {
+      ...seriesOf('CouchDB: `reset`, after writes', rounds, 'reset'),
+      unit: 'ms',
+      beside: [seriesOf('`up`', rounds, 'up')],
+    },
+  ];
 }
 
 /** The resident memory of each of five nodes. */
