@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { within } from '../../cluster/control/poll.ts';
 import type { InPlaceEmptying, QuorumControl, VersionIds } from '../../cluster/servers/quorum-control.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
@@ -17,6 +18,7 @@ const probeReadMs = 100;
 /** A start waits this long for the catalogs of other nodes. After that, anti-entropy or `repair` brings them. */
 const catalogWaitMs = 5000;
 const revsPerRequest = 2000;
+const redialMs = 1000;
 
 /** The supervisor's hold on one node of a cluster of CouchDB. */
 export class CouchQuorumControl implements QuorumControl {
@@ -28,6 +30,7 @@ export class CouchQuorumControl implements QuorumControl {
   readonly #view: ServerView;
   readonly #inventory: ServerInventory;
   readonly #closed = new AbortController();
+  readonly #dialled = new Set<NodeId>();
   #probing: CouchConnection | null = null;
   /** `begin` sets it. */
   #node: ServerNode | null = null;
@@ -46,13 +49,15 @@ export class CouchQuorumControl implements QuorumControl {
     const isAudited = await inventory.update(this.#probing, probeReadMs);
     const connected = await listConnected(this.#probing);
     const peers = this.#listPeers();
+    const suspects = peers.filter((id) => !connected.includes(id));
+    if (this.#node?.installation.version.startsWith('3.2.')) for (const id of suspects) void this.#redial(id);
     return {
       keys: inventory.sum('keys'),
       siblings: inventory.sum('siblings'),
       stored: inventory.sum('seq'),
       isAudited,
       shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
-      suspects: peers.filter((id) => !connected.includes(id)),
+      suspects,
       stopped: null,
       pending: 0,
     };
@@ -147,6 +152,15 @@ export class CouchQuorumControl implements QuorumControl {
       await this.#inventory.update(connection, Infinity);
       return String(catalog.inventory.digest);
     });
+  }
+
+  /** Before 3.3, a server opens a lost connection again only for a request. Without one, a suspicion would never end. */
+  async #redial(id: NodeId): Promise<void> {
+    if (this.#dialled.has(id)) return;
+    this.#dialled.add(id);
+    await this.#use((connection) => connection.get(locateShard(catalogDatabase, id))).catch(() => {});
+    await wait(redialMs, undefined, { ref: false });
+    this.#dialled.delete(id);
   }
 
   #listPeers(): readonly NodeId[] {
