@@ -49,7 +49,7 @@ function cellText(measure: string, runs: readonly LabResult[]): string {
   return [...new Set(values.map(valueText))].join(' or ');
 }
 
-/** The findings of the last run that passed on each engine. Engines with the same finding share a paragraph. */
+/** The findings of the last run that passed on each engine. Engines with the same finding share a heading. */
 function findingLines(columns: readonly Column[], width: number, style: Style): readonly string[] {
   const all = columns.flatMap(({ engine, runs }) =>
     (runs.findLast(({ verdict }) => verdict === 'passed')?.findings ?? []).map((text) => ({ engine, text })),
@@ -64,8 +64,9 @@ function findingLines(columns: readonly Column[], width: number, style: Style): 
   return [...byEngines].flatMap(([engines, texts]) => [
     '',
     style.bold(engines),
-    ...fold(texts.join(' ').replaceAll('**', '').replaceAll(/\s+/g, ' '), width - 2).map(
-      (line) => `  ${line}`,
-    ),
+    ...texts.flatMap((text, i) => [
+      ...(i === 0 ? [] : ['']),
+      ...fold(text.replaceAll('**', '').replaceAll(/\s+/g, ' '), width - 2).map((line) => `  ${line}`),
+    ]),
   ]);
 }
