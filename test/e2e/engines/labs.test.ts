@@ -31,6 +31,20 @@ const withOneLeader = (isRedis: boolean): Expected => ({
   'monotonic-reads': { 'older data after newer, with a token': 0 },
 });
 
+const withoutLeader = (isCouch: boolean): Expected => ({
+  quorums: {
+    'w = r = 2, price at n3': isCouch ? '10' : 'refused',
+    'exit code of that order': isCouch ? 9 : 8,
+    'order exists after the repair': isCouch,
+  },
+  'read-repair': { 'photos at n3 after one read': 2 },
+  'anti-entropy': { 'keys that the first repair copied': 3 },
+  'happens-before': {
+    'Bob writes without a read': isCouch ? 'refused' : 'ok',
+    'winner among them': isCouch ? 'milk, eggs, flour, bacon' : 'none',
+  },
+});
+
 const expected: Readonly<Record<string, Expected>> = {
   postgres: withOneLeader(false),
   redis: withOneLeader(true),
@@ -47,7 +61,16 @@ const expected: Readonly<Record<string, Expected>> = {
   etcd: {
     consensus: { 'weak, leader was unseated': true, 'safe, leader was unseated': false },
   },
+  couchdb: withoutLeader(true),
 };
+
+async function expectMeasures(lab: string, engine: string, values: Expected[string]): Promise<void> {
+  const ran = (await runJson(shell(), lab, '--engine', engine)).labs[0]!;
+  expect(ran.steps.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+  expect(ran).toMatchObject({ engine, verdict: 'passed' });
+  expect(findIdleOutputMarks(ran)).toEqual([]);
+  expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
+}
 
 for (const [engine, labs] of Object.entries(expected)) {
   const isMissing = !(await isEngineInstalled(engine));
@@ -63,25 +86,31 @@ for (const [engine, labs] of Object.entries(expected)) {
   });
 
   describe.skipIf(isMissing)(`on ${engine}`, () => {
-    test.for(Object.entries(labs))('%s', { timeout: 180_000 }, async ([lab, values]) => {
-      const ran = (await runJson(shell(), lab, '--engine', engine)).labs[0]!;
-      expect(ran.steps.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
-      expect(ran).toMatchObject({ engine, verdict: 'passed' });
-      expect(findIdleOutputMarks(ran)).toEqual([]);
-      expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
-    });
+    test.for(Object.entries(labs))('%s', { timeout: 180_000 }, ([lab, values]) =>
+      expectMeasures(lab, engine, values),
+    );
 
-    // own-labs/ has this control for the other files. Redis runs the same labs as PostgreSQL, and starts faster.
+    // own-labs/ has this control for the other files. Redis runs the same labs as PostgreSQL, and the built-in nodes
+    // the same as CouchDB. Both start faster.
     const withOwnFile = Object.keys(labs).filter((lab) =>
       existsSync(join(root, 'labs/engines', `${lab}.md`)),
     );
-    test.for(engine === 'postgres' ? [] : withOwnFile)(
+    test.for(['postgres', 'couchdb'].includes(engine) ? [] : withOwnFile)(
       '%s fails without its fix',
       { timeout: 180_000 },
       (lab) => expectFailureWithoutFix(lab, '--engine', engine),
     );
   });
 }
+
+describe.for(Object.entries(withoutLeader(false)))(
+  '%s, as the column beside CouchDB',
+  { timeout: 180_000 },
+  ([lab, values]) => {
+    test('holds', () => expectMeasures(lab, 'replab', values));
+    test('fails without its fix', () => expectFailureWithoutFix(lab, '--engine', 'replab'));
+  },
+);
 
 const hasRedis = await isEngineInstalled('redis');
 
