@@ -1,5 +1,5 @@
 import type { ClientKind, ClientRules } from '../cluster/client/client-rules.ts';
-import type { EngineAndMode } from '../cluster/servers/kind.ts';
+import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from '../engines/engine-row.ts';
 import { engines, requireKind } from '../engines/engines.ts';
 import type { ModeName } from '../replication/modes.ts';
@@ -8,7 +8,7 @@ import { assert } from '../lib/assert.ts';
 
 /** A process loads one side of one row. */
 interface ModeRow {
-  loadRules(): Promise<ClientRules>;
+  loadRules(kind: ClusterKind): Promise<ClientRules>;
   loadOperator(): Promise<SupervisorKind['createOperator']>;
 }
 
@@ -30,7 +30,10 @@ const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], Mod
       loadOperator: async () => (await import('./multi-leader/operator/operator.ts')).createRegionOperator,
     },
     servers: {
-      loadRules: async () => (await import('./multi-leader/servers/client-rules.ts')).meshClient,
+      loadRules: async ({ face }) =>
+        face.hasSiblings({})
+          ? (await import('./multi-leader/servers/revision-rules.ts')).revisionMeshClient
+          : (await import('./multi-leader/servers/client-rules.ts')).meshClient,
       loadOperator: async () => (await import('./multi-leader/servers/operator.ts')).createMeshOperator,
     },
   },
@@ -48,7 +51,7 @@ const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], Mod
 
 export async function loadClientKind(names: EngineAndMode): Promise<ClientKind> {
   const { kind, row } = findRows(names);
-  const [rules, access] = await Promise.all([row.loadRules(), kind.engine.loadAccess()]);
+  const [rules, access] = await Promise.all([row.loadRules(kind), kind.engine.loadAccess()]);
   return { ...kind, rules, access };
 }
 

@@ -134,7 +134,7 @@ export class ClusterObserver {
   }
 
   async #readConflicts(snapshot: Snapshot, keys: readonly string[]): Promise<readonly ListedConflict[]> {
-    const { rules, face, engine } = this.#cluster.kind;
+    const { rules, face } = this.#cluster.kind;
     const nodes = listReadable(snapshot);
     const hasAny = nodes.some(
       (node) => (face.fields.picture.sketch({ ...node }, snapshot.options).conflicts ?? 0) > 0,
@@ -143,7 +143,7 @@ export class ClusterObserver {
     const conflicts: ListedConflict[] = [];
     for (const key of keys.slice(0, mostConflictKeys)) {
       const found = await orUnknown(
-        rules.regional.readConflicts({ ...snapshot, nodes }, { key, engine, progress() {} }),
+        rules.regional.readConflicts({ ...snapshot, nodes }, { key, cluster: this.#cluster, progress() {} }),
       );
       if (found?.kind === 'versions') conflicts.push(...found.conflicts);
     }

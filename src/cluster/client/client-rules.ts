@@ -15,7 +15,7 @@ import type { Guarantee } from './session/guarantees.ts';
 import type { PointRules } from './servers/point-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
-import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-conflict.ts';
+import type { FoundConflicts, ConflictSearch } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../../lib/advice.ts';
@@ -117,7 +117,7 @@ interface RegionalRules {
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
   /** The unit of the field `behind` of a node. */
   nameBehindUnit(snapshot: Snapshot): string;
-  readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<VersionConflicts | HaltConflicts>;
+  readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<FoundConflicts>;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
   /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../replication/node-id.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
 
 /** Writes of one key that were made without knowledge of each other. */
 export interface ListedConflict {
@@ -34,7 +35,7 @@ export interface ConflictVersion {
 export interface ConflictSearch {
   /** Null: all keys. */
   readonly key: string | null;
-  readonly engine: { readonly title: string };
+  readonly cluster: ClusterConnection;
   progress(line: string): void;
 }
 
@@ -45,6 +46,24 @@ export interface VersionConflicts {
   /** The reasons why there may be more, as clauses. */
   readonly doubts: readonly string[];
 }
+
+/** The values that some nodes keep side by side for a key. */
+export interface RevisionConflict {
+  readonly key: string;
+  readonly state: 'open';
+  /** The winner is last. */
+  readonly versions: readonly { readonly revision: string; readonly value: string; readonly wins: boolean }[];
+  readonly result: readonly string[];
+  readonly seenBy: readonly NodeId[];
+}
+
+/** The conflicts of servers that keep revisions. A key comes more than once if nodes have different siblings of it. */
+export interface RevisionConflicts extends Pick<VersionConflicts, 'doubts'> {
+  readonly kind: 'revisions';
+  readonly conflicts: readonly RevisionConflict[];
+}
+
+export type FoundConflicts = VersionConflicts | RevisionConflicts | HaltConflicts;
 
 /** Nodes without versions show only their halts and their own counters. */
 export interface HaltConflicts {

@@ -32,6 +32,11 @@ test.for<readonly [ModeOptions, Partial<RecordedLoad>, string]>([
   [{ conflict: 'lww-wall' }, {}, 'convergence'],
   [{ conflict: 'priority', eager: 'on' }, {}, ''],
   [{}, { setup: onEngine }, ''],
+  [
+    {},
+    { setup: { ...onEngine, engine: 'couchdb' }, model: 'multi-value-register' },
+    'lost-writes convergence',
+  ],
   [{}, { setup: onEngine, model: 'set' }, 'read-your-writes lost-writes convergence'],
   [{}, { setup: onEngine, model: 'set', happened: [{ name: 'skipped', node: 'n2', fields: {} }] }, ''],
 ])('%j with %j promises: %s', ([options, more, expected]) => {

@@ -1,6 +1,9 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { readHave, readRegionsWith } from '../../../modes/multi-leader/client/view.ts';
+import type { MeshNodeView } from '../../../modes/multi-leader/servers/view.ts';
 import { count } from '../../../lib/text.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { withCompletion, required } from '../params.ts';
@@ -31,21 +34,11 @@ export function switchRegion(
       },
       context,
     );
-    const haveOf = (isInside: boolean): VersionVector =>
-      snapshot.nodes
-        .filter(({ id }) => isOwn(id) === isInside)
-        .map(readHave)
-        .reduce(joinClocks, []);
-    const backlog =
-      region.leader === null
-        ? null
-        : {
-            toSend: countLacking(haveOf(false), haveOf(true)),
-            toReceive: countLacking(haveOf(true), haveOf(false)),
-          };
+    const backlog = countBacklog(snapshot, region);
+    const unit = cluster.kind.rules.regional!.nameBehindUnit(snapshot);
     const work =
       state === 'online' && backlog !== null
-        ? `: it has ${count(backlog.toSend, 'change')} to send, and ${backlog.toReceive} to receive`
+        ? `: it has ${count(backlog.toSend, unit)} to send, and ${backlog.toReceive} to receive`
         : '';
     const { name } = cluster;
     const json = {
@@ -70,4 +63,23 @@ export function switchRegion(
             ],
     };
   });
+}
+
+/** Null if it is not known. Database servers have no version vectors, so their observer counts. */
+function countBacklog(
+  { nodes }: Snapshot,
+  region: RegionView,
+): { readonly toSend: number; readonly toReceive: number } | null {
+  const leader = nodes.find(({ id }) => id === region.leader) as MeshNodeView | undefined;
+  if (leader === undefined || leader.unsent === null) return null;
+  if (leader.unsent !== undefined) return { toSend: leader.unsent, toReceive: leader.behind! };
+  const haveOf = (isInside: boolean): VersionVector =>
+    nodes
+      .filter(({ id }) => region.nodes.includes(id) === isInside)
+      .map(readHave)
+      .reduce(joinClocks, []);
+  return {
+    toSend: countLacking(haveOf(false), haveOf(true)),
+    toReceive: countLacking(haveOf(true), haveOf(false)),
+  };
 }

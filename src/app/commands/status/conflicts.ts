@@ -20,6 +20,7 @@ import {
   formatDecidingTime,
   formatTimestamp,
 } from './conflict-words.ts';
+import { showRevisionConflicts } from './revision-conflicts.ts';
 import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../../../lib/style.ts';
@@ -42,7 +43,7 @@ export const conflictsCommand = defineCommand({
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
     'The handler runs at each leader in a process of its own, without files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
-    'A real engine keeps no versions. There, the command shows the transactions at which nodes have halted, and the counters of the engine if it has any.',
+    'CouchDB keeps revisions, but no writer, no time and no list of past conflicts. There, the command shows the keys that have several values at a node, in the order of the keys. Other real engines keep no versions. There, the command shows the transactions at which nodes have halted, and the counters of the engine if it has any.',
   ],
   args: {
     key: optional('KEY', 'list only the conflicts of this key, with up to 500 characters of each value'),
@@ -64,9 +65,10 @@ export const conflictsCommand = defineCommand({
       const { engine, rules } = cluster.kind;
       const found = await rules.regional!.readConflicts(snapshot, {
         key,
-        engine,
+        cluster,
         progress: context.progress,
       });
+      if (found.kind === 'revisions') return showRevisionConflicts(found, snapshot, { key, ...options });
       return found.kind === 'versions'
         ? showVersions(found, snapshot, key, options)
         : showHalts(found, snapshot, engine.title, options);

@@ -39,7 +39,7 @@ export async function readRegionsWith(
   if (face.options.some(({ name }) => name === setting)) return snapshot;
   throw new ReplabError('unsupported', {
     cluster: snapshot.cluster,
-    detail: `${engine.title} has no ${subject}; only the built-in nodes have them`,
+    detail: `${engine.title} has no ${subject}; the built-in nodes have them`,
     advice: replaceCluster({ cluster: snapshot.cluster }, 'the built-in nodes', { mode: snapshot.mode }),
   });
 }

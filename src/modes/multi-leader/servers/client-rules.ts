@@ -37,14 +37,24 @@ function meshCaughtUp(named: readonly NodeId[]): Condition {
   const marks: Record<NodeId, number> = {};
   return (snapshot) => {
     const { nodes, origins, unit } = snapshot as MeshSnapshot;
-    for (const { id, role } of nodes) if (role !== null) marks[id] ??= origins[id] ?? 0;
+    // A node that has not read all its data yet would give too low a mark.
+    for (const { id, behind } of nodes) if (behind !== null) marks[id] ??= origins[id] ?? 0;
     const unseen = nodes.find(({ id, state }) => state === 'running' && marks[id] === undefined);
-    if (unseen !== undefined) return unmet(unseen.id, 'does not answer');
+    if (unseen !== undefined)
+      return unmet(
+        unseen.id,
+        unseen.role === null ? 'does not answer' : 'is not compared with the others yet',
+      );
     if (nodes.every(isDown)) return unmet(null, 'all nodes are down');
-    return firstMissing(chosen(nodes, named), ({ id, state, have, sources }) => {
+    return firstMissing(chosen(nodes, named), ({ id, state, have, sources, behind, unsent }) => {
       if (have === null) return state === 'running' ? 'does not answer' : `is ${state}`;
       const lacks = measureLack(id, have, { ...origins, ...marks });
       if (lacks === 0) return null;
+      // The positions of servers with revisions are no count of writes.
+      if (unsent !== undefined)
+        return behind
+          ? `lacks ${count(behind, unit)}`
+          : 'may lack writes that a node had when the wait began';
       const halted = sources?.find(({ halt }) => halt !== null);
       return halted === undefined
         ? `lacks ${count(lacks, unit)}`

@@ -3,12 +3,12 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { HaltConflicts, ConflictSearch } from '../../../cluster/client/listed-conflict.ts';
 
-export function readMeshConflicts(snapshot: Snapshot, { key, engine }: ConflictSearch): HaltConflicts {
+export function readMeshConflicts(snapshot: Snapshot, search: ConflictSearch): HaltConflicts {
   const { cluster, nodes } = snapshot as MeshSnapshot;
-  if (key !== null)
+  if (search.key !== null)
     throw new ReplabError('unsupported', {
       cluster,
-      detail: `${engine.title} does not list conflicts by key`,
+      detail: `${search.cluster.kind.engine.title} does not list conflicts by key`,
       advice: `Compare the values of the nodes: \`replab diff -c ${cluster}\`.`,
     });
   const halts = nodes.flatMap(({ id, sources }) =>

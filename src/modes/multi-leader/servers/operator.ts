@@ -35,8 +35,19 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
           halt === null ? [] : [{ source, reason: halt, skip: (one) => one.skip(source) }],
         ),
       ),
-    members: createMeshMembers(dependencies),
+    members: dependencies.kind.face.hasSiblings(spec.options)
+      ? refuseMembers(dependencies)
+      : createMeshMembers(dependencies),
   };
+}
+
+/** `findUnsent` needs positions that the servers report themselves, and those with revisions have none. */
+function refuseMembers({ spec, kind }: OperatorDependencies): MemberOperator {
+  const detail = `On ${kind.engine.title}, replab cannot change the nodes of a cluster`;
+  const advice = 'Start a new cluster with another --nodes.';
+  const refuse = (): Promise<never> =>
+    Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail, advice }));
+  return { findSource: refuse, release: refuse };
 }
 
 function findDonor({ nodes }: OperatorDependencies, node: NodeId | null): NodeId | null {

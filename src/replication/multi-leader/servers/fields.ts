@@ -1,9 +1,10 @@
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
-import type { ModeFields } from '../../observer.ts';
+import type { ModeFields, ReplicaField } from '../../observer.ts';
 import { multiLeaderFields } from '../observer/fields.ts';
 import type { MeshSource } from './status.ts';
+import { listOfflineNodes } from './topology.ts';
 import { createGauge } from '../../mode-page.ts';
 import { noteIf } from '../../mode-picture.ts';
 
@@ -23,8 +24,10 @@ export function listMeshFields(unit: string): ModeFields {
       ],
     },
     picture: {
-      sketch: ({ behind, sources }) => ({
+      sketch: ({ id, behind, sources }, options) => ({
+        isOffline: listOfflineNodes(options).includes(String(id)),
         notes: [
+          ...noteIf(listOfflineNodes(options).includes(String(id)), 'offline'),
           ...(sources as readonly MeshSource[]).flatMap(({ node, halt }) =>
             noteIf(halt !== null, `halted at ${node}`),
           ),
@@ -40,7 +43,7 @@ export function listMeshFields(unit: string): ModeFields {
         shape: scalar('number'),
         title: 'BEHIND',
         means: `the ${pluralOf(unit)} in the logs of the other nodes that this one has not applied`,
-        cell: ({ behind }) => (behind === 0 ? '-' : { text: formatLag(behind), paint: 'caution' }),
+        cell: ({ behind }) => (behind === 0 ? '-' : { text: formatLag(behind ?? '?'), paint: 'caution' }),
       },
       {
         name: 'sources',
@@ -62,5 +65,30 @@ export function listMeshFields(unit: string): ModeFields {
       { name: 'digest', shape: text },
     ],
     briefOptions: (options) => [`topology ${options['topology']}`],
+  };
+}
+
+/** Servers that keep revisions never halt, and they count only the conflicts that are still open. */
+export function listRevisionMeshFields(unit: string): ModeFields {
+  const { page, cluster, replica, ...usual } = listMeshFields(unit);
+  const changes: Readonly<Record<string, Partial<ReplicaField>>> = {
+    behind: { means: `the ${pluralOf(unit)} of which another node has a revision that this one lacks` },
+    conflicts: {
+      ...multiLeaderFields.replica.find(({ name }) => name === 'conflicts'),
+      means: 'keys that have several values on this node',
+    },
+  };
+  return {
+    ...usual,
+    page: { ...page, gauges: [page.gauges[0]!, createGauge('Open conflicts', 'keys', ['conflicts'])] },
+    cluster: { ...cluster, database: text, unreplicated: text },
+    replica: [
+      ...replica.map((field) =>
+        field.name === 'sources'
+          ? { name: field.name, shape: field.shape }
+          : { ...field, ...changes[field.name] },
+      ),
+      { name: 'unsent', shape: scalar('number') },
+    ],
   };
 }

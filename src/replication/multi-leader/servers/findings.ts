@@ -30,6 +30,10 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
       brief: 'diverged',
       next: encodeAdvice('diff'),
     });
+  for (const { name } of round.regions.filter(({ offline }) => offline)) {
+    const next = encodeAdvice('online', [name]);
+    found.push({ level: 'caution', node: null, text: `${name} is offline`, next, kind: 'no-path' });
+  }
   found.push(...findBrokenPaths(round));
   for (const node of answered) {
     const unheard = listUnheard(node, round);
@@ -51,8 +55,9 @@ export function findMeshMissing(round: MeshRound): string | null {
   const { members, answered, regions } = round;
   const silent = members.filter((member) => !answered.some(({ id }) => id === member));
   if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
-  for (const node of answered) {
-    const unset = regions.find(
+  const online = regions.filter(({ offline }) => !offline);
+  for (const node of answered.filter(({ id }) => online.some(({ name }) => name === id))) {
+    const unset = online.find(
       ({ name, sendsTo }) =>
         sendsTo.includes(node.id) && !node.status.sources.some((one) => one.node === name),
     );

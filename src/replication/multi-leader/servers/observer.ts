@@ -1,5 +1,5 @@
 import { formatHash, hash48 } from '../../../lib/hash.ts';
-import { count } from '../../../lib/text.ts';
+import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
@@ -11,16 +11,17 @@ import type {
   ShardReport,
 } from '../../observer.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
+import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
 import {
   compareMesh,
-  measureLack,
+  countBehind,
   readMeshRound,
   readPositions,
   type MeshNode,
   type MeshRound,
   type MeshRules,
 } from './round.ts';
-import type { MeshStatus } from './status.ts';
+import type { HeldRevisions, MeshStatus } from './status.ts';
 
 /** The facts about a server that answered, as snapshots contain them. */
 export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sources' | 'digest'> {
@@ -30,20 +31,25 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
   /** The sum of `conflictKinds`. */
   readonly conflicts: number | null;
   readonly conflictKinds: MeshStatus['conflicts'];
+  /** Only servers with revisions have this field. */
+  readonly unsent?: RevisionBacklog['unsent'];
 }
 
 /** The fields that this mode adds to a snapshot of a real engine. */
-export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'>;
+export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'> &
+  Partial<Pick<HeldRevisions, 'database' | 'unreplicated'>>;
 
 /** Judges database servers by the position that each has of each origin, and by their digests. */
 export class MeshObserver implements Observer<MeshStatus> {
   readonly #cluster: ObservedCluster;
   readonly #rules: MeshRules;
+  readonly #progress: RevisionProgress | null;
   #contents: readonly string[] = [];
 
   constructor(cluster: ObservedCluster, rules: MeshRules) {
     this.#cluster = cluster;
     this.#rules = rules;
+    this.#progress = rules.keepsRevisions ? new RevisionProgress() : null;
   }
 
   note(answers: readonly ProbeAnswer<MeshStatus>[]): void {
@@ -57,6 +63,7 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   forget(): void {
     this.#contents = [];
+    this.#progress?.forget();
   }
 
   report(nodes: readonly SeenNode<MeshStatus>[]): ClusterReport {
@@ -65,15 +72,19 @@ export class MeshObserver implements Observer<MeshStatus> {
       replicas === null ? [] : [{ id, status: replicas[0]! }],
     );
     const members = nodes.map(({ id }) => id);
-    const round = readMeshRound(this.#rules, options, members, answered);
+    const round = readMeshRound(this.#rules, options, members, this.#progress?.measure(answered) ?? answered);
     const { regions, origins, unit } = round;
     const shard = reportMesh(round);
+    const held = answered.flatMap(({ status }) => status.held ?? []);
+    const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
+    const scope = held[0] && { database: held[0].database, unreplicated };
+    const text = `only the database ${scope?.database} replicates and is compared, not ${someOf(unreplicated)}`;
     return {
-      cluster: { regions, origins, unit } satisfies MeshReport,
+      cluster: { regions, origins, unit, ...scope } satisfies MeshReport,
       options,
       summary: shard.summary,
       facts: { topology: options['topology']! },
-      notes: [],
+      notes: unreplicated.length === 0 ? [] : [{ text }],
       shards: [shard],
     };
   }
@@ -85,8 +96,13 @@ function reportMesh(round: MeshRound): ShardReport {
   const writers = answered.map(({ id }) => id);
   const isComplete = answered.length === members.length;
   const minority = Math.floor((members.length - 1) / 2);
+  const held = answered[0]?.status.held;
+  const scope = held === undefined ? '' : ` in the database ${held.database}`;
+  const ends = Object.values(round.origins);
+  // Each server with revisions also counts the writes of the others.
+  const writes = round.keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
   return {
-    summary: `${count(writers.length, 'leader')}; ${found.difference || 'all nodes have the same data'}`,
+    summary: `${count(writers.length, 'leader')}; ${found.difference || `all nodes have the same data${scope}`}`,
     findings: listMeshFindings(round),
     missing: findMeshMissing(round),
     contents: isComplete || contents === 'diverged' ? contents : 'unknown',
@@ -94,7 +110,7 @@ function reportMesh(round: MeshRound): ShardReport {
     fingerprint: describeContents(answered),
     writers,
     lastWriter: null,
-    writes: round.unit === 'byte' ? null : Object.values(round.origins).reduce((sum, end) => sum + end, 0),
+    writes: round.unit === 'byte' ? null : writes,
     roles: { leaders: writers, minority: members.slice(0, minority), majority: members.slice(minority) },
     replicas: Object.fromEntries(answered.map((node) => [node.id, reportServer(node, round)])),
   };
@@ -103,10 +119,15 @@ function reportMesh(round: MeshRound): ShardReport {
 function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshReplicaReport {
   const { keys, stopped, pending, sources, conflicts, digest } = node.status;
   const have = readPositions(node);
+  const { offline, sendsTo } = regions.find(({ name }) => name === node.id)!;
   return {
     role: 'leader',
-    behind: measureLack(node.id, have, origins),
-    troubles: sources.some(({ halt }) => halt !== null) ? ['halted'] : [],
+    ...node.backlog,
+    behind: countBehind(node, origins),
+    troubles: [
+      ...(sources.some(({ halt }) => halt !== null) ? ['halted'] : []),
+      ...(offline ? ['offline'] : []),
+    ],
     keys,
     suspects: sources.flatMap(({ node: source, isHeard, halt }) =>
       isHeard || halt !== null ? [] : [source],
@@ -114,7 +135,7 @@ function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshRepl
     stopped,
     pending,
     have,
-    sendsTo: regions.find(({ name }) => name === node.id)!.sendsTo,
+    sendsTo: offline ? [] : sendsTo,
     sources: sources.map((source) => {
       const { manualFix: _, ...shown } = source;
       return shown;

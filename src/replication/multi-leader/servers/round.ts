@@ -1,11 +1,12 @@
-import { count } from '../../../lib/text.ts';
+import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { type Agreement, type NodeDifference, differAt } from '../../observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import type { RegionView } from '../observer/regions.ts';
 import { findReached } from '../topology.ts';
+import type { RevisionBacklog } from './revision-progress.ts';
 import type { MeshStatus } from './status.ts';
-import { listMeshEdges } from './topology.ts';
+import { listMeshEdges, listOfflineNodes } from './topology.ts';
 
 /** The facts about an engine that the observer needs. */
 export interface MeshRules {
@@ -13,11 +14,15 @@ export interface MeshRules {
   readonly unit: string;
   /** A server sends only its own writes, and does not pass on those of others. */
   readonly sendsOnlyOwn?: true;
+  /** A server keeps concurrent writes as revisions of their key, and reports them in `held`. It can go offline. */
+  readonly keepsRevisions?: true;
 }
 
 export interface MeshNode {
   readonly id: NodeId;
   readonly status: MeshStatus;
+  /** With `keepsRevisions`, the distance of positions would count a write once for each node that has it. */
+  readonly backlog?: RevisionBacklog;
 }
 
 /** The answers of one round of probes. */
@@ -38,20 +43,23 @@ export function readMeshRound(
 ): MeshRound {
   const answers = (node: NodeId): boolean => answered.some(({ id }) => id === node);
   const edges = listMeshEdges(options, members);
-  const working = edges.filter(({ from, to }) => answers(from) && answers(to));
+  const offline = listOfflineNodes(options);
+  const working = edges.filter(({ from, to }) =>
+    [from, to].every((id) => answers(id) && !offline.includes(id)),
+  );
   const regions = members.map((name) => {
     const reached = findReached(working, name);
     return {
       name,
       nodes: [name],
       leader: answers(name) ? name : null,
-      offline: false,
+      offline: offline.includes(name),
       sendsTo: edges.flatMap(({ from, to }) => (from === name ? [to] : [])),
       reaches: members.filter((other) => other !== name && reached.has(other)),
     };
   });
   const origins = listOrigins(answered)
-    .filter((origin) => rules.sendsOnlyOwn !== true || answers(origin))
+    .filter((origin) => (rules.sendsOnlyOwn ?? rules.keepsRevisions) !== true || answers(origin))
     .map(
       (origin) => [origin, Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0))] as const,
     );
@@ -79,15 +87,25 @@ export function measureLack(
   );
 }
 
+/** Null if it is not known. */
+export function countBehind(node: MeshNode, origins: MeshRound['origins']): number | null {
+  return node.backlog === undefined
+    ? measureLack(node.id, readPositions(node), origins)
+    : node.backlog.behind;
+}
+
 /** Compares the nodes that answer. `difference` is empty if they are equal. */
 export function compareMesh({
   answered,
   origins,
+  regions,
   unit,
 }: MeshRound): NodeDifference & { readonly contents: Agreement } {
+  const offline = regions.filter((region) => region.offline).map(({ name }) => name);
+  const why = offline.length === 0 ? '' : ` (offline: ${someOf(offline)})`;
   for (const node of answered) {
-    const lacks = measureLack(node.id, readPositions(node), origins);
-    if (lacks > 0) return { contents: 'behind', ...differAt(node.id, `lacks ${count(lacks, unit)}`) };
+    const lacks = countBehind(node, origins) ?? 0;
+    if (lacks > 0) return { contents: 'behind', ...differAt(node.id, `lacks ${count(lacks, unit)}${why}`) };
   }
   const unread = answered.find(({ status }) => status.digest === null);
   if (unread !== undefined)

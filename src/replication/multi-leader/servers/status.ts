@@ -16,6 +16,20 @@ export interface MeshStatus extends ReplicaStatus {
   readonly conflicts: Readonly<Record<string, number>> | null;
   /** A hash of all data; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
+  /** For an engine with `keepsRevisions`. Its `written` counts all that it stores, and the observer finds `applied`. */
+  readonly held?: HeldRevisions;
+}
+
+export interface HeldRevisions {
+  /** The only database that the servers copy from each other. */
+  readonly database: string;
+  /** The other databases of this server. */
+  readonly unreplicated: readonly string[];
+  /** For each key, the ids of its leaves and of their ancestors. */
+  readonly keys: ReadonlyMap<
+    string,
+    { readonly revs: readonly string[]; readonly replaces: readonly string[] }
+  >;
 }
 
 export interface MeshSource {

@@ -9,19 +9,23 @@ export const meshEndingEvents: readonly EventName[] = ['reset', 'skipped', 'node
 const ofFinalState: readonly ClaimName[] = ['lost-writes', 'convergence'];
 const ofSession: readonly ClaimName[] = ['read-your-writes', 'monotonic-reads'];
 
-/** Real engines resolve no conflicts, so they promise something only about keys that are written once. */
+/**
+ * An engine that resolves no conflicts promises something only about keys that are written once. One with siblings also
+ * keeps concurrent writes, and a load records its keys as multi-value registers.
+ */
 export function judgeMeshClaim(
   { model, happened, sessionsStayed }: RecordedLoad,
   claim: ClaimName,
 ): Promised {
   const has = (name: EventName): boolean => happened.some((one) => one.name === name);
+  const hasSiblings = model === 'multi-value-register';
   const doubt = findReason(
     [
       ![...ofFinalState, ...ofSession].includes(claim),
       'each server applies the writes of the others later, in an order of its own',
     ],
     [
-      model !== 'set',
+      model !== 'set' && !hasSiblings,
       'the engine resolves no conflicts, so concurrent writes overwrite each other or halt a node',
     ],
     [has('reset'), 'the cluster began anew'],
@@ -34,6 +38,15 @@ export function judgeMeshClaim(
       ofSession.includes(claim) && !sessionsStayed,
       'sessions used more than one node, and replication is asynchronous',
     ],
+    [
+      hasSiblings && ofSession.includes(claim),
+      'a server forgets the oldest revisions of a key, so a replaced value can return as a sibling',
+    ],
   );
-  return doubt === null ? promised('each key was written once, so no writes conflict') : allowed(doubt);
+  if (doubt !== null) return allowed(doubt);
+  return promised(
+    hasSiblings
+      ? 'the servers exchange all revisions, and keep concurrent ones as siblings'
+      : 'each key was written once, so no writes conflict',
+  );
 }
