@@ -8,6 +8,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { defineQuorumEngineMode } from '../../replication/leaderless/servers/mode.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
+import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { durationFrom, electionTimeout } from '../../replication/shared-options.ts';
 import { defineServerEngine } from '../engine-row.ts';
 
@@ -44,6 +45,19 @@ const quorumMode: ServerMode = {
   lagging: () => lagging,
   findMisfit,
   loadRecipe: async () => (await import('./recipe.ts')).couchQuorumRecipe,
+};
+
+const meshMode: ServerMode = {
+  face: defineMeshEngineMode({
+    summary: 'single nodes pull one database from each other, and keep concurrent writes as siblings',
+    options: [tickTimeOption],
+    operations: ['get', 'scan', 'put', 'del'],
+    unit: 'document',
+    keepsRevisions: true,
+  }),
+  lagging: () => lagging,
+  findMisfit,
+  loadRecipe: async () => (await import('./recipe.ts')).couchMeshRecipe,
 };
 
 /** `couchdb --version` would start a server, so the versions of Erlang and CouchDB come from a file of the release. */
@@ -85,9 +99,12 @@ export const couchdbEngine = defineServerEngine({
     '--tombstones': 'CouchDB keeps each deletion',
     '--guarantee': 'a read does not say which older revisions its answer replaces',
     'local-quorum and each-quorum': 'a quorum of CouchDB is a number of nodes, wherever they are',
-    'node add and node rm': 'CouchDB moves no data by itself, and replab keeps every key on every node',
+    'node add and node rm':
+      'a cluster of CouchDB moves no data by itself, and replab keeps a fixed set of nodes in both modes',
+    '--conflict, home and edit': 'CouchDB always keeps concurrent writes as siblings, and merges no values',
+    'other databases with multi-leader': 'single nodes replicate only the database of --database',
   },
-  modes: { leaderless: quorumMode },
+  modes: { leaderless: quorumMode, 'multi-leader': meshMode },
   majorParts: 2,
   search: { names: ['couchdb'], versionedDirs: listKegs('couchdb'), inspect: inspectRelease },
   loadSettingTable: async () => (await import('./setting-table.ts')).couchSettingTable,

@@ -16,9 +16,10 @@ import {
   parseRevisionContext,
   type Revision,
 } from '../../replication/revisions.ts';
-import { CouchConnection, CouchError } from './connection.ts';
+import { CouchConnection, CouchError, nullAt } from './connection.ts';
 import { catalogDatabase, nameKey, placeKey, type DocumentPlace } from './documents.ts';
 import { readOwnLeaves, readReplicaCopies, readSiblings, scanOwnCopy } from './reads.ts';
+import { replicatedSetting } from './setting-table.ts';
 import { catalogShard, listOwnShards, locateShard, readOwnNode, walkDocuments } from './shards.ts';
 import { deleteDocument, putDocument } from './writes.ts';
 
@@ -141,11 +142,14 @@ async function readParts(
   home: string,
   prefix: string,
 ): Promise<readonly CopyPart[]> {
+  const setting = `/_node/_local/_config/${replicatedSetting.replace('.', '/')}`;
+  const isSingle = (await connection.get(setting).catch(nullAt(404))) !== null;
   const parts: CopyPart[] = [];
   for (const { name, database } of [
     catalogShard,
     ...(await listOwnShards(connection, await readOwnNode(connection))),
   ]) {
+    if (isSingle && database !== home) continue;
     const keys = new Map<string, readonly Revision[]>();
     for await (const { id, leaves } of walkDocuments(connection, locateShard(name))) {
       const key = nameKey(home, { database, id });
@@ -153,5 +157,8 @@ async function readParts(
     }
     parts.push({ name, isCatalog: database === catalogDatabase, keys });
   }
-  return parts;
+  // Single nodes have files with names of their own, and a node that lacks the database lacks all its keys.
+  return isSingle
+    ? [{ name: home, isCatalog: false, keys: new Map(parts.flatMap(({ keys }) => [...keys])) }]
+    : parts;
 }

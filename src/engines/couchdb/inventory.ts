@@ -9,11 +9,20 @@ import {
   locateShard,
   readChanges,
   type ChangedDocument,
+  type ChangePage,
   type Shard,
 } from './shards.ts';
 
+/** Reads the documents of a file that have changed after `seq`. */
+export type ReadPage = (connection: CouchConnection, shard: Shard, seq: number) => Promise<ChangePage>;
+
+const readPlainPage: ReadPage = (connection, { name }, seq) =>
+  readChanges(connection, locateShard(name), seq);
+
 interface DocumentSummary {
   readonly revs: readonly string[];
+  /** The ancestors of `revs`, as far as the page had them. */
+  readonly replaces: readonly string[];
   readonly hash: Hash48;
   readonly values: number;
 }
@@ -36,16 +45,17 @@ export class ShardInventory {
   #generation = '';
 
   /** False if the file has more changes than were read until `endMs`. */
-  async follow(connection: CouchConnection, { name }: Shard, endMs: number): Promise<boolean> {
-    const file = locateShard(name);
-    const info = await connection.get<FileInfo>(file).catch(nullAt(404));
+  async follow(connection: CouchConnection, shard: Shard, endMs: number, read: ReadPage): Promise<boolean> {
+    const info = await connection.get<FileInfo>(locateShard(shard.name)).catch(nullAt(404));
     const generation = `${info?.uuid} ${info?.purge_seq}`;
     if (generation !== this.#generation) this.#clear(generation);
-    while (this.seq < (info?.update_seq ?? 0)) {
-      const page = await readChanges(connection, file, this.seq);
+    // A document that changes meanwhile moves to the end of the feed, so only the last page completes the list.
+    for (let isRead = this.seq >= (info?.update_seq ?? 0); !isRead;) {
+      const page = await read(connection, shard, this.seq);
       for (const document of page.documents) this.#replace(document);
       this.seq = page.isLast ? Math.max(page.seq, info!.update_seq) : page.seq;
-      if (!page.isLast && performance.now() > endMs) return false;
+      isRead = page.isLast;
+      if (!isRead && performance.now() > endMs) return false;
     }
     return true;
   }
@@ -60,7 +70,8 @@ export class ShardInventory {
     const { hash: oldHash = 0, values: before = 0 } = this.documents.get(id) ?? {};
     const hash = hash48(identifyRevisions(leaves), hash48(id));
     const values = listRevisionValues(leaves).length;
-    this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), hash, values });
+    const replaces = leaves.flatMap((leaf) => leaf.replaces);
+    this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), replaces, hash, values });
     this.digest = addHash(subtractHash(this.digest, oldHash), hash);
     this.keys += Number(values > 0) - Number(before > 0);
     this.siblings += Number(values > 1) - Number(before > 1);
@@ -77,12 +88,14 @@ export class ServerInventory {
   /** The files with the data of users. */
   shards: readonly InventoriedShard[] = [];
   readonly #node: NodeId;
+  readonly #read: ReadPage;
   readonly #updates = new SerialQueue();
   /** The digest of the catalog from which `shards` comes. */
   #listedAt: Hash48 = 0;
 
-  constructor(node: NodeId) {
+  constructor(node: NodeId, read: ReadPage = readPlainPage) {
     this.#node = node;
+    this.#read = read;
   }
 
   /** False if the time was too short for all changes. The next call goes on from there. */
@@ -90,7 +103,7 @@ export class ServerInventory {
     return this.#updates.run(async () => {
       const endMs = performance.now() + withinMs;
       const { inventory: catalog } = this.catalog;
-      if (!(await catalog.follow(connection, this.catalog, endMs))) return false;
+      if (!(await catalog.follow(connection, this.catalog, endMs, this.#read))) return false;
       if (catalog.digest !== this.#listedAt) {
         const known = new Map(this.shards.map(({ name, inventory }) => [name, inventory]));
         const listed = await listOwnShards(connection, this.#node);
@@ -101,7 +114,7 @@ export class ServerInventory {
         this.#listedAt = catalog.digest;
       }
       for (const shard of this.shards)
-        if (!(await shard.inventory.follow(connection, shard, endMs))) return false;
+        if (!(await shard.inventory.follow(connection, shard, endMs, this.#read))) return false;
       return true;
     });
   }

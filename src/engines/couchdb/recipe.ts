@@ -3,11 +3,25 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { QuorumControl } from '../../cluster/servers/quorum-control.ts';
 import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
-import { resolveRows, resolveSettings, type ConfigValues } from '../../cluster/servers/setting-table.ts';
+import {
+  resolveRows,
+  resolveSettings,
+  type ConfigValues,
+  type SettingRow,
+} from '../../cluster/servers/setting-table.ts';
 import { nameErlangNode } from './documents.ts';
+import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';
 import { CouchQuorumControl } from './quorum-control.ts';
-import { couchRows, deriveSecret, erlangRows, quorumRows } from './setting-table.ts';
+import {
+  couchRows,
+  deriveSecret,
+  erlangRows,
+  joinedErlangRows,
+  meshRows,
+  quorumRows,
+  singleErlangRows,
+} from './setting-table.ts';
 
 /** The arguments of the package's own vm.args that replab keeps. */
 const usualArguments = [
@@ -22,10 +36,21 @@ export const couchQuorumRecipe: ServerRecipe<QuorumControl> = {
   // CouchDB only appends to its files, and syncs them before it answers. An orderly end would only take longer.
   stopSignal: 'SIGKILL',
   control: (view) => new CouchQuorumControl(view),
-  prepare: (node) => prepareCouchServer(node, resolveSettings([...couchRows, ...quorumRows], node)),
+  prepare: (node) => prepareCouchServer(node, quorumRows, joinedErlangRows),
 };
 
-async function prepareCouchServer(node: ServerNode, settings: ConfigValues): Promise<ServerCommands> {
+export const couchMeshRecipe: ServerRecipe = {
+  stopSignal: couchQuorumRecipe.stopSignal,
+  control: (view) => new CouchMeshControl(view),
+  prepare: (node) => prepareCouchServer(node, meshRows, singleErlangRows),
+};
+
+async function prepareCouchServer(
+  node: ServerNode,
+  modeRows: readonly SettingRow[],
+  modeErlangRows: readonly SettingRow[],
+): Promise<ServerCommands> {
+  const settings = resolveSettings([...couchRows, ...modeRows], node);
   const { dir, installation, id } = node;
   const [cookie, ownIni, userIni] = ['.erlang.cookie', 'replab.ini', 'local.ini'].map((name) =>
     join(dir, name),
@@ -44,10 +69,9 @@ async function prepareCouchServer(node: ServerNode, settings: ConfigValues): Pro
   };
   // The start script cannot follow a link if its folder has a space in its name.
   const script = realpathSync(installation.server);
-  const flags = Object.entries(resolveRows(erlangRows, node)).flatMap(([name, value]) => [
-    ...name.split(' '),
-    value,
-  ]);
+  const flags = Object.entries(resolveRows([...modeErlangRows, ...erlangRows], node)).flatMap(
+    ([name, value]) => [...name.split(' '), value],
+  );
   return {
     server: [
       '/usr/bin/env',

@@ -79,6 +79,42 @@ export const quorumRows: readonly SettingRow[] = [
   },
 ];
 
+/** Only single nodes have this setting. It tells the driver which database the nodes have in common. */
+export const replicatedSetting = 'replab.replicated_database';
+
+export const meshRows: readonly SettingRow[] = [
+  { name: 'cluster.n', value: 1, why: 'each node is a server of its own', owned: '--mode' },
+  {
+    name: replicatedSetting,
+    value: '(the database of the cluster)',
+    ofNode: ({ endpoint }) => endpoint.database!,
+    why: 'replab replicates and compares only this database',
+    owned: '--database',
+  },
+  {
+    name: 'replicator.connection_timeout',
+    value: (options) => readTickSeconds(options) * 1000,
+    why: 'the default notices a cut only after 30 s',
+    owned: '--election-timeout',
+  },
+  {
+    name: 'replicator.retries_per_request',
+    value: 1,
+    why: 'replab starts a failed job again, with no growing pause; with 0, a job cannot fetch attachments',
+  },
+  { name: 'replicator.startup_jitter', value: 0, why: 'the default delays each job by up to 5 s' },
+  {
+    name: 'replicator.use_checkpoints',
+    value: 'false',
+    why: 'a new job compares all revisions, so it also fills a disk that has lost some',
+  },
+  {
+    name: 'replicator.auth_plugins',
+    value: 'couch_replicator_auth_noop',
+    why: 'a session costs each job more round trips',
+  },
+];
+
 const erlangPort = {
   ...sharedRows.port,
   ofNode: ({ ports }: ServerNode) => ports['erlang'],
@@ -87,8 +123,8 @@ const erlangPort = {
 const manyNodes = { why: 'many nodes share the cores and the memory of one machine', owned: true } as const;
 const noSpinning = { value: 'none', why: 'an idle node must not keep a core busy', owned: true } as const;
 
-/** The arguments of Erlang's virtual machine. */
-export const erlangRows: readonly SettingRow[] = [
+/** The arguments of Erlang's virtual machine with which the nodes of a cluster connect. */
+export const joinedErlangRows: readonly SettingRow[] = [
   { name: '-kernel inet_dist_use_interface', ...sharedRows.address, value: '{127,0,0,1}' },
   {
     name: '-kernel inet_dist_listen_min',
@@ -100,13 +136,21 @@ export const erlangRows: readonly SettingRow[] = [
     ...erlangPort,
     why: 'other nodes reach this one through the proxy',
   },
-  { name: '-start_epmd', value: 'false', why: 'replab tells each node the ports of its links', owned: true },
   {
     name: '-kernel net_ticktime',
     value: readTickSeconds,
     why: 'the default notices a cut only after a minute',
     owned: '--election-timeout',
   },
+];
+
+export const singleErlangRows: readonly SettingRow[] = [
+  { name: '-dist_listen', value: 'false', why: 'single nodes talk only HTTP to each other', owned: true },
+];
+
+/** The arguments of Erlang's virtual machine in all modes. */
+export const erlangRows: readonly SettingRow[] = [
+  { name: '-start_epmd', value: 'false', why: 'replab tells each node the ports of its links', owned: true },
   { name: '+S', value: '1:1', ...manyNodes },
   { name: '+SDcpu', value: 1, ...manyNodes },
   { name: '+SDio', value: 2, ...manyNodes },
@@ -117,7 +161,8 @@ export const erlangRows: readonly SettingRow[] = [
 export const couchSettingTable: SettingTable = {
   groups: [
     { when: null, rows: [...couchRows, ...erlangRows] },
-    { when: '--mode leaderless', rows: quorumRows },
+    { when: '--mode leaderless', rows: [...quorumRows, ...joinedErlangRows] },
+    { when: '--mode multi-leader', rows: [...meshRows, ...singleErlangRows] },
   ],
   reserved: [
     { names: /^[^.]*$|\.$/, why: 'a setting of CouchDB is SECTION.KEY, as in chttpd.enable_cors' },

@@ -38,9 +38,9 @@ export interface ChangePage {
   readonly isLast: boolean;
 }
 
-interface Change {
+export interface Change {
   readonly id: string;
-  readonly changes: readonly unknown[];
+  readonly changes: readonly { readonly rev: string }[];
   readonly doc: CouchDocument;
 }
 
@@ -127,20 +127,31 @@ export async function readChanges(
   connection: CouchConnection,
   file: string,
   seq: number,
+  complete: (changes: readonly Change[]) => Promise<readonly ChangedDocument[]> = (changes) =>
+    addSiblings(connection, file, changes),
 ): Promise<ChangePage> {
   const page = await connection
     .get<{ readonly results: readonly Change[]; readonly last_seq: number }>(
       file + path`/_changes?style=all_docs&include_docs=true&since=${seq}&limit=${pageDocuments}`,
     )
     .catch(nullAt(404));
+  const documents = await complete(page?.results ?? []);
+  return { documents, seq: page?.last_seq ?? seq, isLast: documents.length < pageDocuments };
+}
+
+/** The feed has only the body of the winner. */
+async function addSiblings(
+  connection: CouchConnection,
+  file: string,
+  results: readonly Change[],
+): Promise<readonly ChangedDocument[]> {
   const documents: ChangedDocument[] = [];
-  // The feed has only the body of the winner.
-  for (const { id, changes, doc } of page?.results ?? [])
+  for (const { id, changes, doc } of results)
     documents.push({
       id,
       leaves: changes.length > 1 ? await readLeaves(connection, file, id) : [readRevision(doc)],
     });
-  return { documents, seq: page?.last_seq ?? seq, isLast: documents.length < pageDocuments };
+  return documents;
 }
 
 /** A document comes again if it changes during the walk. */

@@ -1,0 +1,129 @@
+import type { ServerControl, ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import { addHash, formatHash } from '../../lib/hash.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
+import type { HeldRevisions, MeshStatus } from '../../replication/multi-leader/servers/status.ts';
+import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
+import { sortRevisions } from '../../replication/revisions.ts';
+import { CouchConnection, nullAt, path, withCouchConnection } from './connection.ts';
+import { readRevision, type CouchDocument } from './documents.ts';
+import { ServerInventory, type InventoriedShard, type ReadPage } from './inventory.ts';
+import { PullJobs } from './pull-jobs.ts';
+import { locateShard, readChanges } from './shards.ts';
+
+/** A probe reads changes for this long. A later one reads the rest. */
+const probeReadMs = 100;
+const tendEveryMs = 400;
+
+/** The supervisor's hold on a single CouchDB node that pulls the database of the cluster from others. */
+export class CouchMeshControl implements ServerControl<MeshStatus> {
+  readonly #view: ServerView;
+  readonly #inventory: ServerInventory;
+  readonly #closed = new AbortController();
+  readonly #tending = new SerialQueue();
+  #probing: CouchConnection | null = null;
+  /** `begin` sets it. */
+  #jobs: PullJobs | null = null;
+  #tendAtMs = 0;
+  #copied: { readonly digest: string; readonly keys: HeldRevisions['keys'] } | null = null;
+
+  constructor(view: ServerView) {
+    this.#view = view;
+    this.#inventory = new ServerInventory(view.id, readChangesWithAncestors);
+  }
+
+  async status(): Promise<MeshStatus> {
+    const { id, endpoint, readSetting } = this.#view;
+    if (this.#probing?.isOpen() !== true)
+      this.#probing = await CouchConnection.open(endpoint, this.#closed.signal);
+    const isAudited = await this.#inventory.update(this.#probing, probeReadMs);
+    this.#tendIfDue();
+    const parts = this.#listShards().map(({ inventory }) => inventory);
+    const sum = (field: 'keys' | 'siblings' | 'seq'): number =>
+      parts.reduce((total, part) => total + part[field], 0);
+    const digest = formatHash(parts.map((part) => part.digest).reduce(addHash, 0));
+    // The observer needs the documents as they were at this probe.
+    if (this.#copied?.digest !== digest)
+      this.#copied = { digest, keys: new Map(parts.flatMap(({ documents }) => [...documents])) };
+    const database = endpoint.database!;
+    const others = this.#inventory.shards.map((shard) => shard.database).filter((name) => name !== database);
+    return {
+      written: sum('seq'),
+      applied: {},
+      held: { database, unreplicated: others, keys: this.#copied.keys },
+      sources: listMeshSources(id, readSetting()).map((node) => ({
+        node,
+        isHeard: this.#jobs?.heard.includes(node) === true,
+        halt: null,
+      })),
+      conflicts: { siblings: sum('siblings') },
+      digest: isAudited ? digest : null,
+      keys: sum('keys'),
+      suspects: [],
+      stopped: null,
+      pending: 0,
+    };
+  }
+
+  /** An empty disk needs no copy, because the jobs read the changes of their sources from the start. */
+  async begin(node: ServerNode): Promise<void> {
+    await withCouchConnection(node.endpoint, this.#closed.signal, async (connection) => {
+      await connection.send('PUT', path`/${node.endpoint.database!}`).catch(nullAt(412));
+      await this.#inventory.update(connection, probeReadMs);
+    });
+    this.#jobs = new PullJobs(node);
+  }
+
+  configure(): Promise<void> {
+    return this.#tending.run(() =>
+      withCouchConnection(this.#view.endpoint, this.#closed.signal, (connection) =>
+        this.#jobs!.tend(connection, String(this.#listShards().map(({ name }) => name))),
+      ),
+    );
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#probing?.close();
+  }
+
+  /** After a failure, the server counts as hearing no source, and the next probe tries again. */
+  #tendIfDue(): void {
+    const jobs = this.#jobs;
+    if (jobs === null || performance.now() < this.#tendAtMs) return;
+    this.#tendAtMs = Infinity;
+    void this.configure()
+      .catch(() => (jobs.heard = []))
+      .finally(() => (this.#tendAtMs = performance.now() + tendEveryMs));
+  }
+
+  #listShards(): readonly InventoriedShard[] {
+    return this.#inventory.shards.filter(({ database }) => database === this.#view.endpoint.database);
+  }
+}
+
+interface FoundRevisions {
+  readonly results: readonly { readonly docs: readonly { readonly ok?: CouchDocument }[] }[];
+}
+
+/** Only the ancestors show that a node has overtaken the revision of another one. */
+const readChangesWithAncestors: ReadPage = (connection, { name, database, homes }, seq) =>
+  readChanges(connection, locateShard(name), seq, async (results) => {
+    const docs = results.flatMap(({ id, changes }) =>
+      changes.length === 1 && changes[0]!.rev.startsWith('1-') ? [] : changes.map(({ rev }) => ({ id, rev })),
+    );
+    // With `latest`, a revision that a write has just replaced gives its successor, even after a compaction.
+    const target = path`/${database}/_bulk_get?revs=true&latest=true`;
+    const answer =
+      homes === null || docs.length === 0
+        ? null
+        : await connection.send<FoundRevisions>('POST', target, { docs }).catch(nullAt(404));
+    const found = answer?.body.results.flatMap((result) => result.docs.map(({ ok }) => ok)) ?? [];
+    // The next probe reads the page again. A part of the leaves would give a wrong digest.
+    if (!found.every((one) => one !== undefined))
+      throw new Error('CouchDB did not show a revision that it had listed');
+    const byId = Map.groupBy(found, ({ _id }) => _id);
+    return results.map(({ id, doc }) => ({
+      id,
+      leaves: sortRevisions((byId.get(id) ?? [doc]).map(readRevision)),
+    }));
+  });
