@@ -61,7 +61,10 @@ const expected: Readonly<Record<string, Expected>> = {
   etcd: {
     consensus: { 'weak, leader was unseated': true, 'safe, leader was unseated': false },
   },
-  couchdb: withoutLeader(true),
+  couchdb: {
+    ...withoutLeader(true),
+    'offline-client': { 'to send when it returns': 2, 'winner among them': 'cinema' },
+  },
 };
 
 async function expectMeasures(lab: string, engine: string, values: Expected[string]): Promise<void> {
