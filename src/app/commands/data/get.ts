@@ -9,6 +9,7 @@ import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import { nameVersion, type Version } from '../../../replication/request.ts';
+import { parseRevisionContext } from '../../../replication/revisions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
@@ -191,6 +192,8 @@ function allValues(
     if (from === node || regional !== undefined || !isCounted) return `${node} answered`;
     return isBrief(style) && holders !== null && of > 1 ? `from ${holders}` : `${node} read from ${from}`;
   };
+  const winner =
+    parseRevisionContext(read.context ?? '') === null ? '' : '; the last one above wins by its revision';
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
   const whose = replicas === null ? '' : `according to ${nodeList(replicas)}`;
   return {
@@ -209,7 +212,7 @@ function allValues(
       const clauses = [
         ...(siblings.length < 2
           ? []
-          : [`${siblings.length} values, written without knowledge of each other`]),
+          : [`${siblings.length} values, written without knowledge of each other${winner}`]),
         ...(siblings.length === 0 && from === node ? [] : [describeSource(style)]),
         ...warning,
         ...listReadNotes(read),
@@ -272,6 +275,8 @@ async function showVersions(
   const silent = replicas.find(({ versions }) => versions === null);
   const seen = answered.context?.split('/')[1] ?? '-';
   const vector = seen === '-' ? '' : `; together they have seen the writes up to ${seen}`;
+  const hasLosers = replicas.some(({ versions }) => versions?.[1]?.revision !== undefined);
+  const winner = hasLosers ? '; the last revision of each node is its winner' : '';
   const json = {
     schema: 'replab.versions/1',
     key,
@@ -286,7 +291,7 @@ async function showVersions(
     json,
     text: (style) => table(['NODE', 'VERSION', 'VALUE'], rows, style),
     note: () =>
-      `${answered.node} asked the replicas${vector}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
+      `${answered.node} asked the replicas${vector}${winner}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
   };
 }
 

@@ -47,7 +47,7 @@ export const repairCommand = defineCommand({
       const isCounted = nodes.every(({ hashesCompared }) => hashesCompared !== undefined);
       const rows = nodes.map(({ id, ...counts }) => {
         const one = addRepairCounts(noRepairCounts, counts);
-        if (!isCounted) return [id, count(one.keysCopied, 'newer key')];
+        if (!isCounted) return [id, `versions of ${count(one.keysCopied, 'key')}`];
         return [
           id,
           `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,
