@@ -55,8 +55,12 @@ export function openLab(dir: string | null, asked: string): Lab {
  * The lab as it runs when `--engine` names this engine: its version in the folder `engines/` if that is for the engine,
  * else the lab itself. Null if neither is for the engine. Throws `bad-lab`.
  */
-export function findLabOn(lab: Lab, engine: string): Lab | null {
-  const version = listVersions(lab).find(({ front }) => front.engines.includes(engine));
+export function findLabOn(lab: Lab, engine: string, isCompared = false): Lab | null {
+  const version = listVersions(lab).find(
+    (one) =>
+      one.front.engines.includes(engine) &&
+      (isCompared || one === lab || !one.front.notAlone.includes(engine)),
+  );
   return version === undefined ? null : readLab(lab.name, version.file, version.source, engine);
 }
 
@@ -141,8 +145,10 @@ export function wordFor({
   name,
   file,
   engine = null,
-}: Pick<Lab, 'name' | 'file'> & Partial<Pick<Lab, 'engine'>>): string {
-  return `${isOwnLab(file) ? name : quoteWord(file)}${engine === null ? '' : ` --engine ${engine}`}`;
+  front,
+}: Pick<Lab, 'name' | 'file'> & Partial<Pick<Lab, 'engine' | 'front'>>): string {
+  const isNamed = isOwnLab(file) && front?.notAlone.includes(engine ?? '') !== true;
+  return `${isNamed ? name : quoteWord(file)}${engine === null ? '' : ` --engine ${engine}`}`;
 }
 
 /** Sorts `1.9` before `1.10`. */

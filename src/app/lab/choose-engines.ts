@@ -5,8 +5,8 @@ import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.t
 import { engineOfLab, type Lab } from './lab.ts';
 
 /** The lab for an engine, or as it is if none is named. Throws a usage error if the lab is not for the engine. */
-export function requireLabOn(lab: Lab, engine: string | undefined): Lab {
-  const found = engine === undefined ? lab : findLabOn(lab, engine);
+export function requireLabOn(lab: Lab, engine: string | undefined, isCompared = false): Lab {
+  const found = engine === undefined ? lab : findLabOn(lab, engine, isCompared);
   if (found !== null) return found;
   const message =
     `The lab ${lab.name} runs on ${listLabEngines(lab).join(', ')}, but not on ${engine}. ` +
@@ -18,14 +18,14 @@ export function requireLabOn(lab: Lab, engine: string | undefined): Lab {
 export function spreadOverEngines(
   opened: Opened,
   engines: readonly string[],
-  choose: (lab: Lab, engine: string) => Lab | null,
+  choose: (lab: Lab, engine: string, isCompared: boolean) => Lab | null,
 ): Opened {
   if (engines.length === 0) return opened;
   const labs: Lab[] = [];
   const faulty = [...opened.faulty];
   for (const lab of opened.labs) {
     try {
-      labs.push(...engines.flatMap((engine) => choose(lab, engine) ?? []));
+      labs.push(...engines.flatMap((engine) => choose(lab, engine, engines.length > 1) ?? []));
     } catch (error) {
       faulty.push(faultyLab(lab.name, error));
     }

@@ -8,7 +8,17 @@ import type { FrontMatter, Lab, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { respellAs } from '../commands/spellings.ts';
 
-const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures', 'minutes'] as const;
+const fields = [
+  'title',
+  'notes',
+  'order',
+  'ddia',
+  'modes',
+  'engines',
+  'not-alone',
+  'measures',
+  'minutes',
+] as const;
 
 const listWords = [...engineNames, ...modeNames];
 
@@ -78,6 +88,7 @@ class FrontReader {
       ddia: this.ddia(root),
       modes: this.list(root, 'modes', oneOf(modeNames)) ?? modeNames,
       engines: this.engines(root),
+      notAlone: this.list(root, 'not-alone', oneOf(engineNames)) ?? [],
       measures: this.measures(root),
       minutes: this.minutes(root),
     };

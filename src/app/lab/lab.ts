@@ -37,6 +37,8 @@ export interface FrontMatter {
   readonly modes: readonly string[];
   /** The lab runs on the first one, unless `--engine` names another. */
   readonly engines: readonly string[];
+  /** For a version in `engines/`: it replaces the lab for these engines only if `--engine` names several. */
+  readonly notAlone: readonly string[];
   readonly measures: readonly LabMeasure[];
   /** The time that a reader needs. */
   readonly minutes: number;

@@ -9,6 +9,7 @@ import { readLab } from '../../../src/app/lab/read-lab.ts';
 import type { LabResult } from '../../../src/app/lab/run-lab.ts';
 import { compareRuns } from '../../../src/app/lab/side-by-side.ts';
 import { tapOf } from '../../../src/app/lab/tap.ts';
+import { root } from '../../support/root.ts';
 import { tempDir } from '../../support/until.ts';
 
 const source = [
@@ -60,6 +61,12 @@ describe('a lab for several engines', () => {
     expect(wordFor(findLabOn(lab, 'postgres')!)).toBe(`${join(dir, 'a.md')} --engine postgres`);
     expect(wordFor(findLabOn(lab, 'replab')!)).toBe(`${join(dir, 'engines', 'a.md')} --engine replab`);
     expect(findLabOn(lab, 'etcd')).toBeNull();
+  });
+
+  test('keeps its released file for `--engine replab` if its version is only for a comparison', () => {
+    const lab = openLab(join(root, 'labs'), 'quorums');
+    const files = [false, true].map((isCompared) => findLabOn(lab, 'replab', isCompared)!.file);
+    expect(files).toEqual([lab.file, expect.stringMatching(/labs.engines.quorums.md$/)]);
   });
 });
 

@@ -80,6 +80,7 @@ describe('a lab', () => {
     expect(lab().front).toEqual({
       title: 'A lab',
       notes: ['1.1', '1.10'],
+      notAlone: [],
       order: 1,
       ddia: { first: 5, second: 6 },
       modes: expect.arrayContaining(['single-leader']),

@@ -110,8 +110,9 @@ describe.for(Object.entries(withoutLeader(false)))(
   '%s, as the column beside CouchDB',
   { timeout: 180_000 },
   ([lab, values]) => {
-    test('holds', () => expectMeasures(lab, 'replab', values));
-    test('fails without its fix', () => expectFailureWithoutFix(lab, '--engine', 'replab'));
+    const file = join(root, 'labs/engines', `${lab}.md`);
+    test('holds', () => expectMeasures(file, 'replab', values));
+    test('fails without its fix', () => expectFailureWithoutFix(file, '--engine', 'replab'));
   },
 );
 
