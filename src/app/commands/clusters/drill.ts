@@ -1,3 +1,4 @@
+import { nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { scenarioNames } from '../../programs/drill/scenarios.ts';
@@ -85,18 +86,16 @@ export const drillCommand = defineCommand({
 
 function shapeCluster<T extends StartValues>(options: T): T {
   const { shards, nodes } = options;
-  if ((options.mode ?? mode) !== mode)
-    throw usageError(
-      'drill',
-      `A drill needs a single leader, so it does not work with --mode ${options.mode}.`,
-    );
+  const engine = findEngineOf(options.engine);
+  if ((options.mode ?? nameDefaultMode(engine)) !== mode) {
+    const cause = options.mode === null ? `--engine ${engine.name}` : `--mode ${options.mode}`;
+    throw usageError('drill', `A drill needs a single leader, so it does not work with ${cause}.`);
+  }
   if ((shards ?? 1) > 1)
     throw usageError('drill', 'A drill needs a single leader, so it does not work with --shards.');
   if (nodes === 1)
     throw usageError('drill', 'A failover needs a second node, so --nodes has to be at least 2.');
-  const failover = findEngineOf(options.engine).modes[mode]?.face.options.find(
-    ({ name }) => name === 'failover',
-  );
+  const failover = engine.modes[mode]?.face.options.find(({ name }) => name === 'failover');
   // An election needs a third node.
   return {
     ...options,
