@@ -1,6 +1,6 @@
 import type { ValueEdit } from './edit.ts';
 import type { NodeId } from './node-id.ts';
-import { formatPosition, type Epoch, type Position } from './position.ts';
+import { formatPosition, zeroPosition, type Epoch, type Position } from './position.ts';
 import { shortenRevision, type Revision } from './revisions.ts';
 import type { SqlReadOp, SqlResult, SqlWriteOp, TablesResult } from './sql/tables.ts';
 
@@ -92,6 +92,10 @@ export interface Version {
   readonly value: string | null;
   /** On a server that keeps revisions, this names the version, and `at` is the zero position. */
   readonly revision?: Pick<Revision, 'id' | 'replaces'>;
+}
+
+export function toVersion({ value, ...revision }: Revision): Version {
+  return { at: zeroPosition, value, revision };
 }
 
 export function nameVersion({ at, revision }: Version): string {

@@ -34,6 +34,10 @@ export function joinRevisions(copies: readonly (readonly Revision[])[]): readonl
   return sortRevisions([...leaves.values()]);
 }
 
+export function mayHaveAncestors(id: string): boolean {
+  return !id.startsWith('1-');
+}
+
 export function listRevisionValues(leaves: readonly Revision[]): readonly string[] {
   return leaves.flatMap(({ value }) => value ?? []);
 }

@@ -169,7 +169,7 @@ class ValueReader {
     return {
       state: values.length === 0 && versions.length > 0 ? 'deleted' : 'stored',
       values,
-      ...(this.#cluster.kind.rules.lacksPositions
+      ...(this.#cluster.kind.rules.keepsRevisions
         ? { revisions: shown.map(nameVersion) }
         : { versions: shown.map(({ at }) => dotOfPosition(at)) }),
     };

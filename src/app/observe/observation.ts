@@ -59,7 +59,7 @@ export interface SeenAnswer {
   readonly result?: string | null;
   /** For the write of a user with contexts: the last version of each maker that the user had seen. */
   readonly context?: readonly Dot[];
-  /** The same as the history words it, which is all that a context of revisions gives. */
+  /** The context as text from the history. A context of revisions has only this form. */
   readonly contextText?: string;
   /** The code of the error. */
   readonly error: string | null;

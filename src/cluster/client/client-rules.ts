@@ -56,11 +56,10 @@ export interface ClientRules {
     snapshot: Snapshot,
     key: string,
   ): { partition: number | null; homes: readonly NodeId[]; others: readonly NodeId[] };
-  /**
-   * For servers that answer a read with too few replicas, and do not say how many took part: a clause if the snapshot
-   * shows that this node misses the level of the read; else null.
-   */
-  doubtReadQuorum?(snapshot: Snapshot, node: NodeId, level: string | null): string | null;
+  /** A node answers requests although too few replicas take part, and does not say how many have answered a read. */
+  readonly answersBelowQuorum?: true;
+  /** Versions are revisions, of which the last wins. */
+  readonly keepsRevisions?: true;
   /** For nodes that keep a log: the named node, or else the best one to read. The snapshot shows one shard. */
   chooseLog?(snapshot: Snapshot, named: NodeId | null): NodeView;
   /** The commands of an operator that `chaos` mixes with its faults. */

@@ -19,11 +19,11 @@ export interface QuorumControl extends ServerControl<QuorumStatus> {
   listVersions(): Promise<VersionIds>;
   /**
    * Those of the `wanted` keys that this server should keep, but for which it lacks a version and all that replace it.
-   * `isComplete` is false if it also lacks other data, such as the definition of a database.
+   * `hasCatalog` is false if it also lacks other data, such as the definition of a database.
    */
   findLacking(
     wanted: VersionIds,
-  ): Promise<{ readonly keys: readonly string[]; readonly isComplete: boolean }>;
+  ): Promise<{ readonly keys: readonly string[]; readonly hasCatalog: boolean }>;
   /** Runs one round of the server's own anti-entropy, also while that is off. It may leave out a peer that it cannot reach. */
   pushTo(peers: readonly NodeId[], signal: AbortSignal): Promise<void>;
   /** Without it, each reset gives all nodes new disks. */

@@ -77,7 +77,7 @@ async function resetInPlace(
   }
 }
 
-/** Null as for `resetInPlace`. */
+/** Empties the running servers. Null if that would not be exact, or has failed. */
 async function emptyInPlace(cluster: RunningCluster, progress: Progress): Promise<Renewed | null> {
   try {
     const empty = await cluster.operator.planEmptying?.();

@@ -1,7 +1,7 @@
 /** Changes the catalog of one node. Equal changes give equal revisions, so nodes that all make them stay equal. */
 import { hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { nullAt, path, type CouchConnection } from './connection.ts';
+import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 import { catalogDatabase, nameErlangNode } from './documents.ts';
 import { listShardsOf, locateShard, readLeafDocuments, walkDocuments } from './shards.ts';
 
@@ -11,7 +11,9 @@ const ownCatalog = locateShard(catalogDatabase);
 /** A server that has got the document from another one by then answers 409. */
 export async function enrollMembers(connection: CouchConnection, members: readonly NodeId[]): Promise<void> {
   for (const id of members)
-    await connection.send('PUT', path`/_node/_local/_nodes/${nameErlangNode(id)}`, {}).catch(nullAt(409));
+    await connection
+      .send('PUT', path`/_node/_local/_nodes/${nameErlangNode(id)}`, {})
+      .catch(nullOnStatus(409));
 }
 
 /**
@@ -32,9 +34,9 @@ export async function createDatabase(
     by_range: { [wholeRange]: names },
     props: {},
   };
-  await connection.send('PUT', ownCatalog + path`/${database}`, map).catch(nullAt(409));
+  await connection.send('PUT', ownCatalog + path`/${database}`, map).catch(nullOnStatus(409));
   // The server creates the file a moment later by itself, and would refuse the first request until then.
-  await connection.send('PUT', locateShard(listShardsOf(database, map)[0]!.name)).catch(nullAt(412));
+  await connection.send('PUT', locateShard(listShardsOf(database, map)[0]!.name)).catch(nullOnStatus(412));
 }
 
 export async function deleteAllDatabases(connection: CouchConnection): Promise<void> {
@@ -42,9 +44,10 @@ export async function deleteAllDatabases(connection: CouchConnection): Promise<v
     for (const { id: rev } of leaves.filter(({ value }) => value !== null))
       await connection
         .send('PUT', ownCatalog + path`/${id}`, { _rev: rev, _deleted: true })
-        .catch(nullAt(409));
+        .catch(nullOnStatus(409));
   for (const name of await connection.get<readonly string[]>('/_node/_local/_all_dbs'))
-    if (name.startsWith('shards/')) await connection.send('DELETE', locateShard(name)).catch(nullAt(404));
+    if (name.startsWith('shards/'))
+      await connection.send('DELETE', locateShard(name)).catch(nullOnStatus(404));
 }
 
 /** Fetches the catalog of another node over the link. */

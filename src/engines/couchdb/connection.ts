@@ -37,7 +37,7 @@ export class CouchError extends Error {
 }
 
 /** For `catch`: turns these answers of the server into null. */
-export function nullAt(...statuses: readonly number[]): (error: unknown) => null {
+export function nullOnStatus(...statuses: readonly number[]): (error: unknown) => null {
   return (error) => {
     if (error instanceof CouchError && statuses.includes(error.status)) return null;
     throw error;

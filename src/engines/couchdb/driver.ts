@@ -7,8 +7,7 @@ import type {
 } from '../../cluster/servers/driver.ts';
 import { isRegional, levelOf } from '../../replication/levels.ts';
 import { nodeList } from '../../replication/node-id.ts';
-import { zeroPosition } from '../../replication/position.ts';
-import { namedKeys, type Op, type RefusedCode } from '../../replication/request.ts';
+import { namedKeys, toVersion, type Op, type RefusedCode } from '../../replication/request.ts';
 import {
   formatRevisionContext,
   joinRevisions,
@@ -16,7 +15,7 @@ import {
   parseRevisionContext,
   type Revision,
 } from '../../replication/revisions.ts';
-import { CouchConnection, CouchError, nullAt } from './connection.ts';
+import { CouchConnection, CouchError, nullOnStatus } from './connection.ts';
 import { catalogDatabase, nameKey, placeKey, type DocumentPlace } from './documents.ts';
 import { readOwnLeaves, readReplicaCopies, readSiblings, scanOwnCopy } from './reads.ts';
 import { replicatedSetting } from './setting-table.ts';
@@ -131,7 +130,7 @@ async function showVersions(
 ): Promise<DriverOutcome> {
   const replicas = (await readReplicaCopies(connection, place, members, only)).map(({ node, leaves }) => ({
     node,
-    versions: leaves?.map(({ value, ...revision }) => ({ at: zeroPosition, value, revision })) ?? null,
+    versions: leaves?.map(toVersion) ?? null,
   }));
   const copies = replicas.filter(({ versions }) => versions !== null).length;
   return { type: 'ok', result: { kind: 'replicas', replicas }, copies };
@@ -143,7 +142,7 @@ async function readParts(
   prefix: string,
 ): Promise<readonly CopyPart[]> {
   const setting = `/_node/_local/_config/${replicatedSetting.replace('.', '/')}`;
-  const isSingle = (await connection.get(setting).catch(nullAt(404))) !== null;
+  const isSingle = (await connection.get(setting).catch(nullOnStatus(404))) !== null;
   const parts: CopyPart[] = [];
   for (const { name, database } of [
     catalogShard,

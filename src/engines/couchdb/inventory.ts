@@ -2,7 +2,7 @@ import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { identifyRevisions, listRevisionValues } from '../../replication/revisions.ts';
-import { nullAt, type CouchConnection } from './connection.ts';
+import { nullOnStatus, type CouchConnection } from './connection.ts';
 import {
   catalogShard,
   listOwnShards,
@@ -15,6 +15,8 @@ import {
 
 /** Reads the documents of a file that have changed after `seq`. */
 export type ReadPage = (connection: CouchConnection, shard: Shard, seq: number) => Promise<ChangePage>;
+
+const updateMs = 100;
 
 const readPlainPage: ReadPage = (connection, { name }, seq) =>
   readChanges(connection, locateShard(name), seq);
@@ -46,7 +48,7 @@ export class ShardInventory {
 
   /** False if the file has more changes than were read until `endMs`. */
   async follow(connection: CouchConnection, shard: Shard, endMs: number, read: ReadPage): Promise<boolean> {
-    const info = await connection.get<FileInfo>(locateShard(shard.name)).catch(nullAt(404));
+    const info = await connection.get<FileInfo>(locateShard(shard.name)).catch(nullOnStatus(404));
     const generation = `${info?.uuid} ${info?.purge_seq}`;
     if (generation !== this.#generation) this.#clear(generation);
     // A document that changes meanwhile moves to the end of the feed, so only the last page completes the list.
@@ -98,10 +100,15 @@ export class ServerInventory {
     this.#read = read;
   }
 
-  /** False if the time was too short for all changes. The next call goes on from there. */
-  update(connection: CouchConnection, withinMs: number): Promise<boolean> {
+  /** Reads all changes. Probes get their turns in between. */
+  async complete(connection: CouchConnection): Promise<void> {
+    while (!(await this.update(connection)));
+  }
+
+  /** Reads changes for a short time. False if more are left; the next call goes on from there. */
+  update(connection: CouchConnection): Promise<boolean> {
     return this.#updates.run(async () => {
-      const endMs = performance.now() + withinMs;
+      const endMs = performance.now() + updateMs;
       const { inventory: catalog } = this.catalog;
       if (!(await catalog.follow(connection, this.catalog, endMs, this.#read))) return false;
       if (catalog.digest !== this.#listedAt) {
@@ -119,10 +126,6 @@ export class ServerInventory {
     });
   }
 
-  sum(field: 'keys' | 'siblings' | 'seq'): number {
-    return this.shards.reduce((total, { inventory }) => total + inventory[field], 0);
-  }
-
   /** A digest of the catalog, and of the files that this peer has too. */
   digestSharedWith(peer: NodeId): Hash48 {
     return this.shards
@@ -130,4 +133,8 @@ export class ServerInventory {
       .map(({ name, inventory }) => hash48(name, inventory.digest))
       .reduce(addHash, this.catalog.inventory.digest);
   }
+}
+
+export function sumShards(shards: readonly InventoriedShard[], field: 'keys' | 'siblings' | 'seq'): number {
+  return shards.reduce((total, { inventory }) => total + inventory[field], 0);
 }

@@ -3,18 +3,16 @@ import { addHash, formatHash } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { HeldRevisions, MeshStatus } from '../../replication/multi-leader/servers/status.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
-import { sortRevisions } from '../../replication/revisions.ts';
-import { CouchConnection, nullAt, path, withCouchConnection } from './connection.ts';
+import { mayHaveAncestors, sortRevisions } from '../../replication/revisions.ts';
+import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { readRevision, type CouchDocument } from './documents.ts';
-import { ServerInventory, type InventoriedShard, type ReadPage } from './inventory.ts';
+import { ServerInventory, sumShards, type InventoriedShard, type ReadPage } from './inventory.ts';
 import { PullJobs } from './pull-jobs.ts';
 import { locateShard, readChanges } from './shards.ts';
 
-/** A probe reads changes for this long. A later one reads the rest. */
-const probeReadMs = 100;
 const tendEveryMs = 400;
 
-/** The supervisor's hold on a single CouchDB node that pulls the database of the cluster from others. */
+/** The supervisor's connection to a single CouchDB node that pulls the database of the cluster from others. */
 export class CouchMeshControl implements ServerControl<MeshStatus> {
   readonly #view: ServerView;
   readonly #inventory: ServerInventory;
@@ -35,11 +33,10 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     const { id, endpoint, readSetting } = this.#view;
     if (this.#probing?.isOpen() !== true)
       this.#probing = await CouchConnection.open(endpoint, this.#closed.signal);
-    const isAudited = await this.#inventory.update(this.#probing, probeReadMs);
+    const isAudited = await this.#inventory.update(this.#probing);
     this.#tendIfDue();
-    const parts = this.#listShards().map(({ inventory }) => inventory);
-    const sum = (field: 'keys' | 'siblings' | 'seq'): number =>
-      parts.reduce((total, part) => total + part[field], 0);
+    const shards = this.#listShards();
+    const parts = shards.map(({ inventory }) => inventory);
     const digest = formatHash(parts.map((part) => part.digest).reduce(addHash, 0));
     // The observer needs the documents as they were at this probe.
     if (this.#copied?.digest !== digest)
@@ -47,7 +44,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     const database = endpoint.database!;
     const others = this.#inventory.shards.map((shard) => shard.database).filter((name) => name !== database);
     return {
-      written: sum('seq'),
+      written: sumShards(shards, 'seq'),
       applied: {},
       held: { database, unreplicated: others, keys: this.#copied.keys },
       sources: listMeshSources(id, readSetting()).map((node) => ({
@@ -55,9 +52,9 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
         isHeard: this.#jobs?.heard.includes(node) === true,
         halt: null,
       })),
-      conflicts: { siblings: sum('siblings') },
+      conflicts: { siblings: sumShards(shards, 'siblings') },
       digest: isAudited ? digest : null,
-      keys: sum('keys'),
+      keys: sumShards(shards, 'keys'),
       suspects: [],
       stopped: null,
       pending: 0,
@@ -67,8 +64,8 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
   /** An empty disk needs no copy, because the jobs read the changes of their sources from the start. */
   async begin(node: ServerNode): Promise<void> {
     await withCouchConnection(node.endpoint, this.#closed.signal, async (connection) => {
-      await connection.send('PUT', path`/${node.endpoint.database!}`).catch(nullAt(412));
-      await this.#inventory.update(connection, probeReadMs);
+      await connection.send('PUT', path`/${node.endpoint.database!}`).catch(nullOnStatus(412));
+      await this.#inventory.update(connection);
     });
     this.#jobs = new PullJobs(node);
   }
@@ -109,14 +106,16 @@ interface FoundRevisions {
 const readChangesWithAncestors: ReadPage = (connection, { name, database, homes }, seq) =>
   readChanges(connection, locateShard(name), seq, async (results) => {
     const docs = results.flatMap(({ id, changes }) =>
-      changes.length === 1 && changes[0]!.rev.startsWith('1-') ? [] : changes.map(({ rev }) => ({ id, rev })),
+      changes.length === 1 && !mayHaveAncestors(changes[0]!.rev)
+        ? []
+        : changes.map(({ rev }) => ({ id, rev })),
     );
     // With `latest`, a revision that a write has just replaced gives its successor, even after a compaction.
     const target = path`/${database}/_bulk_get?revs=true&latest=true`;
     const answer =
       homes === null || docs.length === 0
         ? null
-        : await connection.send<FoundRevisions>('POST', target, { docs }).catch(nullAt(404));
+        : await connection.send<FoundRevisions>('POST', target, { docs }).catch(nullOnStatus(404));
     const found = answer?.body.results.flatMap((result) => result.docs.map(({ ok }) => ok)) ?? [];
     // The next probe reads the page again. A part of the leaves would give a wrong digest.
     if (!found.every((one) => one !== undefined))

@@ -3,7 +3,7 @@ import { followLogFile } from '../../cluster/servers/log-tail.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { nullAt, path, type CouchConnection } from './connection.ts';
+import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 
 const logTailBytes = 262_144;
 
@@ -33,7 +33,7 @@ export class PullJobs {
     const tasks = await connection.get<readonly { readonly source?: string }[]>('/_active_tasks');
     const isCurrent = (source: NodeId): boolean => this.#posted.get(source) === files;
     this.heard = wanted.filter(
-      (id) => isCurrent(id) && tasks.some(({ source = '' }) => this.#names(source, id)),
+      (id) => isCurrent(id) && tasks.some(({ source = '' }) => this.#mentions(source, id)),
     );
     // Across a cut, a new job would only fill the log, and the end of an old one blocks the server's scheduler for 5 s.
     const due = wanted.filter((id) => !this.heard.includes(id) && node.reaches(id));
@@ -42,7 +42,7 @@ export class PullJobs {
       .toSorted((a, b) => Number(node.reaches(b)) - Number(node.reaches(a)));
     for (const source of ending) {
       const job = { ...this.#describeJob(source), cancel: true };
-      await connection.send('POST', '/_replicate', job).catch(nullAt(404));
+      await connection.send('POST', '/_replicate', job).catch(nullOnStatus(404));
       this.#posted.delete(source);
     }
     // The end of an old job may log a failure, which must not count against the new one.
@@ -58,11 +58,11 @@ export class PullJobs {
   #noteFailures(): void {
     const lines = this.#readLog().filter((line) => /(?:_changes\?| Replication ).* failed/.test(line));
     for (const source of this.#posted.keys())
-      if (lines.some((line) => this.#names(line, source))) this.#posted.set(source, null);
+      if (lines.some((line) => this.#mentions(line, source))) this.#posted.set(source, null);
   }
 
   /** True if the text has the URL of this source. */
-  #names(text: string, source: NodeId): boolean {
+  #mentions(text: string, source: NodeId): boolean {
     return text.includes(`:${this.#node.readSetting().peers[source]}/`);
   }
 

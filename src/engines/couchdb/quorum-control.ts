@@ -8,19 +8,17 @@ import type { QuorumStatus } from '../../replication/leaderless/servers/status.t
 import type { NodeId } from '../../replication/node-id.ts';
 import { pushShards, switchAntiEntropy } from './anti-entropy.ts';
 import { createDatabase, deleteAllDatabases, enrollMembers, pullCatalog } from './catalog.ts';
-import { CouchConnection, nullAt, path, withCouchConnection } from './connection.ts';
+import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { catalogDatabase, nameKey } from './documents.ts';
-import { ServerInventory, type InventoriedShard } from './inventory.ts';
+import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
 
-/** A probe reads changes for this long. A later one reads the rest. */
-const probeReadMs = 100;
 /** A start waits this long for the catalogs of other nodes. After that, anti-entropy or `repair` brings them. */
 const catalogWaitMs = 5000;
 const revsPerRequest = 2000;
 const redialMs = 1000;
 
-/** The supervisor's hold on one node of a cluster of CouchDB. */
+/** The supervisor's connection to one node of a cluster of CouchDB. */
 export class CouchQuorumControl implements QuorumControl {
   readonly emptying: InPlaceEmptying = {
     readFingerprint: () => this.#readFingerprint(),
@@ -46,15 +44,15 @@ export class CouchQuorumControl implements QuorumControl {
     if (this.#probing?.isOpen() !== true)
       this.#probing = await CouchConnection.open(this.#view.endpoint, this.#closed.signal);
     const inventory = this.#inventory;
-    const isAudited = await inventory.update(this.#probing, probeReadMs);
+    const isAudited = await inventory.update(this.#probing);
     const connected = await listConnected(this.#probing);
     const peers = this.#listPeers();
     const suspects = peers.filter((id) => !connected.includes(id));
     if (this.#node?.installation.version.startsWith('3.2.')) for (const id of suspects) void this.#redial(id);
     return {
-      keys: inventory.sum('keys'),
-      siblings: inventory.sum('siblings'),
-      stored: inventory.sum('seq'),
+      keys: sumShards(inventory.shards, 'keys'),
+      siblings: sumShards(inventory.shards, 'siblings'),
+      stored: sumShards(inventory.shards, 'seq'),
       isAudited,
       shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
       suspects,
@@ -83,7 +81,7 @@ export class CouchQuorumControl implements QuorumControl {
       for (const id of reached) await pullCatalog(connection, id);
       // Only if all nodes lack the database can a new one not hide the data of another node.
       if (reached.length === this.#listPeers().length)
-        await connection.send('PUT', path`/${this.#view.endpoint.database!}`).catch(nullAt(412));
+        await connection.send('PUT', path`/${this.#view.endpoint.database!}`).catch(nullOnStatus(412));
     });
   }
 
@@ -97,12 +95,12 @@ export class CouchQuorumControl implements QuorumControl {
       await createDatabase(connection, endpoint.database!, readSetting().members, life);
       // A call opens the connection at once. By itself, the server tries only once a second.
       for (const id of this.#listPeers())
-        await connection.get(locateShard(catalogDatabase, id)).catch(nullAt(500));
+        await connection.get(locateShard(catalogDatabase, id)).catch(nullOnStatus(500));
     });
   }
 
   async listVersions(): Promise<VersionIds> {
-    await this.#use((connection) => this.#inventory.update(connection, Infinity));
+    await this.#use((connection) => this.#inventory.complete(connection));
     const { catalog, shards } = this.#inventory;
     return new Map(
       [catalog, ...shards].map(({ name, inventory }) => [
@@ -115,14 +113,14 @@ export class CouchQuorumControl implements QuorumControl {
   findLacking(wanted: VersionIds): ReturnType<QuorumControl['findLacking']> {
     return this.#use(async (connection) => {
       // The catalog comes first, because it decides which files the node must have.
-      const isComplete = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
-      await this.#inventory.update(connection, Infinity);
+      const hasCatalog = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
+      await this.#inventory.complete(connection);
       const keys: (readonly string[])[] = [];
       for (const shard of this.#inventory.shards) {
         const ids = await listLackingIds(connection, shard, wanted);
         keys.push(ids.map((id) => nameKey(this.#view.endpoint.database!, { database: shard.database, id })));
       }
-      return { keys: keys.flat(), isComplete };
+      return { keys: keys.flat(), hasCatalog };
     });
   }
 
@@ -149,7 +147,7 @@ export class CouchQuorumControl implements QuorumControl {
       const { jobs } = await connection.get<{ readonly jobs: readonly unknown[] }>('/_scheduler/jobs');
       if (jobs.length > 0 || (await readConfig(connection)) !== this.#firstConfig) return null;
       const { catalog } = this.#inventory;
-      await this.#inventory.update(connection, Infinity);
+      await this.#inventory.complete(connection);
       return String(catalog.inventory.digest);
     });
   }
@@ -197,7 +195,7 @@ async function listLackingIds(
     const asked = Object.fromEntries(doubted.slice(at, at + revsPerRequest));
     const answer = await connection
       .send<object>('POST', `${locateShard(name)}/_revs_diff`, asked)
-      .catch(nullAt(404));
+      .catch(nullOnStatus(404));
     lacking.push(...Object.keys(answer?.body ?? asked));
   }
   return lacking;

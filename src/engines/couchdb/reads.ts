@@ -1,7 +1,7 @@
 import { compareNodes, type NodeId } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/request.ts';
 import { sortRevisions, type Revision } from '../../replication/revisions.ts';
-import { CouchError, nullAt, path, type CouchConnection } from './connection.ts';
+import { CouchError, nullOnStatus, path, type CouchConnection } from './connection.ts';
 import { catalogDatabase, readRevision, type CouchDocument, type DocumentPlace } from './documents.ts';
 import { findShard, listConnected, listShardsOf, locateShard, readLeaves, type ShardMap } from './shards.ts';
 
@@ -49,7 +49,7 @@ export async function readSiblings(
   const all = [winner];
   // The first replicas that answer now may be others than before, and may lack the revision.
   for (const rev of winner._conflicts ?? [])
-    all.push((await readLoser(rev, r).catch(nullAt(404))) ?? (await readLoser(rev, allReplicas)));
+    all.push((await readLoser(rev, r).catch(nullOnStatus(404))) ?? (await readLoser(rev, allReplicas)));
   return sortRevisions(all.map(readRevision));
 }
 
@@ -68,7 +68,7 @@ export async function readReplicaCopies(
     const isKnown = connected.includes(node) && (shard !== null || only?.length === 1);
     const leaves =
       isKnown && shard !== null
-        ? await readLeaves(connection, locateShard(shard.name, node), place.id).catch(nullAt(500))
+        ? await readLeaves(connection, locateShard(shard.name, node), place.id).catch(nullOnStatus(500))
         : null;
     copies.push({ node, leaves: isKnown && shard === null ? [] : leaves });
   }
@@ -92,13 +92,13 @@ export async function scanOwnCopy(
 ): Promise<Result> {
   const map = await connection
     .get<ShardMap>(locateShard(catalogDatabase) + path`/${database}`)
-    .catch(nullAt(404));
+    .catch(nullOnStatus(404));
   const query = path`/_all_docs?include_docs=true&startkey=${JSON.stringify(after ?? '')}&limit=${limit + 2}`;
   const found: CouchDocument[] = [];
   for (const { name } of map === null ? [] : listShardsOf(database, map)) {
     const page = await connection
       .get<{ readonly rows: readonly { readonly doc: CouchDocument }[] }>(locateShard(name) + query)
-      .catch(nullAt(404));
+      .catch(nullOnStatus(404));
     found.push(...(page?.rows ?? []).map(({ doc }) => doc).filter(({ _id }) => _id !== after));
   }
   found.sort((a, b) => Buffer.compare(Buffer.from(a._id), Buffer.from(b._id)));

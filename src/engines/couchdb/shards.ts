@@ -1,7 +1,7 @@
 /** Reads the files of single nodes. These requests ask no other replica, and so they repair nothing. */
 import type { NodeId } from '../../replication/node-id.ts';
 import { sortRevisions, type Revision } from '../../replication/revisions.ts';
-import { nullAt, path, type CouchConnection } from './connection.ts';
+import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 import {
   catalogDatabase,
   nameErlangNode,
@@ -94,7 +94,7 @@ export async function findShard(
   if (database === catalogDatabase) return catalogShard;
   const map = await connection
     .get<ShardMap>(locateShard(catalogDatabase) + path`/${database}`)
-    .catch(nullAt(404));
+    .catch(nullOnStatus(404));
   const shards = map === null ? [] : listShardsOf(database, map);
   if (shards.length <= 1) return shards[0] ?? null;
   const { range } = await connection.get<{ readonly range: string }>(path`/${database}/_shards/${id}`);
@@ -109,7 +109,7 @@ export async function readLeafDocuments(
 ): Promise<readonly CouchDocument[]> {
   const found = await connection
     .get<readonly { readonly ok?: CouchDocument }[]>(file + path`/${id}?open_revs=all&revs=true`)
-    .catch(nullAt(404));
+    .catch(nullOnStatus(404));
   return (found ?? []).flatMap(({ ok }) => ok ?? []);
 }
 
@@ -134,7 +134,7 @@ export async function readChanges(
     .get<{ readonly results: readonly Change[]; readonly last_seq: number }>(
       file + path`/_changes?style=all_docs&include_docs=true&since=${seq}&limit=${pageDocuments}`,
     )
-    .catch(nullAt(404));
+    .catch(nullOnStatus(404));
   const documents = await complete(page?.results ?? []);
   return { documents, seq: page?.last_seq ?? seq, isLast: documents.length < pageDocuments };
 }

@@ -19,6 +19,7 @@ function judge(statuses: readonly (Partial<QuorumStatus> | null)[], options = {}
 test.for([
   ['all digests agree', [{}, {}, {}], 'equal', [0, 0, 0]],
   ['one pair differs', [{}, {}, { shared: { n1: 8, n2: 7 } }], 'behind', [null, 0, null]],
+  ['nodes give no digests', [{ shared: {} }, { shared: {} }, { shared: {} }], 'unknown', [null, null, null]],
   ['a node is silent', [{}, {}, null], 'unknown', [0, 0]],
   ['a node has not read all its data', [{}, {}, { isAudited: false }], 'unknown', [null, null, null]],
 ] as const)('%s', ([, statuses, contents, behind]) => {

@@ -38,7 +38,7 @@ function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
 export const startOptions = {
   nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), startDefaults.nodes),
   mode: orAsKept(
-    choice('MODE', 'the replication protocol; an engine without the default takes its first mode', modeNames),
+    choice('MODE', 'the replication protocol; CouchDB defaults to leaderless', modeNames),
     modeNames[0]!,
   ),
   engine: offerEngines(engineNames),

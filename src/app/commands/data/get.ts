@@ -9,7 +9,7 @@ import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import { nameVersion, type Version } from '../../../replication/request.ts';
-import { parseRevisionContext } from '../../../replication/revisions.ts';
+import { levelOf } from '../../../replication/levels.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
@@ -131,15 +131,23 @@ async function warnOfOldData(
   fresh: Snapshot | null,
   { r, replicas }: Readonly<Record<'r' | 'replicas', string | null>>,
 ): Promise<readonly string[]> {
-  const { leader, regional, doubtReadQuorum } = cluster.kind.rules;
+  const { leader, regional, answersBelowQuorum } = cluster.kind.rules;
   // The read may have waited until its node noticed a cut, so only a later snapshot shows that.
-  if (doubtReadQuorum !== undefined && replicas === null)
-    return [doubtReadQuorum(await cluster.freshSnapshot(), read.node, r) ?? []].flat();
+  if (answersBelowQuorum && replicas === null)
+    return warnOfQuorum(await cluster.freshSnapshot(), read.node, r);
   if (regional === undefined) return [(fresh && leader?.ahead(read, fresh)) ?? []].flat();
   const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
   const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;
   return behind === 0 ? [] : [`it lacked ${count(behind, regional.nameBehindUnit(fresh!))} just before`];
+}
+
+function warnOfQuorum({ nodes, options }: Snapshot, node: NodeId, level: string | null): readonly string[] {
+  const r = levelOf(level ?? options['r'] ?? 'quorum', nodes.length)!;
+  const reach = nodes.length - (nodes.find(({ id }) => id === node)?.suspects?.length ?? 0);
+  return reach < r
+    ? [`it reaches only ${reach} of the ${r} replicas that the read asks for, so the answer may be old`]
+    : [];
 }
 
 function oneValue(key: string, read: SessionRead, reader: Reader): DocumentResult {
@@ -179,8 +187,8 @@ function allValues(
 ): DocumentResult {
   const { cluster, warning } = reader;
   const { node, copies } = read;
-  const { regional, doubtReadQuorum } = cluster.kind.rules;
-  const isCounted = doubtReadQuorum === undefined || replicas !== null;
+  const { regional, answersBelowQuorum, keepsRevisions } = cluster.kind.rules;
+  const isCounted = !answersBelowQuorum || replicas !== null;
   const of = replicas?.length ?? keyRulesOf(cluster).replicas;
   const from =
     replicas?.length === copies
@@ -192,8 +200,7 @@ function allValues(
     if (from === node || regional !== undefined || !isCounted) return `${node} answered`;
     return isBrief(style) && holders !== null && of > 1 ? `from ${holders}` : `${node} read from ${from}`;
   };
-  const winner =
-    parseRevisionContext(read.context ?? '') === null ? '' : '; the last one above wins by its revision';
+  const winner = keepsRevisions ? '; the last one wins by its revision' : '';
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
   const whose = replicas === null ? '' : `according to ${nodeList(replicas)}`;
   return {
@@ -276,7 +283,7 @@ async function showVersions(
   const seen = answered.context?.split('/')[1] ?? '-';
   const vector = seen === '-' ? '' : `; together they have seen the writes up to ${seen}`;
   const hasLosers = replicas.some(({ versions }) => versions?.[1]?.revision !== undefined);
-  const winner = hasLosers ? '; the last revision of each node is its winner' : '';
+  const winner = hasLosers ? '; at each node, the last revision wins' : '';
   const json = {
     schema: 'replab.versions/1',
     key,

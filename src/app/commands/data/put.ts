@@ -24,6 +24,7 @@ export const putCommand = defineCommand({
     'With automatic failover, the command waits for the new leader until --timeout, unless too few nodes run to choose one. It never repeats a write whose outcome is unknown.',
     `Keys and values are text. A key has at most ${maxKeyBytes / 1024} KiB, a value at most ${maxValueBytes / 1024 / 1024} MiB (${countedMore}). Larger ones are refused with exit 8.`,
     'Without a leader, two writes of a key can happen without knowledge of each other. Then the key has several values, and `put` shows them. With `--as`, a write replaces the values that this user has read, and leaves the others. The values that `put` prints count as read. Without `--as`, it first reads the key, and replaces all values that it finds; `--w` also sets how many replicas it reads.',
+    'CouchDB differs: it refuses a write of a user who has not read the newest value, and a key has at most 2048 bytes. See `replab help couchdb`.',
     'With several leaders, the nearest one takes the write, and a value has at most 1 MiB. See `replab help multi-leader`.',
     'Write `--` before a key or a value that begins with a dash. If VALUE is `-`, the value is read from standard input, without changes.',
   ],

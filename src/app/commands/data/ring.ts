@@ -7,7 +7,7 @@ export const ringCommand = defineCommand({
   name: 'ring',
   summary: 'show which nodes keep a key',
   notes: [
-    'Without a leader, each key belongs to one of 256 partitions, and each partition to N nodes (`up --n N`). The nodes draw a number for each partition, and those with the highest numbers keep it.',
+    'Without a leader, each key belongs to one of 256 partitions, and each partition to N nodes (`up --n N`). The nodes draw a number for each partition, and those with the highest numbers keep it. On CouchDB, every node keeps every key.',
     'If a node does not keep the key, it passes writes of the key on to a node that does. Clients can use any node. With `sloppy=on`, these other nodes stand in for replicas, in the order shown.',
   ],
   args: { key: keyArg },

@@ -40,7 +40,7 @@ export const nodeCommand = defineCommand({
     '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
     'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. The removed node itself must run, because it may have the last copy of a write; `--force` gives such writes up.',
     'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
-    'Changes run one after the other. In a mode with a leader, they need one. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
+    'Changes run one after the other. In a mode with a leader, they need one. CouchDB refuses them. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
     '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
   ],
   args: {

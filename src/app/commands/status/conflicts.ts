@@ -50,7 +50,7 @@ export const conflictsCommand = defineCommand({
   },
   options: {
     open: flag('list only the conflicts that need a write: open and diverged ones'),
-    limit: integerOr('how many conflicts to show, the newest first', 0, 1_000_000, 20),
+    limit: integerOr('how many conflicts to show, the newest first if that is known', 0, 1_000_000, 20),
   },
   examples: [
     { run: 'replab conflicts', does: 'list the newest conflicts (multi-leader)' },

@@ -43,7 +43,7 @@ export function nameSeenClient({ client, load }: SeenOperation, look: Look): str
 /** The code of an error in words. A write that is `not-replicated` may well be on other nodes. */
 export function describeErrorCode(code: string, { rules }: ClientKind): string {
   if (code !== 'not-replicated') return code.replaceAll('-', ' ');
-  return rules.doubtReadQuorum === undefined ? 'not confirmed in time' : 'quorum missed';
+  return rules.answersBelowQuorum ? 'too few confirmed it' : 'not confirmed in time';
 }
 
 /** As the output of a command says it. A load records no codes, and a write of it fails only if it is refused. */

@@ -1,6 +1,6 @@
 import { compareText } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { zeroPosition } from '../../../replication/position.ts';
+import { toVersion } from '../../../replication/request.ts';
 import {
   identifyRevisions,
   listRevisionValues,
@@ -95,7 +95,7 @@ function listHoldings({ copies, joined }: CopiedKey): readonly Holding[] {
     ([text, same]): Holding => ({
       nodes: same.map(([node]) => node),
       isBehind: text !== identifyRevisions(joined),
-      versions: same[0]![1].map(({ value, ...revision }) => ({ at: zeroPosition, value, revision })),
+      versions: same[0]![1].map(toVersion),
     }),
   ).toSorted((a, b) => Number(a.isBehind) - Number(b.isBehind));
 }

@@ -1,7 +1,14 @@
 import { assert } from '../../../lib/assert.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { identifyRevisions, joinRevisions, type Revision } from '../../../replication/revisions.ts';
+import {
+  identifyRevisions,
+  joinRevisions,
+  listRevisionValues,
+  mayHaveAncestors,
+  type Revision,
+} from '../../../replication/revisions.ts';
+import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { CopyPart, OwnCopyReader } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
@@ -53,7 +60,7 @@ export async function readOwnCopies(
     ask(view, async (reader) => {
       for (const { keys } of parts)
         for (const [key, leaves] of keys)
-          if (differing.has(key) && leaves.some(({ id }) => !id.startsWith('1-')))
+          if (differing.has(key) && leaves.some(({ id }) => mayHaveAncestors(id)))
             keys.set(key, await reader.readKey(key));
     });
   if (differing.size > 0)
@@ -61,6 +68,16 @@ export async function readOwnCopies(
       views.flatMap((view) => (read.has(view.id) ? [addAncestors(view, read.get(view.id)!)] : [])),
     );
   return { keys: listKeys(views, read), unread };
+}
+
+/** The values at one server, for the end of a load. Null stands for the joined revisions of all. */
+export function toFinalPage(keys: readonly CopiedKey[], node: NodeId | null): FinalPage {
+  return new Map(
+    keys.flatMap(({ key, copies, joined }) => {
+      const value = registerValue(listRevisionValues(node === null ? joined : (copies.get(node) ?? [])));
+      return value === null ? [] : [[key, value] as const];
+    }),
+  );
 }
 
 export function isEqualEverywhere({ copies }: CopiedKey): boolean {

@@ -181,7 +181,8 @@ export const nodeErrors = {
   // Operations of clients: the outcome is not known.
   'not-replicated': row<CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context' | 'isBelowQuorum'>(
     unknown,
-    (f) => (f.isBelowQuorum ? 'The write missed its quorum.' : 'The write was not acknowledged in time.'),
+    (f) =>
+      f.isBelowQuorum ? 'Too few replicas confirmed the write.' : 'The write was not acknowledged in time.',
     (f) => (f.isBelowQuorum ? `${f.detail}. ${because(f, '')}`.trim() : whereWritten(f)),
     (f) => `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${lookFirst(f)}`,
   ),

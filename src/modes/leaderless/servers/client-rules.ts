@@ -1,8 +1,6 @@
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { levelOf } from '../../../replication/levels.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
 
 /** Database servers without a leader, of which each keeps every key. */
 export const quorumClient: ClientRules = {
@@ -19,19 +17,12 @@ export const quorumClient: ClientRules = {
   locateKey: ({ nodes }) => ({ partition: null, homes: nodes.map(({ id }) => id), others: [] }),
   whyNotKept: () => 'the answer of a server does not say which older versions it replaces',
   isOverruled: () => false,
-  doubtReadQuorum,
+  answersBelowQuorum: true,
+  keepsRevisions: true,
 };
 
 /** With anti-entropy, the nodes end a difference by themselves. */
 function needsRepair({ options, health }: Snapshot): boolean {
   const { difference, isUnaudited = false } = health.shards[0]!;
   return options['anti-entropy'] === 'off' && !isUnaudited && Boolean(difference);
-}
-
-function doubtReadQuorum({ nodes, options }: Snapshot, node: NodeId, level: string | null): string | null {
-  const r = levelOf(level ?? options['r'] ?? 'quorum', nodes.length)!;
-  const reach = nodes.length - (nodes.find(({ id }) => id === node)?.suspects?.length ?? 0);
-  return reach < r
-    ? `it reaches only ${reach} of the ${r} replicas that the read asks for, so the answer may be old`
-    : null;
 }

@@ -1,12 +1,9 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { FinalPlan, LoadRules } from '../../../cluster/client/load-rules.ts';
-import { readOwnCopies, type CopiedKey } from '../../../cluster/client/servers/own-copies.ts';
+import { readOwnCopies, toFinalPage } from '../../../cluster/client/servers/own-copies.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { listRevisionValues } from '../../../replication/revisions.ts';
-import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
 import { planReplicaFinals, repairAll } from '../final-plan.ts';
 
 export const quorumLoads: LoadRules = {
@@ -20,15 +17,6 @@ function planFinals(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan {
   return planReplicaFinals(snapshot, w, async (answering, prefix) => {
     const { keys, unread } = await readOwnCopies(cluster, answering, prefix);
     const nodes = answering.map(({ id }) => id).filter((id) => !unread.has(id));
-    return { nodes, pageAt: (node) => pageAt(node, keys) };
+    return { nodes, pageAt: (node) => toFinalPage(keys, node) };
   });
-}
-
-function pageAt(node: NodeId | null, keys: readonly CopiedKey[]): FinalPage {
-  return new Map(
-    keys.flatMap(({ key, copies, joined }) => {
-      const value = registerValue(listRevisionValues(node === null ? joined : (copies.get(node) ?? [])));
-      return value === null ? [] : [[key, value] as const];
-    }),
-  );
 }

@@ -4,6 +4,7 @@ import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { refuseMembers } from '../../refuse-members.ts';
 import { refusePromotion } from '../refusals.ts';
 import { repairServers } from './repair.ts';
 
@@ -12,17 +13,9 @@ const emptyingMs = 10_000;
 
 /** Operates database servers without a leader. They replicate by themselves, so it only sets them up and repairs them. */
 export function createQuorumOperator(dependencies: OperatorDependencies): ClusterOperator {
-  const { spec, kind, record } = dependencies;
+  const { spec, record } = dependencies;
   const configuration = keepConfiguration(dependencies);
   const repairs = new SerialQueue();
-  const refuseMembers = (): Promise<never> =>
-    Promise.reject(
-      new ReplabError('unsupported', {
-        cluster: spec.name,
-        detail: `On ${kind.engine.title}, every node keeps every key, and replab cannot change the nodes of a cluster`,
-        advice: 'Start a new cluster with another --nodes.',
-      }),
-    );
   return {
     set: configuration.set,
     async setUp(kept, isRestored = false) {
@@ -41,7 +34,7 @@ export function createQuorumOperator(dependencies: OperatorDependencies): Cluste
     planEmptying: () => planEmptying(dependencies),
     promote: () => refusePromotion(spec),
     repair: (nodes, call) => repairs.run(() => repairServers(dependencies, nodes, call)),
-    members: { findSource: refuseMembers, release: refuseMembers },
+    members: refuseMembers(dependencies),
   };
 }
 

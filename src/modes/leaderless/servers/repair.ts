@@ -1,4 +1,3 @@
-import { parseDuration } from '../../../lib/duration.ts';
 import { count, messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
@@ -7,6 +6,7 @@ import { pollUntil, within } from '../../../cluster/control/poll.ts';
 import type { QuorumControl, VersionIds } from '../../../cluster/servers/quorum-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { requireRepairable } from '../refusals.ts';
 
@@ -69,8 +69,9 @@ class ServerRepair {
     );
     let left = await this.#countLacking(wanted);
     if (left.some(Boolean)) this.#begin();
+    const { options } = readConfiguration(this.#dependencies);
     const stallMs =
-      reconnectMs + parseDuration(readConfiguration(this.#dependencies).options['election-timeout']!)!;
+      reconnectMs + leaderlessSettings(options, this.#dependencies.spec.nodes).electionTimeoutMs;
     let progressMs = performance.now();
     const isDone = async (): Promise<boolean> => {
       const late = this.#servers[left.findIndex(Boolean)];
@@ -108,9 +109,9 @@ class ServerRepair {
   #countLacking(wanted: readonly VersionIds[]): Promise<readonly number[]> {
     return Promise.all(
       this.#servers.map(async (server, i) => {
-        const { keys, isComplete } = await this.#ask(server, server.control.findLacking(wanted[i]!));
+        const { keys, hasCatalog } = await this.#ask(server, server.control.findLacking(wanted[i]!));
         for (const key of keys) this.#lacked.get(server.id)!.add(key);
-        return keys.length + Number(!isComplete);
+        return keys.length + Number(!hasCatalog);
       }),
     );
   }

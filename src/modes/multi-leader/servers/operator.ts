@@ -10,6 +10,7 @@ import type {
   MemberOperator,
   OperatorDependencies,
 } from '../../../cluster/supervisor/operator.ts';
+import { refuseMembers } from '../../refuse-members.ts';
 import { skipTransaction } from '../../single-leader/servers/skip-transaction.ts';
 
 /** Operates database servers that all take writes. They have no roles, so nothing fails over. */
@@ -35,19 +36,11 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
           halt === null ? [] : [{ source, reason: halt, skip: (one) => one.skip(source) }],
         ),
       ),
+    // `findUnsent` needs positions that the servers report themselves, and those with revisions have none.
     members: dependencies.kind.face.hasSiblings(spec.options)
       ? refuseMembers(dependencies)
       : createMeshMembers(dependencies),
   };
-}
-
-/** `findUnsent` needs positions that the servers report themselves, and those with revisions have none. */
-function refuseMembers({ spec, kind }: OperatorDependencies): MemberOperator {
-  const detail = `On ${kind.engine.title}, replab cannot change the nodes of a cluster`;
-  const advice = 'Start a new cluster with another --nodes.';
-  const refuse = (): Promise<never> =>
-    Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail, advice }));
-  return { findSource: refuse, release: refuse };
 }
 
 function findDonor({ nodes }: OperatorDependencies, node: NodeId | null): NodeId | null {

@@ -8,12 +8,11 @@ import type {
 } from '../../../cluster/client/listed-conflict.ts';
 import { doubtSilentNodes, type FinalPlan } from '../../../cluster/client/load-rules.ts';
 import { diffRevisions } from '../../../cluster/client/servers/diff-revisions.ts';
-import { readOwnCopies, type CopiedKey } from '../../../cluster/client/servers/own-copies.ts';
+import { readOwnCopies, toFinalPage, type CopiedKey } from '../../../cluster/client/servers/own-copies.ts';
 import { compareText } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
 import { identifyRevisions, listRevisionValues } from '../../../replication/revisions.ts';
-import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
+import type { FinalPage } from '../../../verify/history/value.ts';
 import type { MeshSnapshot } from './view.ts';
 
 export const diffMeshRevisions: DiffNodes = async (snapshot, ...asked) => {
@@ -29,18 +28,9 @@ export function planRevisionFinals(snapshot: Snapshot, cluster: ClusterConnectio
   if (!isSettled) return { readings: [], doubt: doubtSilentNodes(snapshot) ?? health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
     const { keys, unread } = await readOwnCopies(cluster, nodes, prefix);
-    return nodes.map(({ id }) => (unread.has(id) ? null : showPage(id, keys)));
+    return nodes.map(({ id }) => (unread.has(id) ? null : toFinalPage(keys, id)));
   };
   return { doubt: null, readings: [{ nodes: nodes.map(({ id }) => id), read }] };
-}
-
-function showPage(node: NodeId, keys: readonly CopiedKey[]): FinalPage {
-  return new Map(
-    keys.flatMap(({ key, copies }) => {
-      const value = registerValue(listRevisionValues(copies.get(node) ?? []));
-      return value === null ? [] : [[key, value] as const];
-    }),
-  );
 }
 
 export async function readRevisionConflicts(

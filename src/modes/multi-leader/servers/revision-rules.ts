@@ -9,6 +9,7 @@ const { leavesValues: _, ...usual } = meshClient;
 /** Database servers that all take writes, and keep concurrent ones as revisions of a key. */
 export const revisionMeshClient: ClientRules = {
   ...usual,
+  keepsRevisions: true,
   conditions: {
     ...usual.conditions,
     'caught-up': { ...usual.conditions!['caught-up']!, describe: describeInScope('caught up') },

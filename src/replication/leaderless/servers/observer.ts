@@ -58,7 +58,11 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     const answered = nodes.flatMap(({ id, replicas }) =>
       replicas === null ? [] : [{ id, status: replicas[0]! }],
     );
-    const unaudited = answered.find(({ status }) => !status.isAudited)?.id;
+    // Two missing digests would count as equal.
+    const unaudited = answered.find(
+      ({ id, status }) =>
+        !status.isAudited || members.some((peer) => peer !== id && !(peer in status.shared)),
+    )?.id;
     const { report, clause, differing } = judgeAgreement({ members, answered, unaudited });
     const settings = leaderlessSettings(options, members);
     const { n, w, r } = settings;
