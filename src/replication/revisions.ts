@@ -42,6 +42,11 @@ export function listRevisionValues(leaves: readonly Revision[]): readonly string
   return leaves.flatMap(({ value }) => value ?? []);
 }
 
+/** The ids of the leaves that have a value. */
+export function listLiveIds(leaves: readonly Revision[]): readonly string[] {
+  return leaves.flatMap(({ id, value }) => (value === null ? [] : [id]));
+}
+
 /** Equal for two sorted lists of leaves only if they have the same ids with the same values. */
 export function identifyRevisions(leaves: readonly Revision[]): string {
   return JSON.stringify(leaves.map(({ id, value }) => [id, value]));

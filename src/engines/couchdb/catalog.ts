@@ -2,7 +2,7 @@
 import { hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { nullOnStatus, path, type CouchConnection } from './connection.ts';
-import { catalogDatabase, nameErlangNode } from './documents.ts';
+import { catalogDatabase, locateDocument, nameErlangNode } from './documents.ts';
 import { listShardsOf, locateShard, readLeafDocuments, walkDocuments } from './shards.ts';
 
 const wholeRange = '00000000-ffffffff';
@@ -39,11 +39,17 @@ export async function createDatabase(
   await connection.send('PUT', locateShard(listShardsOf(database, map)[0]!.name)).catch(nullOnStatus(412));
 }
 
+/** True if a client has made a database of this node alone. The catalog does not list it, so a reset would leave it. */
+export async function hasLocalDatabases(connection: CouchConnection): Promise<boolean> {
+  const names = await connection.get<readonly string[]>('/_node/_local/_all_dbs');
+  return names.some((name) => !/^(?:shards\/|_)/.test(name));
+}
+
 export async function deleteAllDatabases(connection: CouchConnection): Promise<void> {
   for await (const { id, leaves } of walkDocuments(connection, ownCatalog))
     for (const { id: rev } of leaves.filter(({ value }) => value !== null))
       await connection
-        .send('PUT', ownCatalog + path`/${id}`, { _rev: rev, _deleted: true })
+        .send('PUT', ownCatalog + locateDocument(id), { _rev: rev, _deleted: true })
         .catch(nullOnStatus(409));
   for (const name of await connection.get<readonly string[]>('/_node/_local/_all_dbs'))
     if (name.startsWith('shards/'))

@@ -20,7 +20,7 @@ interface ErrorBody {
   readonly reason?: unknown;
 }
 
-/** An answer of the server with a status of 400 or more. */
+/** An answer of the server with a status of 300 or more. */
 export class CouchError extends Error {
   readonly status: number;
   /** The server's short word for the cause, such as `missing` or `deleted`. */
@@ -79,7 +79,7 @@ export class CouchConnection {
     return (await this.send<T>('GET', target)).body;
   }
 
-  /** Throws `CouchError` for a status of 400 or more. */
+  /** Throws `CouchError` for a status of 300 or more. */
   async send<T>(method: Method, target: string, body?: unknown): Promise<CouchAnswer<T>> {
     if (!this.isOpen()) throw new Error(connectionEndings.earlier);
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -88,7 +88,7 @@ export class CouchConnection {
         .end(JSON.stringify(body));
     });
     const [status, answer] = [response.statusCode!, await text(response)];
-    if (status >= 400) throw new CouchError(status, answer);
+    if (status >= 300) throw new CouchError(status, answer);
     return { status, body: parseExactly(answer) as T };
   }
 

@@ -1,11 +1,10 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { globSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { listKegs } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { parseDuration } from '../../lib/duration.ts';
-import { tryOr } from '../../lib/try-or.ts';
 import { defineQuorumEngineMode } from '../../replication/leaderless/servers/mode.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
@@ -60,17 +59,19 @@ const meshMode: ServerMode = {
   loadRecipe: async () => (await import('./recipe.ts')).couchMeshRecipe,
 };
 
-/** `couchdb --version` would start a server, so the versions of Erlang and CouchDB come from a file of the release. */
+/** `couchdb --version` would start a server, so the names of the release's folders give the versions. */
 function inspectRelease(server: string): Promise<Installation | null> {
   const root = join(realpathSync(server), '../..');
-  const text = tryOr(() => readFileSync(join(root, 'releases/start_erl.data'), 'utf8'), '');
-  const [, erts, release, version] = /^(\S+) ((\d+(?:\.\d+)+)\S*)/.exec(text) ?? [];
-  if (version === undefined) return Promise.resolve(null);
-  const programs = {
-    erlexec: join(root, `erts-${erts}/bin/erlexec`),
-    boot: join(root, `releases/${release}/start_clean.boot`),
-  };
-  return Promise.resolve(Object.values(programs).every(existsSync) ? { version, server, programs } : null);
+  const find = (pattern: string): string | undefined => globSync(pattern, { cwd: root })[0];
+  const version = /-(\d+(?:\.\d+)+)/.exec(find('lib/couch-*') ?? '')?.[1];
+  // From 3.4 on, the files of the release have no folder with its version.
+  const [erlexec, boot] = [find('erts-*/bin/erlexec'), find('releases/**/start_clean.boot')];
+  if (version === undefined || erlexec === undefined || boot === undefined) return Promise.resolve(null);
+  return Promise.resolve({
+    version,
+    server,
+    programs: { erlexec: join(root, erlexec), boot: join(root, boot) },
+  });
 }
 
 export const couchdbEngine = defineServerEngine({

@@ -23,6 +23,11 @@ export const catalogDatabase = '_dbs';
 /** No document of a user can have an id that begins like this, so such keys are free to name those of other databases. */
 const otherDatabases = '_db/';
 
+/** The last part of the path of a document. CouchDB redirects a request for a design document whose slash is encoded. */
+export function locateDocument(id: string): string {
+  return `/${encodeURIComponent(id).replace(/^_design%2F/, '_design/')}`;
+}
+
 export function nameErlangNode(node: NodeId): string {
   return `${node}@127.0.0.1`;
 }

@@ -11,13 +11,21 @@ import { namedKeys, toVersion, type Op, type RefusedCode } from '../../replicati
 import {
   formatRevisionContext,
   joinRevisions,
+  listLiveIds,
   listRevisionValues,
   parseRevisionContext,
   type Revision,
 } from '../../replication/revisions.ts';
 import { CouchConnection, CouchError, nullOnStatus } from './connection.ts';
 import { catalogDatabase, nameKey, placeKey, type DocumentPlace } from './documents.ts';
-import { readOwnLeaves, readReplicaCopies, readSiblings, scanOwnCopy } from './reads.ts';
+import {
+  listAnswered,
+  readOwnLeaves,
+  readReplicaCopies,
+  readSiblings,
+  refuseUnreached,
+  scanOwnCopy,
+} from './reads.ts';
 import { replicatedSetting } from './setting-table.ts';
 import { catalogShard, listOwnShards, locateShard, readOwnNode, walkDocuments } from './shards.ts';
 import { deleteDocument, putDocument } from './writes.ts';
@@ -98,7 +106,7 @@ function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext)
 }
 
 function answerWith(leaves: readonly Revision[], copies: number): DriverOutcome {
-  const context = formatRevisionContext(leaves.flatMap(({ id, value }) => (value === null ? [] : [id])));
+  const context = formatRevisionContext(listLiveIds(leaves));
   return { type: 'ok', result: { kind: 'siblings', values: listRevisionValues(leaves) }, copies, context };
 }
 
@@ -116,11 +124,10 @@ async function readKey(
   if (needed > replicas.length)
     return refuse('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
   const copies = await readReplicaCopies(connection, place, members, replicas);
-  const answered = copies.flatMap(({ leaves }) => (leaves === null ? [] : [leaves]));
-  if (answered.length >= needed) return answerWith(joinRevisions(answered), answered.length);
-  const suspects = copies.filter(({ leaves }) => leaves === null).map(({ node }) => node);
-  const detail = `The node that was asked does not reach ${nodeList(suspects)}`;
-  return { type: 'refused', code: 'unavailable', detail, suspects };
+  const answered = listAnswered(copies);
+  return answered.length < needed
+    ? refuseUnreached(copies)
+    : answerWith(joinRevisions(answered), answered.length);
 }
 
 async function showVersions(

@@ -4,16 +4,23 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { within } from '../../cluster/control/poll.ts';
 import type { InPlaceEmptying, QuorumControl, VersionIds } from '../../cluster/servers/quorum-control.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import { messageOf } from '../../lib/text.ts';
 import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { pushShards, switchAntiEntropy } from './anti-entropy.ts';
-import { createDatabase, deleteAllDatabases, enrollMembers, pullCatalog } from './catalog.ts';
+import {
+  createDatabase,
+  deleteAllDatabases,
+  enrollMembers,
+  hasLocalDatabases,
+  pullCatalog,
+} from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { catalogDatabase, nameKey } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
 
-/** A start waits this long for the catalogs of other nodes. After that, anti-entropy or `repair` brings them. */
+/** A start waits this long for the catalogs of other nodes. After that, probes go on with it. */
 const catalogWaitMs = 5000;
 const revsPerRequest = 2000;
 const redialMs = 1000;
@@ -30,6 +37,7 @@ export class CouchQuorumControl implements QuorumControl {
   readonly #closed = new AbortController();
   readonly #dialled = new Set<NodeId>();
   #probing: CouchConnection | null = null;
+  #isFilling = false;
   /** `begin` sets it. */
   #node: ServerNode | null = null;
   /** The settings at the start; null if a client had changed them before. */
@@ -49,11 +57,13 @@ export class CouchQuorumControl implements QuorumControl {
     const peers = this.#listPeers();
     const suspects = peers.filter((id) => !connected.includes(id));
     if (this.#node?.installation.version.startsWith('3.2.')) for (const id of suspects) void this.#redial(id);
+    if (suspects.length === 0) void this.#fillCatalog(peers);
     return {
       keys: sumShards(inventory.shards, 'keys'),
       siblings: sumShards(inventory.shards, 'siblings'),
       stored: sumShards(inventory.shards, 'seq'),
       isAudited,
+      divergence: describeTwins(inventory.catalog),
       shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
       suspects,
       stopped: null,
@@ -68,21 +78,23 @@ export class CouchQuorumControl implements QuorumControl {
       await enrollMembers(connection, node.readSetting().members);
       this.#firstConfig = isUnchanged ? await readConfig(connection) : null;
     });
-    if (node.isFirstStart || this.#inventory.catalog.inventory.documents.size > 0) return;
-    await within(
-      this.#fillCatalog(this.#listPeers().filter((id) => node.reaches(id))).catch(console.error),
-      catalogWaitMs,
-    );
+    await within(this.#fillCatalog(this.#listPeers().filter((id) => node.reaches(id))), catalogWaitMs);
   }
 
-  /** An empty disk knows no database, so the node would answer each request with 404. */
-  #fillCatalog(reached: readonly NodeId[]): Promise<void> {
-    return this.#use(async (connection) => {
+  /** An empty disk knows no database, so the node would answer each request with 404. Probes repeat a failed attempt. */
+  async #fillCatalog(reached: readonly NodeId[]): Promise<void> {
+    const isEmpty = this.#inventory.catalog.inventory.documents.size === 0;
+    if (!isEmpty || this.#isFilling || this.#node?.isFirstStart !== false) return;
+    const { id: own, endpoint, readSetting } = this.#view;
+    const { members } = readSetting();
+    this.#isFilling = true;
+    await this.#use(async (connection) => {
       for (const id of reached) await pullCatalog(connection, id);
-      // Only if all nodes lack the database can a new one not hide the data of another node.
-      if (reached.length === this.#listPeers().length)
-        await connection.send('PUT', path`/${this.#view.endpoint.database!}`).catch(nullOnStatus(412));
-    });
+      // A second database of this name would hide the data of the first. So all nodes must lack it, and only one creates it.
+      if (reached.length === members.length - 1 && own === members[0])
+        await connection.send('PUT', path`/${endpoint.database!}`).catch(nullOnStatus(412));
+    }).catch((error: unknown) => console.error(messageOf(error)));
+    this.#isFilling = false;
   }
 
   configure(): Promise<void> {
@@ -141,11 +153,16 @@ export class CouchQuorumControl implements QuorumControl {
     this.#probing?.close();
   }
 
-  /** Equal catalogs get equal deletions. A client may also have changed settings, or started a replication. */
+  /** Equal catalogs get equal deletions. A client may also have changed settings, started a replication, or made a local database. */
   #readFingerprint(): Promise<string | null> {
     return this.#use(async (connection) => {
       const { jobs } = await connection.get<{ readonly jobs: readonly unknown[] }>('/_scheduler/jobs');
-      if (jobs.length > 0 || (await readConfig(connection)) !== this.#firstConfig) return null;
+      if (
+        jobs.length > 0 ||
+        (await hasLocalDatabases(connection)) ||
+        (await readConfig(connection)) !== this.#firstConfig
+      )
+        return null;
       const { catalog } = this.#inventory;
       await this.#inventory.complete(connection);
       return String(catalog.inventory.digest);
@@ -169,6 +186,13 @@ export class CouchQuorumControl implements QuorumControl {
   #use<T>(use: (connection: CouchConnection) => Promise<T>): Promise<T> {
     return withCouchConnection(this.#view.endpoint, this.#closed.signal, use);
   }
+}
+
+/** Each side of a cut can create a database of the same name. The two have different files, and never merge. */
+function describeTwins({ inventory }: InventoriedShard): string | null {
+  if (inventory.siblings === 0) return null;
+  const [name] = [...inventory.documents].find(([, { values }]) => values > 1)!;
+  return `has two databases named ${name}, which were created apart, and shows only the documents of one`;
 }
 
 /** The settings of the server, without the one that replab itself changes. */

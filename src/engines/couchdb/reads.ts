@@ -1,8 +1,15 @@
-import { compareNodes, type NodeId } from '../../replication/node-id.ts';
+import type { DriverOutcome } from '../../cluster/servers/driver.ts';
+import { compareNodes, nodeList, type NodeId } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/request.ts';
 import { sortRevisions, type Revision } from '../../replication/revisions.ts';
 import { CouchError, nullOnStatus, path, type CouchConnection } from './connection.ts';
-import { catalogDatabase, readRevision, type CouchDocument, type DocumentPlace } from './documents.ts';
+import {
+  catalogDatabase,
+  locateDocument,
+  readRevision,
+  type CouchDocument,
+  type DocumentPlace,
+} from './documents.ts';
 import { findShard, listConnected, listShardsOf, locateShard, readLeaves, type ShardMap } from './shards.ts';
 
 /** The leaves that a replica has; null if the server that was asked does not reach it. */
@@ -14,40 +21,38 @@ export interface ReplicaCopy {
 /** More replicas than a database has. CouchDB then waits for all that it can reach. */
 const allReplicas = 1000;
 
+/** An ordinary read. It repairs the replicas that differ among its answers. Null if the key has no value. */
+function readWinner(connection: CouchConnection, document: string, r: number): Promise<CouchDocument | null> {
+  return connection.get<CouchDocument>(`${document}?conflicts=true&r=${r}`).catch((error: unknown) => {
+    const isAbsent =
+      error instanceof CouchError && error.status === 404 && ['missing', 'deleted'].includes(error.reason);
+    if (isAbsent) return null;
+    throw error;
+  });
+}
+
 /**
- * An ordinary read, which repairs replicas that differ. Null if the key has no value. `open_revs=all` would bring all
- * siblings at once, but it waits for two replicas also with r=1.
+ * The leaves that `r` replicas have, the winner last. If replicas differ, the ordinary read names only the siblings of one
+ * of them, so `open_revs` follows it. That alone would not do: it repairs less, and waits for two replicas also with r=1.
  */
-export function readWinner(
+export async function readSiblings(
   connection: CouchConnection,
   { database, id }: DocumentPlace,
   r: number,
-): Promise<CouchDocument | null> {
-  return connection
-    .get<CouchDocument>(path`/${database}/${id}?conflicts=true&r=${r}`)
-    .catch((error: unknown) => {
-      if (
-        error instanceof CouchError &&
-        error.status === 404 &&
-        ['missing', 'deleted'].includes(error.reason)
-      )
-        return null;
-      throw error;
-    });
-}
-
-/** The winner and the siblings that it names, the winner last. */
-export async function readSiblings(
-  connection: CouchConnection,
-  place: DocumentPlace,
-  r: number,
 ): Promise<readonly Revision[]> {
-  const winner = await readWinner(connection, place, r);
+  const document = path`/${database}` + locateDocument(id);
+  const winner = await readWinner(connection, document, r);
+  if (r > 1) {
+    const found = await connection
+      .get<readonly { readonly ok?: CouchDocument }[]>(`${document}?open_revs=all&r=${r}`)
+      .catch(nullOnStatus(404));
+    return sortRevisions((found ?? []).flatMap(({ ok }) => (ok === undefined ? [] : [readRevision(ok)])));
+  }
   if (winner === null) return [];
   const readLoser = (rev: string, replicas: number): Promise<CouchDocument> =>
-    connection.get(path`/${place.database}/${place.id}?rev=${rev}&r=${replicas}`);
+    connection.get(document + path`?rev=${rev}&r=${replicas}`);
   const all = [winner];
-  // The first replicas that answer now may be others than before, and may lack the revision.
+  // The first replica that answers now may be another one than before, and may lack the revision.
   for (const rev of winner._conflicts ?? [])
     all.push((await readLoser(rev, r).catch(nullOnStatus(404))) ?? (await readLoser(rev, allReplicas)));
   return sortRevisions(all.map(readRevision));
@@ -73,6 +78,16 @@ export async function readReplicaCopies(
     copies.push({ node, leaves: isKnown && shard === null ? [] : leaves });
   }
   return copies;
+}
+
+export function listAnswered(copies: readonly ReplicaCopy[]): readonly (readonly Revision[])[] {
+  return copies.flatMap(({ leaves }) => (leaves === null ? [] : [leaves]));
+}
+
+export function refuseUnreached(copies: readonly ReplicaCopy[]): DriverOutcome {
+  const suspects = copies.filter(({ leaves }) => leaves === null).map(({ node }) => node);
+  const detail = `The node that was asked does not reach ${nodeList(suspects)}`;
+  return { type: 'refused', code: 'unavailable', detail, suspects };
 }
 
 /** The leaves of a document in the server's own copy. */

@@ -28,6 +28,7 @@ const usualArguments = [
   ['-kernel', 'error_logger', 'silent'],
   ['-sasl', 'sasl_error_logger', 'false'],
   ['-kernel', 'prevent_overlapping_partitions', 'false'],
+  ['-os_mon', 'start_cpu_sup', 'false', 'start_memsup', 'false'],
   ['+Bd', '-noinput'],
 ].flat();
 

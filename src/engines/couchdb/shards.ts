@@ -4,6 +4,7 @@ import { sortRevisions, type Revision } from '../../replication/revisions.ts';
 import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 import {
   catalogDatabase,
+  locateDocument,
   nameErlangNode,
   parseErlangNode,
   readRevision,
@@ -108,7 +109,7 @@ export async function readLeafDocuments(
   id: string,
 ): Promise<readonly CouchDocument[]> {
   const found = await connection
-    .get<readonly { readonly ok?: CouchDocument }[]>(file + path`/${id}?open_revs=all&revs=true`)
+    .get<readonly { readonly ok?: CouchDocument }[]>(`${file}${locateDocument(id)}?open_revs=all&revs=true`)
     .catch(nullOnStatus(404));
   return (found ?? []).flatMap(({ ok }) => ok ?? []);
 }

@@ -2,10 +2,15 @@ import type { DriverOutcome } from '../../cluster/servers/driver.ts';
 import { count } from '../../lib/text.ts';
 import { nodeList, type NodeId } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/request.ts';
-import { formatRevisionContext } from '../../replication/revisions.ts';
+import {
+  formatRevisionContext,
+  joinRevisions,
+  listLiveIds,
+  shortenRevision,
+} from '../../replication/revisions.ts';
 import { CouchError, path, type CouchConnection } from './connection.ts';
 import type { DocumentPlace } from './documents.ts';
-import { readOwnLeaves, readReplicaCopies, readWinner } from './reads.ts';
+import { listAnswered, readOwnLeaves, readReplicaCopies, readSiblings, refuseUnreached } from './reads.ts';
 
 export interface DocumentWrite {
   readonly connection: CouchConnection;
@@ -19,42 +24,44 @@ export interface DocumentWrite {
 /** The answer to one request. `isConfirmed` is false after 202. */
 type Stored = { readonly rev: string; readonly isConfirmed: boolean };
 
+/** The answers by the revision that was to be deleted. */
+type Deletions = ReadonlyMap<string, Stored | CouchError>;
+
 /**
  * Puts the value on the winner that the client has seen, and then deletes the other siblings that it has seen. In this
  * order, a refused write has removed nothing.
  */
 export async function putDocument(write: DocumentWrite, value: string): Promise<DriverOutcome> {
-  const seen = write.seen ?? (await listLiveRevisions(write));
+  const seen = write.seen ?? listLiveIds(await readSiblings(write.connection, write.place, write.w));
   const stored = await store(write, { _rev: seen.at(-1), value });
   if (stored instanceof CouchError) return await judgeRejection(write, stored, value);
   const deletions = await deleteRevisions(write, seen.slice(0, -1));
-  return conclude(write, [stored, ...deletions], { kind: 'written' }, [stored.rev]);
+  return await conclude(write, stored, deletions, { kind: 'written' });
 }
 
 export async function deleteDocument(write: DocumentWrite): Promise<DriverOutcome> {
-  const seen = write.seen?.length ? write.seen : await listLiveRevisions(write);
+  const { connection, place, members, w } = write;
+  let seen = write.seen?.length ? write.seen : listLiveIds(await readSiblings(connection, place, w));
+  if (seen.length === 0) {
+    // The read does not tell whether it had its quorum, and no write would follow that could show it.
+    const copies = await readReplicaCopies(connection, place, members);
+    const answered = listAnswered(copies);
+    if (answered.length < w) return refuseUnreached(copies);
+    seen = listLiveIds(joinRevisions(answered));
+  }
   if (seen.length === 0)
     return { type: 'ok', result: { kind: 'count', count: 0 }, copies: 0, context: formatRevisionContext([]) };
   if (write.seen?.length === 0)
     return { type: 'refused', code: 'conflict', detail: 'The key has got a value since this user saw it' };
   const deletions = await deleteRevisions(write, seen);
-  const [first] = deletions;
-  if (first instanceof CouchError && deletions.every((one) => one instanceof CouchError))
-    return await judgeRejection(write, first, null);
-  return conclude(write, deletions, { kind: 'count', count: 1 }, []);
+  const rejections = [...deletions.values()].filter((one) => one instanceof CouchError);
+  if (rejections.length === seen.length) return await judgeRejection(write, rejections[0]!, null);
+  return await conclude(write, null, deletions, { kind: 'count', count: 1 });
 }
 
-async function listLiveRevisions({ connection, place, w }: DocumentWrite): Promise<readonly string[]> {
-  const winner = await readWinner(connection, place, w);
-  return winner === null ? [] : [...(winner._conflicts ?? []), winner._rev];
-}
-
-async function deleteRevisions(
-  write: DocumentWrite,
-  revs: readonly string[],
-): Promise<readonly (Stored | CouchError)[]> {
-  const answers: (Stored | CouchError)[] = [];
-  for (const rev of revs) answers.push(await store(write, { _rev: rev, _deleted: true }));
+async function deleteRevisions(write: DocumentWrite, revs: readonly string[]): Promise<Deletions> {
+  const answers = new Map<string, Stored | CouchError>();
+  for (const rev of revs) answers.set(rev, await store(write, { _rev: rev, _deleted: true }));
   return answers;
 }
 
@@ -72,23 +79,37 @@ async function store(
   }
 }
 
-/** At least one request has stored something. A 409 to another one means that a later write has replaced its sibling. */
-function conclude(
-  { w }: DocumentWrite,
-  answers: readonly (Stored | CouchError)[],
+/** The outcome of a write of which at least one request has stored something. `put` is null for a deletion. */
+async function conclude(
+  write: DocumentWrite,
+  put: Stored | null,
+  deletions: Deletions,
   result: Result,
-  left: readonly string[],
-): DriverOutcome {
-  const context = formatRevisionContext(left);
-  const failure = answers.find((one) => one instanceof CouchError && one.status !== 409);
-  if (failure instanceof CouchError) {
-    const detail = `CouchDB has stored a part of the write, but a sibling may be left: it answered ${failure.message}`;
-    return { type: 'unknown', code: 'turn-failed', detail, context };
+): Promise<DriverOutcome> {
+  const { w } = write;
+  const context = formatRevisionContext(put === null ? [] : [put.rev]);
+  for (const [rev, answer] of deletions) {
+    if (!(answer instanceof CouchError) || (await isReplaced(write, rev))) continue;
+    const detail = `CouchDB has stored a part of the write, but the sibling ${shortenRevision(rev)} may be left: it answered ${answer.message}`;
+    return { type: 'unknown', code: 'not-replicated', isBelowQuorum: true, detail, context };
   }
-  if (answers.every((one) => one instanceof CouchError || one.isConfirmed))
+  if (
+    [put, ...deletions.values()].every((one) => one === null || one instanceof CouchError || one.isConfirmed)
+  )
     return { type: 'ok', result, copies: w, context };
   const detail = `CouchDB answered 202 Accepted: it has stored the write, but fewer than ${count(w, 'replica')} confirmed it`;
   return { type: 'unknown', code: 'not-replicated', isBelowQuorum: true, detail, context };
+}
+
+/** True if `w` replicas have a later revision. A 409 can also come from replicas that never had this one. */
+async function isReplaced({ connection, place, members, w }: DocumentWrite, rev: string): Promise<boolean> {
+  const copies = await readReplicaCopies(connection, place, members).catch((error: unknown) => {
+    if (error instanceof CouchError) return [];
+    throw error;
+  });
+  return (
+    listAnswered(copies).filter((leaves) => leaves.some(({ replaces }) => replaces.includes(rev))).length >= w
+  );
 }
 
 /** A server makes a 403 or a 409 from the replicas that have answered it. Any other replica may have stored the write. */

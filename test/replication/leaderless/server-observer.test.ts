@@ -3,7 +3,16 @@ import { QuorumObserver } from '../../../src/replication/leaderless/servers/obse
 import type { QuorumStatus } from '../../../src/replication/leaderless/servers/status.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 
-const idle = { keys: 1, siblings: 0, stored: 1, isAudited: true, suspects: [], stopped: null, pending: 0 };
+const idle = {
+  keys: 1,
+  divergence: null,
+  siblings: 0,
+  stored: 1,
+  isAudited: true,
+  suspects: [],
+  stopped: null,
+  pending: 0,
+};
 
 function judge(statuses: readonly (Partial<QuorumStatus> | null)[], options = {}) {
   const nodes = statuses.map((status, i) => ({
@@ -20,6 +29,7 @@ test.for([
   ['all digests agree', [{}, {}, {}], 'equal', [0, 0, 0]],
   ['one pair differs', [{}, {}, { shared: { n1: 8, n2: 7 } }], 'behind', [null, 0, null]],
   ['nodes give no digests', [{ shared: {} }, { shared: {} }, { shared: {} }], 'unknown', [null, null, null]],
+  ['equal nodes hide data', [{ divergence: 'has two databases a' }, {}, {}], 'diverged', [0, 0, 0]],
   ['a node is silent', [{}, {}, null], 'unknown', [0, 0]],
   ['a node has not read all its data', [{}, {}, { isAudited: false }], 'unknown', [null, null, null]],
 ] as const)('%s', ([, statuses, contents, behind]) => {

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { toVersion } from '../../../replication/request.ts';
 import {
   identifyRevisions,
+  listLiveIds,
   listRevisionValues,
   shortenRevision,
   type Revision,
@@ -30,7 +31,7 @@ export const diffRevisions: DiffNodes = async ({ nodes }, { cluster, patience })
 export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: OwnCopies): ClusterDiff {
   const sorted = keys.toSorted((a, b) => compareText(a.key, b.key));
   const ofUsers = sorted.filter(({ isCatalog }) => !isCatalog);
-  const differing = sorted.filter((one) => !isEqualEverywhere(one));
+  const differing = sorted.filter((one) => !isEqualEverywhere(one) || isDefinedTwice(one));
   const countKeys = (pick: (key: CopiedKey) => readonly Revision[] | undefined): number =>
     ofUsers.filter((one) => pick(one)?.some(({ value }) => value !== null)).length;
   const nodes = members.map((node): NodeResult => {
@@ -67,13 +68,21 @@ export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: O
   };
 }
 
+/** A server uses only the winner among two definitions of a database, so it hides the documents of the other. */
+function isDefinedTwice({ isCatalog, joined }: CopiedKey): boolean {
+  return isCatalog && listLiveIds(joined).length > 1;
+}
+
 function showLeaves(leaves: readonly Revision[]): KeyValues {
   return showValues(listRevisionValues(leaves));
 }
 
 /** A client can choose the id of a revision. If two servers have one id with different values, no exchange notices it. */
-function compareKey({ key, copies, joined }: CopiedKey, node: NodeId): readonly KeyDiff[] {
+function compareKey(copied: CopiedKey, node: NodeId): readonly KeyDiff[] {
+  const { key, copies, joined } = copied;
   const own = copies.get(node);
+  if (own !== undefined && isDefinedTwice(copied))
+    return [{ key, state: 'diverged', reference: 'created twice', node: 'shows only one', changedAt: null }];
   if (own === undefined || identifyRevisions(own) === identifyRevisions(joined)) return [];
   const forged = joined.findLast(({ id, value }) => own.some((one) => one.id === id && one.value !== value));
   const lacked = forged ?? joined.findLast(({ id }) => !own.some((one) => one.id === id));

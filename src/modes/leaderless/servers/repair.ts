@@ -7,6 +7,7 @@ import type { QuorumControl, VersionIds } from '../../../cluster/servers/quorum-
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import type { QuorumStatus } from '../../../replication/leaderless/servers/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { requireRepairable } from '../refusals.ts';
 
@@ -14,6 +15,8 @@ import { requireRepairable } from '../refusals.ts';
 const reconnectMs = 8000;
 /** A round of anti-entropy leaves out a node that has no connection yet, so the rounds are repeated. */
 const roundPauseMs = 500;
+/** After this time without progress, the repair asks again which versions the servers have. */
+const relistMs = 3000;
 /** A server has this long to list its versions. */
 const listingMs = 60_000;
 
@@ -63,16 +66,13 @@ class ServerRepair {
   }
 
   async run(): Promise<Methods['repair']['result']['nodes']> {
-    const all = await Promise.all(this.#servers.map((one) => this.#ask(one, one.control.listVersions())));
-    const wanted = this.#servers.map(({ peers }) =>
-      joinIds(all.filter((_, i) => peers.includes(this.#servers[i]!.id))),
-    );
+    let wanted = await this.#listWanted();
     let left = await this.#countLacking(wanted);
     if (left.some(Boolean)) this.#begin();
     const { options } = readConfiguration(this.#dependencies);
     const stallMs =
       reconnectMs + leaderlessSettings(options, this.#dependencies.spec.nodes).electionTimeoutMs;
-    let progressMs = performance.now();
+    let [progressMs, listedMs] = [performance.now(), performance.now()];
     const isDone = async (): Promise<boolean> => {
       const late = this.#servers[left.findIndex(Boolean)];
       if (late === undefined) return true;
@@ -80,18 +80,37 @@ class ServerRepair {
       this.#call.item({ progress: `${late.id} lacks versions of ${count(left.find(Boolean)!, 'key')}` });
       if (performance.now() - progressMs > stallMs)
         throw this.#fail(late.id, `${late.id} does not get the versions that it lacks`);
+      // A purge, or the limit of a history, can remove a wanted version from all nodes.
+      if (performance.now() - Math.max(progressMs, listedMs) > relistMs)
+        [wanted, listedMs] = [await this.#listWanted(), performance.now()];
       const before = left;
       left = await this.#countLacking(wanted);
       if (left.some((now, i) => now < before[i]!)) progressMs = performance.now();
       return !left.some(Boolean);
     };
     await pollUntil(isDone, { pauseMs: growingPause(10) });
+    await this.#refuseDivergence();
     return Array.from(this.#lacked, ([id, keys]) => ({ id, keysCopied: keys.size }));
   }
 
   async end(): Promise<void> {
     this.#ended.abort();
     await Promise.all(this.#rounds);
+  }
+
+  /** For each server, the versions of its peers. */
+  async #listWanted(): Promise<readonly VersionIds[]> {
+    const all = await Promise.all(this.#servers.map((one) => this.#ask(one, one.control.listVersions())));
+    return this.#servers.map(({ peers }) =>
+      joinIds(all.filter((_, i) => peers.includes(this.#servers[i]!.id))),
+    );
+  }
+
+  async #refuseDivergence(): Promise<void> {
+    for (const [id, { replicas }] of (await this.#dependencies.sampler.fresh()).reports) {
+      const { divergence } = replicas[0] as QuorumStatus;
+      if (divergence !== null) throw this.#fail(id, `${id} ${divergence}`);
+    }
   }
 
   #begin(): void {

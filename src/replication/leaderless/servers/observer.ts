@@ -1,13 +1,16 @@
+import { encodeAdvice } from '../../../lib/advice.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type {
-  ClusterReport,
-  ObservedCluster,
-  Observer,
-  ProbeAnswer,
-  ReplicaReport,
-  ReportedFinding,
-  SeenNode,
+import {
+  differAt,
+  type ClusterReport,
+  type NodeDifference,
+  type ObservedCluster,
+  type Observer,
+  type ProbeAnswer,
+  type ReplicaReport,
+  type ReportedFinding,
+  type SeenNode,
 } from '../../observer.ts';
 import { findUnheard, fingerprintReplicas, judgeAgreement, listSuspected } from '../agreement.ts';
 import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from '../settings.ts';
@@ -66,12 +69,15 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     const { report, clause, differing } = judgeAgreement({ members, answered, unaudited });
     const settings = leaderlessSettings(options, members);
     const { n, w, r } = settings;
-    const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${clause}`;
+    const damaged = answered.find(({ status }) => status.divergence !== null);
+    const damage = damaged && differAt(damaged.id, damaged.status.divergence!);
+    const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${damage?.difference ?? clause}`;
     const shard = {
       summary,
-      findings: [...findMissedQuorums(answered, settings), ...listSuspected(answered)],
+      findings: [...listDamage(damage), ...findMissedQuorums(answered, settings), ...listSuspected(answered)],
       missing: findUnheard(members, answered),
       ...report,
+      ...(damage && { ...damage, contents: 'diverged' as const }),
       writes: Math.max(0, ...answered.map(({ status }) => status.stored)),
       replicas: Object.fromEntries(
         answered.map(({ id, status }) => [
@@ -99,6 +105,14 @@ function reportServer(status: QuorumStatus, differsFrom: readonly NodeId[] | nul
     differsFrom: differsFrom ?? [],
     siblings: isAudited ? siblings : null,
   };
+}
+
+function listDamage(damage: NodeDifference | undefined): readonly ReportedFinding[] {
+  if (damage === undefined) return [];
+  const text = `diverged: ${damage.difference}`;
+  return [
+    { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') },
+  ];
 }
 
 /** A server that misses its quorum refuses nothing, so users need to be told what its answers are worth. */

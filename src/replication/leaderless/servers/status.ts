@@ -4,6 +4,8 @@ import type { SharingStatus } from '../agreement.ts';
 export interface QuorumStatus extends SharingStatus {
   /** False while the digests and the counts do not cover all of the server's data yet. */
   readonly isAudited: boolean;
+  /** A damage that no exchange of versions ends, as a clause after the node's name; null if there is none. */
+  readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
   /** The number of writes that the server has stored. Only its growth has a meaning. */

@@ -38,7 +38,9 @@ async function plant(
   document: { _id: string; _rev: string; value?: string },
 ): Promise<void> {
   const http = await openHttp(own, node);
-  const { range } = (await http<{ range: string }>('GET', `/${name}/_shards/${document._id}`)).body;
+  const { range } = (
+    await http<{ range: string }>('GET', `/${name}/_shards/${encodeURIComponent(document._id)}`)
+  ).body;
   const shard = (await listShardPaths(http, name)).find((path) => path.includes(range));
   const answer = await http('POST', `${shard}/_bulk_docs`, { docs: [document], new_edits: false });
   expect(answer).toEqual({ status: 201, body: [] });
@@ -125,6 +127,8 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(read.stdout + read.stderr).toMatch(/only\s+1\s+of\s+the\s+3\s+replicas/);
     const written = await say(['put', 'y', 'alone', '--at', 'n3']);
     expect(written).toMatchObject({ exit: 9, stderr: expect.stringContaining('202') });
+    await ok('put', 'z', 'unseen', '--at', 'n1');
+    expect((await say(['del', 'z', '--at', 'n3'])).exit).toBe(8);
     await ok('heal');
     await settle(own, 'suspects');
     await ok('repair');
@@ -160,6 +164,44 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
         expect((await (await openHttp(own, node))('GET', '/_all_dbs')).body).toEqual([database]);
     },
   );
+
+  test('the first read and the first deletion find a sibling that only one replica has', long, async () => {
+    for (const _id of ['read', 'deleted', '_design/app'])
+      for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
+        await plant(own, node, database, { _id, _rev: `1-${value}`, value });
+    for (const key of ['read', '_design/app'])
+      expect(await json('get', key, '--r', 'all')).toMatchObject({ values: ['a', 'b'] });
+    // A replica that the read has not repaired yet leaves the outcome unknown.
+    expect([0, 9]).toContain((await say(['del', 'deleted', '--w', 'all'])).exit);
+    await ok('repair');
+    expect(await readCopies(own, 'deleted')).toEqual({ n1: [], n2: [], n3: [] });
+    expect(await listDifferences(own)).toEqual(noDifference);
+  });
+
+  test('a write is not confirmed while a sibling that it should replace may be left', long, async () => {
+    for (const node of ['n1', 'n2', 'n3'])
+      await plant(own, node, database, { _id: 'x', _rev: '1-b', value: 'b' });
+    await plant(own, 'n3', database, { _id: 'x', _rev: '1-a', value: 'a' });
+    await ok('get', 'x', '--replicas', 'n3', '--as', 'ann');
+    await ok('isolate', 'n3', '--reset');
+    await settle(own, 'suspects');
+    expect(await say(['del', 'x', '--as', 'ann', '--at', 'n1'])).toMatchObject({
+      exit: 9,
+      stderr: expect.stringContaining('1-a'),
+    });
+  });
+
+  test('a database that both sides of a cut have created is a divergence', long, async () => {
+    await ok('isolate', 'n3', '--reset');
+    await settle(own, 'suspects');
+    for (const [node, shards] of Object.entries({ n1: 1, n3: 2 }))
+      expect((await (await openHttp(own, node))('PUT', `/twin?q=${shards}`)).status).toBeLessThan(300);
+    await ok('heal');
+    await settle(own, 'suspects');
+    expect(await say(['repair'])).toMatchObject({ exit: 9, stderr: expect.stringContaining('twin') });
+    expect(await listDifferences(own)).toMatchObject({ exit: 1, n1: expect.arrayContaining(['_db/twin']) });
+    expect(await json('status')).toMatchObject({ divergence: { state: 'diverged' } });
+  });
 
   test('two bodies under one revision are a difference that no repair hides', long, async () => {
     for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
