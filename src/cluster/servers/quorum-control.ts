@@ -12,10 +12,10 @@ export type VersionIds = ReadonlyMap<string, ReadonlyMap<string, readonly string
  */
 export interface QuorumControl extends ServerControl<QuorumStatus> {
   /**
-   * Creates the empty place for replab's keys, and connects to the other servers. All servers get the same `life`,
-   * which is new after each reset. The place must not take late messages of an earlier life.
+   * Creates the empty place for replab's keys, and connects to the other servers. The place must not
+   * take late messages from before a reset, which gives `readSetting()` a new `life`.
    */
-  createKeySpace(life: string): Promise<void>;
+  createKeySpace(): Promise<void>;
   listVersions(): Promise<VersionIds>;
   /**
    * Those of the `wanted` keys that this server should keep, but for which it lacks a version and all that replace it.

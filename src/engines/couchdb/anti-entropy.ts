@@ -37,7 +37,7 @@ export async function pushShards(
       .map((id) => `{${quoteErlangBinary(name)}, ${quoteErlangNode(id)}}`),
   );
   // A job that fails, as at a cut, must not keep the others from running.
-  const run = 'catch mem3_rep:go(Shard, Peer, [{batch_count, all}])';
+  const run = 'catch mem3_rep:go(Shard, Peer, [{batch_size, 500}, {batch_count, all}])';
   for (let at = 0; at < jobs.length; at += jobsPerCall)
     await runInServer(
       node,

@@ -16,6 +16,7 @@ import {
   pullCatalog,
 } from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
+import { markLife } from './disk-life.ts';
 import { catalogDatabase, nameKey } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
@@ -101,10 +102,12 @@ export class CouchQuorumControl implements QuorumControl {
     return switchAntiEntropy(this.#node!);
   }
 
-  createKeySpace(life: string): Promise<void> {
+  createKeySpace(): Promise<void> {
     const { endpoint, readSetting } = this.#view;
     return this.#use(async (connection) => {
-      await createDatabase(connection, endpoint.database!, readSetting().members, life);
+      const { members, life } = readSetting();
+      await markLife(this.#node!);
+      await createDatabase(connection, endpoint.database!, members, life!);
       // A call opens the connection at once. By itself, the server tries only once a second.
       for (const id of this.#listPeers())
         await connection.get(locateShard(catalogDatabase, id)).catch(nullOnStatus(500));
@@ -124,11 +127,11 @@ export class CouchQuorumControl implements QuorumControl {
 
   findLacking(wanted: VersionIds): ReturnType<QuorumControl['findLacking']> {
     return this.#use(async (connection) => {
-      // The catalog comes first, because it decides which files the node must have.
-      const hasCatalog = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
       await this.#inventory.complete(connection);
+      const { shards } = this.#inventory;
+      const hasCatalog = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
       const keys: (readonly string[])[] = [];
-      for (const shard of this.#inventory.shards) {
+      for (const shard of shards) {
         const ids = await listLackingIds(connection, shard, wanted);
         keys.push(ids.map((id) => nameKey(this.#view.endpoint.database!, { database: shard.database, id })));
       }
@@ -211,10 +214,11 @@ async function listLackingIds(
   { name, inventory }: InventoriedShard,
   wanted: VersionIds,
 ): Promise<readonly string[]> {
-  const doubted = [...(wanted.get(name) ?? [])].filter(([id, revs]) =>
-    revs.some((rev) => inventory.documents.get(id)?.revs.includes(rev) !== true),
+  const all = [...(wanted.get(name) ?? [])];
+  const lacking = all.flatMap(([id]) => (inventory.documents.has(id) ? [] : [id]));
+  const doubted = all.filter(([id, revs]) =>
+    revs.some((rev) => inventory.documents.get(id)?.revs.includes(rev) === false),
   );
-  const lacking: string[] = [];
   for (let at = 0; at < doubted.length; at += revsPerRequest) {
     const asked = Object.fromEntries(doubted.slice(at, at + revsPerRequest));
     const answer = await connection

@@ -66,16 +66,16 @@ export async function readReplicaCopies(
   only?: readonly NodeId[],
 ): Promise<readonly ReplicaCopy[]> {
   const shard = await findShard(connection, place);
+  if (shard === null)
+    throw new CouchError(404, JSON.stringify({ error: 'not_found', reason: 'Database does not exist' }));
   // A call to a node without a connection would wait until the attempt to connect has failed.
   const connected = await listConnected(connection);
   const copies: ReplicaCopy[] = [];
-  for (const node of (only ?? shard?.homes ?? members).toSorted(compareNodes)) {
-    const isKnown = connected.includes(node) && (shard !== null || only?.length === 1);
-    const leaves =
-      isKnown && shard !== null
-        ? await readLeaves(connection, locateShard(shard.name, node), place.id).catch(nullOnStatus(500))
-        : null;
-    copies.push({ node, leaves: isKnown && shard === null ? [] : leaves });
+  for (const node of (only ?? shard.homes ?? members).toSorted(compareNodes)) {
+    const read = connected.includes(node)
+      ? readLeaves(connection, locateShard(shard.name, node), place.id)
+      : null;
+    copies.push({ node, leaves: (await read?.catch(nullOnStatus(500))) ?? null });
   }
   return copies;
 }

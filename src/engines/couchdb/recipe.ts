@@ -9,6 +9,7 @@ import {
   type ConfigValues,
   type SettingRow,
 } from '../../cluster/servers/setting-table.ts';
+import { requireSameLife } from './disk-life.ts';
 import { nameErlangNode } from './documents.ts';
 import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';
@@ -37,7 +38,10 @@ export const couchQuorumRecipe: ServerRecipe<QuorumControl> = {
   // CouchDB only appends to its files, and syncs them before it answers. An orderly end would only take longer.
   stopSignal: 'SIGKILL',
   control: (view) => new CouchQuorumControl(view),
-  prepare: (node) => prepareCouchServer(node, quorumRows, joinedErlangRows),
+  async prepare(node) {
+    await requireSameLife(node);
+    return await prepareCouchServer(node, quorumRows, joinedErlangRows);
+  },
 };
 
 export const couchMeshRecipe: ServerRecipe = {

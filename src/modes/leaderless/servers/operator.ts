@@ -3,7 +3,7 @@ import { within } from '../../../cluster/control/poll.ts';
 import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { messageOf } from '../../../lib/text.ts';
 import { refuseMembers } from '../../refuse-members.ts';
 import { refusePromotion } from '../refusals.ts';
 import { repairServers } from './repair.ts';
@@ -15,25 +15,24 @@ const emptyingMs = 10_000;
 export function createQuorumOperator(dependencies: OperatorDependencies): ClusterOperator {
   const { spec, record } = dependencies;
   const configuration = keepConfiguration(dependencies);
-  const repairs = new SerialQueue();
   return {
     set: configuration.set,
     async setUp(kept, isRestored = false) {
       await configuration.setUp(kept);
       // A supervisor may have died before the first start was complete.
       if (record.now.servedLife === record.now.life || isRestored) return [];
-      const controls = listControls(dependencies);
-      if (controls === null)
-        throw new ReplabError('not-ready', {
-          cluster: spec.name,
-          detail: 'a node has ended during the start',
-        });
-      await Promise.all(controls.map((one) => one.createKeySpace(record.now.life)));
+      const fail = (detail: string): never => {
+        throw new ReplabError('not-ready', { cluster: spec.name, detail });
+      };
+      const controls = listControls(dependencies) ?? fail('a node has ended during the start');
+      await Promise.all(controls.map((one) => one.createKeySpace())).catch((error: unknown) =>
+        fail(`a server has refused the database: ${messageOf(error)}`),
+      );
       return [];
     },
     planEmptying: () => planEmptying(dependencies),
     promote: () => refusePromotion(spec),
-    repair: (nodes, call) => repairs.run(() => repairServers(dependencies, nodes, call)),
+    repair: (nodes, call) => repairServers(dependencies, nodes, call),
     members: refuseMembers(dependencies),
   };
 }

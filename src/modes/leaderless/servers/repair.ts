@@ -11,14 +11,14 @@ import type { QuorumStatus } from '../../../replication/leaderless/servers/statu
 import type { NodeId } from '../../../replication/node-id.ts';
 import { requireRepairable } from '../refusals.ts';
 
-/** Servers that have lost their connection need time to open it again. A repair without progress ends after that. */
+/** Servers that have lost their connection need time to open it again. Behind a cut, a repair ends after that. */
 const reconnectMs = 8000;
 /** A round of anti-entropy leaves out a node that has no connection yet, so the rounds are repeated. */
 const roundPauseMs = 500;
 /** After this time without progress, the repair asks again which versions the servers have. */
 const relistMs = 3000;
-/** A server has this long to list its versions. */
-const listingMs = 60_000;
+/** A server has this long to list its versions, and to make progress if no fault cuts it off. */
+const patienceMs = 60_000;
 
 interface RepairedServer {
   readonly id: NodeId;
@@ -78,7 +78,7 @@ class ServerRepair {
       if (late === undefined) return true;
       this.#call.refuseIfEnded();
       this.#call.item({ progress: `${late.id} lacks versions of ${count(left.find(Boolean)!, 'key')}` });
-      if (performance.now() - progressMs > stallMs)
+      if (performance.now() - progressMs > (this.#findCutPeer(late.id) === undefined ? patienceMs : stallMs))
         throw this.#fail(late.id, `${late.id} does not get the versions that it lacks`);
       // A purge, or the limit of a history, can remove a wanted version from all nodes.
       if (performance.now() - Math.max(progressMs, listedMs) > relistMs)
@@ -137,7 +137,7 @@ class ServerRepair {
 
   /** A paused server would never answer, so the state of the node ends the wait too. */
   async #ask<T>({ id }: RepairedServer, asked: Promise<T>): Promise<T> {
-    const endMs = performance.now() + listingMs;
+    const endMs = performance.now() + patienceMs;
     const answer = asked.catch((error: unknown) => {
       throw this.#fail(id, `${id} did not show its versions: ${messageOf(error)}`);
     });
@@ -150,9 +150,14 @@ class ServerRepair {
     }
   }
 
+  #findCutPeer(node: NodeId): NodeId | undefined {
+    const { peers } = this.#servers.find(({ id }) => id === node) ?? {};
+    return peers?.find((other) => !this.#dependencies.faults.linksPass(node, other));
+  }
+
   #fail(awaited: NodeId, detail: string): ReplabError {
-    const { spec, faults } = this.#dependencies;
-    const asker = spec.nodes.find((other) => other !== awaited && !faults.linksPass(awaited, other));
+    const { spec } = this.#dependencies;
+    const asker = this.#findCutPeer(awaited);
     return new ReplabError('not-repaired', { cluster: spec.name, awaited, detail, ...(asker && { asker }) });
   }
 }

@@ -211,6 +211,18 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect((await say(['wait', 'converged', '--timeout', '1s'])).exit).toBe(5);
   });
 
+  test('a node refuses a disk from before a reset, which would hide newer writes', long, async () => {
+    await ok('disk', 'n3', 'save', 'early');
+    await ok('reset');
+    await ok('put', 'x', 'new', '--w', 'all');
+    expect((await say(['disk', 'n3', 'restore', 'early'])).stderr).toMatch(/before\s+a\s+reset/);
+    await ok('kill', 'n3', '--wipe');
+    await ok('start', 'n3');
+    await settle(own, 'suspects');
+    await ok('repair');
+    expect(await readCopies(own, 'x')).toEqual({ n1: ['new'], n2: ['new'], n3: ['new'] });
+  });
+
   test('reset takes new disks after a client has changed a setting', long, async () => {
     const setting = '/_node/_local/_config/couchdb/max_document_size';
     const before = await openHttp(own, 'n2');
