@@ -1,4 +1,4 @@
-import { compareText } from '../lib/text.ts';
+import { compareText, count } from '../lib/text.ts';
 import { tryOr } from '../lib/try-or.ts';
 
 /**
@@ -50,6 +50,11 @@ export function listLiveIds(leaves: readonly Revision[]): readonly string[] {
 /** Equal for two sorted lists of leaves only if they have the same ids with the same values. */
 export function identifyRevisions(leaves: readonly Revision[]): string {
   return JSON.stringify(leaves.map(({ id, value }) => [id, value]));
+}
+
+/** A note for `status`. `keys` is the highest count of a node, and other nodes may have further keys. */
+export function describeSiblings(keys: number): string {
+  return `at least ${count(keys, 'key')} ${keys === 1 ? 'has' : 'have'} siblings`;
 }
 
 /** The id as screens show it, with the first digits of its hash. */

@@ -148,7 +148,7 @@ function createChangeHandlers(
       inTurn(() => {
         const named = nodes.map((id) => cluster.roster.requireNode(id).id);
         if (operator.repair !== undefined) return operator.repair(named, changeCallOf(cluster, call));
-        const detail = `The mode ${spec.mode} needs no repair: its nodes catch up from the log`;
+        const detail = `The mode ${spec.mode} needs no repair: its nodes catch up by themselves`;
         const advice = `Wait until they have: \`replab wait -c ${spec.name} caught-up\`.`;
         throw new ReplabError('unsupported', { cluster: spec.name, detail, advice });
       }),

@@ -37,7 +37,7 @@ export const getCommand = defineCommand({
   name: 'get',
   summary: 'read a key, and print only its value',
   notes: [
-    'Without a leader, a key can have several values, which were written without knowledge of each other. The command prints each on a line of its own. The node that was asked reads from `--r` replicas of the key.',
+    'Without a leader, a key can have several values, which were written without knowledge of each other. The command prints each on a line of its own. The node that was asked reads from `--r` replicas of the key. CouchDB answers also if it reaches fewer.',
     'A follower answers with the value that it has, which may be old. Standard error shows which node answered, at which position of its log, and whether this node is behind the leader.',
     'If the key does not exist, the command prints nothing on standard output and ends with exit 0; `--json` has `"found":false`.',
     '`--read`: with --as, `follower` and `any` use the nodes in turn. Without it they choose one at random, or with --seed always the same one. `sticky` always uses the same node for the same user. `leader-for:1m` reads from the leader for one minute after a write of the user, then from a follower.',

@@ -16,7 +16,7 @@ const longestRepairMs = 3_600_000;
 
 export const repairCommand = defineCommand({
   name: 'repair',
-  summary: 'compare replicas by hash trees, and copy what they lack (anti-entropy)',
+  summary: 'compare the replicas, and copy what they lack (anti-entropy)',
   notes: [
     'For leaderless clusters. Each named node exchanges keys with all other running nodes, in both directions. Two nodes compare one hash first, then those of partitions, buckets and keys, and only where the level above differs. The messages use the links, so faults affect them.',
     'A row counts the work of the node that asked. It compares ranges and keys by their hashes, and fetches each key that differs, also if its own copy turns out to be newer. A key counts once for each node that gets it. Bytes are those of the messages in both directions. The repair ends with exit 9 at the first node that does not answer.',
@@ -47,7 +47,8 @@ export const repairCommand = defineCommand({
       const isCounted = nodes.every(({ hashesCompared }) => hashesCompared !== undefined);
       const rows = nodes.map(({ id, ...counts }) => {
         const one = addRepairCounts(noRepairCounts, counts);
-        if (!isCounted) return [id, `versions of ${count(one.keysCopied, 'key')}`];
+        if (!isCounted)
+          return [id, one.keysCopied === 0 ? 'nothing' : `versions of ${count(one.keysCopied, 'key')}`];
         return [
           id,
           `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,

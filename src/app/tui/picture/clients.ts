@@ -191,8 +191,20 @@ function describeAnswer(operation: SeenOperation, width: number, story: PictureS
       f === 'cas' && error === null ? 'not swapped' : isRefusal(operation) ? 'refused' : 'failed',
     ];
   return f === 'read'
-    ? ['bold', showSiblings(listTexts(value), width, story)]
+    ? ['bold', showSiblings(sortAsStored(listTexts(value), operation, story), width, story)]
     : ['good', showText(result ?? 'ok', 20, story)];
+}
+
+/** A history sorts siblings by their text. With revisions their order names the winner, so it must be that of the boxes. */
+function sortAsStored(
+  values: readonly string[],
+  { key, answer }: SeenOperation,
+  { kind, keys }: PictureStory,
+): readonly string[] {
+  const stored = keys.find((one) => one.key === key)?.copies[answer!.node!]?.values ?? [];
+  return kind.rules.keepsRevisions
+    ? values.toSorted((a, b) => stored.indexOf(a) - stored.indexOf(b))
+    : values;
 }
 
 function describeDetail(operation: SeenOperation, story: PictureStory): string {

@@ -89,7 +89,11 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
     ...(node.stopped === null ? [] : [['problem', ['bad', safe(node.stopped, scene.ascii)]] as const]),
     ['process', `pid ${node.pid ?? '-'}`, ['dim', `  boot ${node.boot ?? '?'}  disk ${node.disk}`]],
     ...(node.memory === null ? [] : [['memory', shortBytes(Math.round(node.memory / 1e6) * 1e6)] as const]),
-    ['clients', plain(node.address.client), ['dim', '  for any Redis client; network faults apply']],
+    [
+      'clients',
+      plain(node.address.client),
+      ['dim', `  for any ${scene.kind.engine.database?.title ?? 'Redis'} client; network faults apply`],
+    ],
     ['direct', plain(node.address.direct), ['dim', '  without the proxy: network faults do not apply']],
     ...(node.busyMs > 0 && node.state === 'running'
       ? [['silent', ['caution', formatDuration(Math.floor(node.busyMs / 1000) * 1000)]] as const]

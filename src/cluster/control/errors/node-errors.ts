@@ -152,13 +152,16 @@ export const nodeErrors = {
     (f) => detail(f, 'The size of keys, values and entries is limited.'),
     'Divide it into smaller parts.',
   ),
-  unsupported: row<'neededMode' | 'database' | 'advice' | 'mode' | 'nodes'>(
+  unsupported: row<'neededMode' | 'neededEngine' | 'database' | 'advice' | 'mode' | 'nodes'>(
     refused,
     (f) => detail(f, 'This cluster cannot do that.'),
     (f) => detail(f, 'Its mode has no such operation.'),
     (f) => {
       if (typeof f.neededMode === 'string')
-        return replaceCluster(f, `a ${f.neededMode} cluster`, { mode: f.neededMode });
+        return replaceCluster(f, `a ${f.neededMode} cluster`, {
+          engine: f.neededEngine ?? false,
+          mode: f.neededMode,
+        });
       if (f.database && /NOPERM|permission denied/.test(String(f.detail)))
         return 'Give the user this right. `replab help attaching` lists the rights that replab needs.';
       if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';

@@ -1,3 +1,4 @@
+import { builtInEngine } from '../../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { parseActor } from '../../../replication/actor.ts';
 import { firstLayout } from '../../../replication/layout.ts';
@@ -19,12 +20,15 @@ export type RegionsSnapshot = Snapshot & RegionsReport;
 
 /** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `homes`. */
 export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'): RegionsSnapshot {
-  const { cluster, mode } = snapshot;
+  const { cluster, mode, engine } = snapshot;
   if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
+  // A user with siblings on a server wants its conflicts. Several leaders on an SQL engine may need another version.
+  const keepsEngine = mode === 'leaderless' && engine !== builtInEngine;
   throw new ReplabError('unsupported', {
     cluster,
     detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
     neededMode: 'multi-leader',
+    ...(keepsEngine && { neededEngine: engine }),
   });
 }
 

@@ -79,7 +79,7 @@ const quorumFields: ModeFields = {
 function findQuorumMistake(options: ModeOptions, members: readonly NodeId[]): string | null {
   const n = Number(options['n'] ?? members.length);
   if (n !== members.length)
-    return `On this engine every node keeps every key, so --n ${n} needs --nodes ${n}.`;
+    return `On this engine every node keeps every key, so n (${n}) must be the number of nodes (${members.length}).`;
   return findOptionsMistake({ ...options, n: String(n) }, members);
 }
 

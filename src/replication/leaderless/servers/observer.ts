@@ -1,5 +1,6 @@
 import { encodeAdvice } from '../../../lib/advice.ts';
-import { count, someOf } from '../../../lib/text.ts';
+import { describeSiblings } from '../../revisions.ts';
+import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import {
   differAt,
@@ -140,6 +141,6 @@ function listNotes(answered: readonly AnsweredServer[], settings: LeaderlessSett
     ...(quorumsOverlap(settings)
       ? []
       : ['w + r is not larger than n, so a read can miss an acknowledged write']),
-    ...(siblings === 0 ? [] : [`a node has ${count(siblings, 'key')} with siblings`]),
+    ...(siblings === 0 ? [] : [describeSiblings(siblings)]),
   ];
 }

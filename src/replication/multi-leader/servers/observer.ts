@@ -10,6 +10,7 @@ import type {
   SeenNode,
   ShardReport,
 } from '../../observer.ts';
+import { describeSiblings } from '../../revisions.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
 import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
 import {
@@ -79,12 +80,16 @@ export class MeshObserver implements Observer<MeshStatus> {
     const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
     const scope = held[0] && { database: held[0].database, unreplicated };
     const text = `only the database ${scope?.database} replicates and is compared, not ${someOf(unreplicated)}`;
+    const siblings = Math.max(0, ...answered.map(({ status }) => status.conflicts?.['siblings'] ?? 0));
     return {
       cluster: { regions, origins, unit, ...scope } satisfies MeshReport,
       options,
       summary: shard.summary,
       facts: { topology: options['topology']! },
-      notes: unreplicated.length === 0 ? [] : [{ text }],
+      notes: [
+        ...(unreplicated.length === 0 ? [] : [{ text }]),
+        ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
+      ],
       shards: [shard],
     };
   }

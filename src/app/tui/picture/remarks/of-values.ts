@@ -37,10 +37,11 @@ export function tellDifference(
 
 export function tellSiblings(story: PictureStory): Remark | null {
   const key = story.keys.find(({ reason }) => reason !== 'found');
-  const { values = [], revisions } = (key && listHomeCopies(key)[0]?.[1]) ?? {};
+  const { values = [] } = (key && listHomeCopies(key)[0]?.[1]) ?? {};
   if (key === undefined || values.length < 2) return null;
-  const winner =
-    revisions === undefined ? '' : `; ${quoteSeen(values.slice(-1), story)} wins by its revision`;
+  const winner = !story.kind.rules.keepsRevisions
+    ? ''
+    : `; ${quoteSeen(values.slice(-1), story)} wins by its revision`;
   const text = `Siblings: ${nameSeenKey(key, story)} has ${quoteSeen(values, story)}, written without knowledge of each other${winner}.`;
   return {
     level: 'caution',
