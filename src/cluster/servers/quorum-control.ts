@@ -2,6 +2,8 @@ import type { QuorumStatus } from '../../replication/leaderless/servers/status.t
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerControl } from './server.ts';
 
+export type PartKey = readonly [part: string, key: string];
+
 /** The ids of the newest versions of each key, by the part of the data that has the key. */
 export type VersionIds = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 
@@ -23,7 +25,7 @@ export interface QuorumControl extends ServerControl<QuorumStatus> {
    */
   findLacking(
     wanted: VersionIds,
-  ): Promise<{ readonly keys: readonly string[]; readonly hasCatalog: boolean }>;
+  ): Promise<{ readonly keys: readonly PartKey[]; readonly hasCatalog: boolean }>;
   /** Runs one round of the server's own anti-entropy, also while that is off. It may leave out a peer that it cannot reach. */
   pushTo(peers: readonly NodeId[], signal: AbortSignal): Promise<void>;
   /** Without it, each reset gives all nodes new disks. */

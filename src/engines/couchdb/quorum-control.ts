@@ -2,7 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { within } from '../../cluster/control/poll.ts';
-import type { InPlaceEmptying, QuorumControl, VersionIds } from '../../cluster/servers/quorum-control.ts';
+import type {
+  InPlaceEmptying,
+  PartKey,
+  QuorumControl,
+  VersionIds,
+} from '../../cluster/servers/quorum-control.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { messageOf } from '../../lib/text.ts';
 import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
@@ -17,7 +22,7 @@ import {
 } from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { markLife } from './disk-life.ts';
-import { catalogDatabase, nameKey } from './documents.ts';
+import { catalogDatabase } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
 
@@ -130,10 +135,10 @@ export class CouchQuorumControl implements QuorumControl {
       await this.#inventory.complete(connection);
       const { shards } = this.#inventory;
       const hasCatalog = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
-      const keys: (readonly string[])[] = [];
+      const keys: (readonly PartKey[])[] = [];
       for (const shard of shards) {
         const ids = await listLackingIds(connection, shard, wanted);
-        keys.push(ids.map((id) => nameKey(this.#view.endpoint.database!, { database: shard.database, id })));
+        keys.push(ids.map((id) => [shard.name, id]));
       }
       return { keys: keys.flat(), hasCatalog };
     });

@@ -7,7 +7,7 @@ import type { SessionRead, SessionReadOptions } from '../../../cluster/client/se
 import { siblingsIn, valueIn, resultAs } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
-import { positionView } from '../../../replication/position-view.ts';
+import { positionView, type PositionView } from '../../../replication/position-view.ts';
 import { nameVersion, type Version } from '../../../replication/request.ts';
 import { levelOf } from '../../../replication/levels.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -302,7 +302,14 @@ async function showVersions(
   };
 }
 
-function viewVersion({ at, value, revision }: Version): object {
+interface VersionView {
+  /** Null on a server with revisions. */
+  readonly at: PositionView | null;
+  readonly revision?: string;
+  readonly value: string | null;
+}
+
+function viewVersion({ at, value, revision }: Version): VersionView {
   return revision === undefined
     ? { at: positionView(at), value }
     : { at: null, revision: revision.id, value };

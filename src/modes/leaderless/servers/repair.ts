@@ -3,7 +3,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { pollUntil, within } from '../../../cluster/control/poll.ts';
-import type { QuorumControl, VersionIds } from '../../../cluster/servers/quorum-control.ts';
+import type { PartKey, QuorumControl, VersionIds } from '../../../cluster/servers/quorum-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
@@ -57,12 +57,12 @@ class ServerRepair {
   readonly #call: ChangeCall;
   readonly #ended = new AbortController();
   /** The keys that each server was seen to lack. */
-  readonly #lacked: ReadonlyMap<NodeId, Set<string>>;
+  readonly #lacked: ReadonlyMap<NodeId, Map<string, PartKey>>;
   #rounds: readonly Promise<unknown>[] = [];
 
   constructor(dependencies: OperatorDependencies, servers: readonly RepairedServer[], call: ChangeCall) {
     [this.#dependencies, this.#servers, this.#call] = [dependencies, servers, call];
-    this.#lacked = new Map(servers.map(({ id }) => [id, new Set()]));
+    this.#lacked = new Map(servers.map(({ id }) => [id, new Map()]));
   }
 
   async run(): Promise<Methods['repair']['result']['nodes']> {
@@ -90,7 +90,11 @@ class ServerRepair {
     };
     await pollUntil(isDone, { pauseMs: growingPause(10) });
     await this.#refuseDivergence();
-    return Array.from(this.#lacked, ([id, keys]) => ({ id, keysCopied: keys.size }));
+    // A key that has vanished from all nodes was not copied.
+    return Array.from(this.#lacked, ([id, keys], i) => ({
+      id,
+      keysCopied: [...keys.values()].filter(([part, key]) => wanted[i]!.get(part)?.has(key)).length,
+    }));
   }
 
   async end(): Promise<void> {
@@ -129,7 +133,7 @@ class ServerRepair {
     return Promise.all(
       this.#servers.map(async (server, i) => {
         const { keys, hasCatalog } = await this.#ask(server, server.control.findLacking(wanted[i]!));
-        for (const key of keys) this.#lacked.get(server.id)!.add(key);
+        for (const key of keys) this.#lacked.get(server.id)!.set(key.join('\n'), key);
         return keys.length + Number(!hasCatalog);
       }),
     );

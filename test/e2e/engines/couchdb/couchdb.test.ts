@@ -203,6 +203,16 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await json('status')).toMatchObject({ divergence: { state: 'diverged' } });
   });
 
+  test('a repair that spreads a purge ends, and counts no copy', long, async () => {
+    await ok('put', 'x', '1', '--w', 'all');
+    const http = await openHttp(own, 'n3');
+    const { _rev } = (await http<{ _rev: string }>('GET', `/${database}/x`)).body;
+    const [shard] = await listShardPaths(http, database);
+    expect((await http('POST', `${shard}/_purge`, { x: [_rev] })).status).toBeLessThan(300);
+    expect(await json('repair')).toMatchObject({ keysCopied: 0 });
+    expect(await readCopies(own, 'x')).toEqual({ n1: [], n2: [], n3: [] });
+  });
+
   test('two bodies under one revision are a difference that no repair hides', long, async () => {
     for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
       await plant(own, node, database, { _id: 'x', _rev: '1-a', value });
