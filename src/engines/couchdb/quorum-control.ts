@@ -133,10 +133,11 @@ export class CouchQuorumControl implements QuorumControl {
   findLacking(wanted: VersionIds): ReturnType<QuorumControl['findLacking']> {
     return this.#use(async (connection) => {
       await this.#inventory.complete(connection);
-      const { shards } = this.#inventory;
+      // The catalog comes first, because it decides which files the node must have. It may change during this question.
       const hasCatalog = (await listLackingIds(connection, this.#inventory.catalog, wanted)).length === 0;
+      await this.#inventory.complete(connection);
       const keys: (readonly PartKey[])[] = [];
-      for (const shard of shards) {
+      for (const shard of this.#inventory.shards) {
         const ids = await listLackingIds(connection, shard, wanted);
         keys.push(ids.map((id) => [shard.name, id]));
       }
