@@ -265,20 +265,8 @@ describe('load', () => {
       ['append', 'linearizable,strict-serializable,lost-writes,convergence'],
       ['counter', 'lost-updates,convergence'],
     ] as const) {
-      const { id, ok, ops, errors } = await load(
-        own,
-        workload,
-        '--ops',
-        '200',
-        '--rate',
-        'max',
-        '--keys',
-        '3',
-      );
-      // By chance, an append can lose against the other clients until it gives up. Nothing else may fail.
-      const contended = errors.find(({ code }) => workload === 'append' && code === 'contended')?.count ?? 0;
-      expect({ workload, ok }).toEqual({ workload, ok: ops - contended });
-      expect(contended).toBeLessThan(10);
+      const { id, ok, ops } = await load(own, workload, '--ops', '200', '--rate', 'max', '--keys', '3');
+      expect({ workload, ok }).toEqual({ workload, ok: ops });
       const checked = await own.json('check', id, '--as', claims);
       expect({ workload, ...checked }).toMatchObject({ verdict: 'valid' });
     }
