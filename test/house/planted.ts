@@ -7,6 +7,7 @@ interface Planted {
 
 export const planted: Readonly<Record<string, Planted>> = {
   eqeqeq: { code: `export const same = (a: number, b: number): boolean => a == b;` },
+  'no-underscore-dangle': { at: 'src/engines/couchdb', code: 'export const _own = 1;' },
   'no-var': { code: `export var one = 1;` },
   'prefer-const': { code: `export function one(): number { let one = 1; return one; }` },
   'no-constructor-return': { code: `export class A { constructor() { return {}; } }` },
