@@ -3,7 +3,9 @@ import { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
 import { diffShard } from '../../src/cluster/client/diff-cluster.ts';
 import { readDataset } from '../../src/cluster/client/read-dataset.ts';
+import type { NodeView } from '../../src/model/snapshot.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
+import type { LogReplicaReport } from '../../src/replication/single-leader/observer/replica-view.ts';
 import { atEnd, until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { cluster } from './replab.ts';
@@ -22,11 +24,13 @@ async function openDiverged() {
   n3.disconnect();
   const open = await openCluster({ name: null, root: join(replab.env['XDG_STATE_HOME']!, 'replab') });
   atEnd(() => open.close());
-  await until(
-    'the checksums to differ',
-    async () => (await open.freshSnapshot()).divergence.state === 'diverged',
-  );
-  return { replab, open, snapshot: await open.freshSnapshot() };
+  // A snapshot can fall between the arrivals of a ping. Checksums at two places in the log prove nothing.
+  const snapshot = await until('the checksums to differ at one place', async () => {
+    const seen = await open.freshSnapshot();
+    const [first, , third] = seen.nodes.map((node) => (node as NodeView & LogReplicaReport).digest);
+    return first && third && first.at === third.at && first.value !== third.value && seen;
+  });
+  return { replab, open, snapshot };
 }
 
 type Open = Awaited<ReturnType<typeof openCluster>>;
