@@ -265,8 +265,10 @@ describe('load', () => {
       ['append', 'linearizable,strict-serializable,lost-writes,convergence'],
       ['counter', 'lost-updates,convergence'],
     ] as const) {
-      const { id, ok, ops } = await load(own, workload, '--ops', '200', '--rate', 'max', '--keys', '3');
-      expect({ workload, ok }).toEqual({ workload, ok: ops });
+      // So many clients on so few keys let an append lose dozens of races in a row.
+      const crowd = ['--clients', '32', '--keys', '3', '--within', '1m'];
+      const { id, ok, ops, errors } = await load(own, workload, '--ops', '200', '--rate', 'max', ...crowd);
+      expect({ workload, ok, errors }).toEqual({ workload, ok: ops, errors: [] });
       const checked = await own.json('check', id, '--as', claims);
       expect({ workload, ...checked }).toMatchObject({ verdict: 'valid' });
     }

@@ -47,9 +47,6 @@ export interface ActorOptions {
   readonly seed: number;
 }
 
-/** An append fails after it lost against other clients so often in a row. Nothing was written then. */
-const maxTries = 20;
-
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
   const { read, region, guarantee, waitMs } = plan;
   // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
@@ -79,13 +76,11 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
 
   /**
    * Appends with compare-and-set. The expected list is known from the previous attempt or append; at first the key is
-   * expected to be absent.
+   * expected to be absent. Only the time limit ends the attempts, because one client can lose many races in a row.
    */
   const append = async (key: string, element: string): Promise<SessionWrite> => {
     const end = performance.now() + withinMs;
-    for (let tries = 0; tries < maxTries; tries += 1) {
-      const leftMs = end - performance.now();
-      if (leftMs <= 0) break;
+    for (let leftMs = withinMs; ;) {
       const expected = lists.get(key) ?? null;
       const value = expected === null ? element : `${expected} ${element}`;
       const answered = await sendWrite({ kind: 'cas', key, expected, value }, leftMs);
@@ -93,8 +88,11 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
       if (now === null) lists.delete(key);
       else lists.set(key, now);
       if (swapped) return answered;
+      const tookMs = leftMs - (end - performance.now());
+      leftMs -= tookMs;
+      // An attempt that runs out of time has an unknown outcome. So far, it is certain that nothing was written.
+      if (leftMs <= 2 * tookMs) throw new ReplabError('contended', { cluster: cluster.name, key });
     }
-    throw new ReplabError('contended', { cluster: cluster.name, key });
   };
 
   return {

@@ -144,7 +144,7 @@ export const nodeErrors = {
     refused,
     (f) => `Other clients changed ${f.key} at every attempt.`,
     'A compare-and-set writes only if the value has not changed since it was read. Nothing was written.',
-    'Use more keys or fewer clients.',
+    'Use more keys, fewer clients or a longer `--within`.',
   ),
   'too-large': row(
     refused,
