@@ -21,7 +21,7 @@ import {
   pullCatalog,
 } from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
-import { markLife } from './disk-life.ts';
+import { markLife } from '../../cluster/servers/disk-life.ts';
 import { catalogDatabase } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';

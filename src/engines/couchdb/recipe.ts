@@ -9,7 +9,7 @@ import {
   type ConfigValues,
   type SettingRow,
 } from '../../cluster/servers/setting-table.ts';
-import { requireSameLife } from './disk-life.ts';
+import { requireSameLife } from '../../cluster/servers/disk-life.ts';
 import { nameErlangNode } from './documents.ts';
 import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';

@@ -4,7 +4,7 @@
  */
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ServerNode } from '../../cluster/servers/server.ts';
+import type { ServerNode } from './server.ts';
 
 const lifeFile = 'life';
 
