@@ -1,12 +1,21 @@
 /**
- * A disk from before a reset has another file for the database, under the same name in the catalog. CouchDB would let one
- * of the two win on all nodes, and hide the documents of the other. So each disk says to which life it belongs.
+ * Servers without a leader would merge a disk from before a reset with the newer ones. CouchDB then has two files for one
+ * database, and hides the documents of one on all nodes. So each disk says to which life of the cluster it belongs.
  */
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { tryOr } from '../../lib/try-or.ts';
 import type { ServerNode } from './server.ts';
 
 const lifeFile = 'life';
+
+export const oldDiskHarm = 'is from before a reset, and could hide the newer data on all nodes';
+
+/** Null for a disk without a mark, such as a new one. */
+export function readDiskLife(dir: string): string | null {
+  return tryOr(() => readFileSync(join(dir, lifeFile), 'utf8'), null);
+}
 
 export async function markLife({ dir, readSetting }: ServerNode): Promise<void> {
   const file = join(dir, lifeFile);
@@ -14,12 +23,10 @@ export async function markLife({ dir, readSetting }: ServerNode): Promise<void> 
   await rename(`${file}.new`, file);
 }
 
-/** Marks a new disk, and throws for one of an earlier life. */
+/** Marks a new disk, and throws for one of an earlier life. `disk restore` refuses those, unless it races with the reset. */
 export async function requireSameLife(node: ServerNode): Promise<void> {
-  const life = await readFile(join(node.dir, lifeFile), 'utf8').catch(() => null);
+  const life = readDiskLife(node.dir);
   if (life === null || node.isFirstStart) await markLife(node);
   else if (life !== node.readSetting().life)
-    throw new Error(
-      `its disk is from before a reset, and could hide the newer documents on all nodes; restore a later copy, or use \`kill ${node.id} --wipe\``,
-    );
+    throw new Error(`its disk ${oldDiskHarm}; restore a later copy, or use \`kill ${node.id} --wipe\``);
 }

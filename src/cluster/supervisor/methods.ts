@@ -73,7 +73,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     async disk({ action, node: id, name }) {
       await whileUp();
       const node = cluster.roster.requireNode(id);
-      if (action === 'restore') cluster.operator.refuseOtherDisk?.(id);
+      if (action === 'restore') cluster.operator.refuseOtherDisk?.(id, name);
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },

@@ -36,8 +36,8 @@ export interface ClusterOperator {
   skip?(node: NodeId): Promise<Methods['skip']['result']>;
   /** For real engines: the role in which the server of a node starts. Throws if it must not start now. */
   planStart?(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads'>;
-  /** Throws if the node could not start again with another disk. */
-  refuseOtherDisk?(node: NodeId): void;
+  /** Throws if the node could not start again with its saved disk of this name. */
+  refuseOtherDisk?(node: NodeId, name: string): void;
   /**
    * For real engines: saves what failovers have dropped, and returns what the disk has refused. `rejoining`: a node that
    * is about to give up its log.

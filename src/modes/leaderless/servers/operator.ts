@@ -1,5 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { within } from '../../../cluster/control/poll.ts';
+import { paths } from '../../../cluster/control/state-dir.ts';
+import { oldDiskHarm, readDiskLife } from '../../../cluster/servers/disk-life.ts';
 import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
@@ -31,6 +33,15 @@ export function createQuorumOperator(dependencies: OperatorDependencies): Cluste
       return [];
     },
     planEmptying: () => planEmptying(dependencies),
+    refuseOtherDisk(node, name) {
+      const life = readDiskLife(paths.savedDisk(record.dir, node, name));
+      if (life === null || life === record.now.life) return;
+      throw new ReplabError('unsupported', {
+        cluster: spec.name,
+        detail: `The copy ${name} of ${node} ${oldDiskHarm}`,
+        advice: `Save a new copy: \`replab disk -c ${spec.name} ${node} save ${name}\`.`,
+      });
+    },
     promote: () => refusePromotion(spec),
     repair: (nodes, call) => repairServers(dependencies, nodes, call),
     members: refuseMembers(dependencies),
