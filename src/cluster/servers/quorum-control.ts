@@ -4,8 +4,18 @@ import type { ServerControl } from './server.ts';
 
 export type PartKey = readonly [part: string, key: string];
 
-/** The ids of the newest versions of each key, by the part of the data that has the key. */
-export type VersionIds = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
+/** A fact of each key, by the part of the data that has the key. */
+export type ByPart<T> = ReadonlyMap<string, ReadonlyMap<string, T>>;
+
+/** The ids of the newest versions of each key. */
+export type VersionIds = ByPart<readonly string[]>;
+
+/** The newest versions of a key on one server. */
+export interface HeldVersions {
+  readonly ids: readonly string[];
+  /** It covers the values too. */
+  readonly hash: number;
+}
 
 /**
  * A server in a cluster without a leader. All servers start together, and `begin` must not wait for another one.
@@ -18,7 +28,7 @@ export interface QuorumControl extends ServerControl<QuorumStatus> {
    * take late messages from before a reset, which gives `readSetting()` a new `life`.
    */
   createKeySpace(): Promise<void>;
-  listVersions(): Promise<VersionIds>;
+  listVersions(): Promise<ByPart<HeldVersions>>;
   /**
    * Those of the `wanted` keys that this server should keep, but for which it lacks a version and all that replace it.
    * `hasCatalog` is false if it also lacks other data, such as the definition of a database.

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { within } from '../../cluster/control/poll.ts';
 import type {
+  ByPart,
+  HeldVersions,
   InPlaceEmptying,
   PartKey,
   QuorumControl,
@@ -119,13 +121,13 @@ export class CouchQuorumControl implements QuorumControl {
     });
   }
 
-  async listVersions(): Promise<VersionIds> {
+  async listVersions(): Promise<ByPart<HeldVersions>> {
     await this.#use((connection) => this.#inventory.complete(connection));
     const { catalog, shards } = this.#inventory;
     return new Map(
       [catalog, ...shards].map(({ name, inventory }) => [
         name,
-        new Map(Array.from(inventory.documents, ([id, { revs }]) => [id, revs])),
+        new Map(Array.from(inventory.documents, ([id, { revs, hash }]) => [id, { ids: revs, hash }])),
       ]),
     );
   }

@@ -3,7 +3,13 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { growingPause } from '../../../cluster/control/growing-pause.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { pollUntil, within } from '../../../cluster/control/poll.ts';
-import type { PartKey, QuorumControl, VersionIds } from '../../../cluster/servers/quorum-control.ts';
+import type {
+  ByPart,
+  HeldVersions,
+  PartKey,
+  QuorumControl,
+  VersionIds,
+} from '../../../cluster/servers/quorum-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
@@ -102,9 +108,13 @@ class ServerRepair {
     await Promise.all(this.#rounds);
   }
 
+  #listHeld(): Promise<readonly ByPart<HeldVersions>[]> {
+    return Promise.all(this.#servers.map((one) => this.#ask(one, one.control.listVersions())));
+  }
+
   /** For each server, the versions of its peers. */
   async #listWanted(): Promise<readonly VersionIds[]> {
-    const all = await Promise.all(this.#servers.map((one) => this.#ask(one, one.control.listVersions())));
+    const all = await this.#listHeld();
     return this.#servers.map(({ peers }) =>
       joinIds(all.filter((_, i) => peers.includes(this.#servers[i]!.id))),
     );
@@ -115,6 +125,13 @@ class ServerRepair {
       const { divergence } = replicas[0] as QuorumStatus;
       if (divergence !== null) throw this.#fail(id, `${id} ${divergence}`);
     }
+    const held = await this.#listHeld();
+    for (const [i, { id, peers }] of this.#servers.entries())
+      for (const [j, { id: other }] of this.#servers.slice(0, i).entries()) {
+        const key = peers.includes(other) ? findForgedKey(held[i]!, held[j]!) : null;
+        if (key !== null)
+          throw this.#fail(id, `${other} and ${id} have different values of ${key} under one version`);
+      }
   }
 
   #begin(): void {
@@ -166,11 +183,22 @@ class ServerRepair {
   }
 }
 
-function joinIds(all: readonly VersionIds[]): VersionIds {
+/** A client can choose the id of a version. Anti-entropy compares only the ids, so it never ends such a difference. */
+function findForgedKey(one: ByPart<HeldVersions>, other: ByPart<HeldVersions>): string | null {
+  for (const [part, keys] of one)
+    for (const [key, { ids, hash }] of keys) {
+      const theirs = other.get(part)?.get(key);
+      if (theirs === undefined || theirs.hash === hash) continue;
+      if (new Set(ids).symmetricDifference(new Set(theirs.ids)).size === 0) return key;
+    }
+  return null;
+}
+
+function joinIds(all: readonly ByPart<HeldVersions>[]): VersionIds {
   const parts = new Map<string, Map<string, readonly string[]>>();
   for (const [name, keys] of all.flatMap((one) => [...one])) {
     const joined = parts.get(name) ?? new Map<string, readonly string[]>();
-    for (const [key, ids] of keys) joined.set(key, [...new Set([...(joined.get(key) ?? []), ...ids])]);
+    for (const [key, { ids }] of keys) joined.set(key, [...new Set([...(joined.get(key) ?? []), ...ids])]);
     parts.set(name, joined);
   }
   return parts;
