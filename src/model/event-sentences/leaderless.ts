@@ -11,7 +11,8 @@ const layoutPhases = {
 export const leaderlessSentences: EventSentences<keyof typeof leaderlessFields> = {
   'hints-delivered': (who, { home, count }) => `${who} delivered ${sayCount(count, 'hint')} to ${home}`,
   'hints-expired': (who, { count }) => `${who} dropped ${sayCount(count, 'expired hint')}`,
-  repair: (_, { nodes }) => `replab ran anti-entropy on ${nodes === 'all' ? 'all nodes' : sayNames(nodes)}`,
+  repair: (_, { nodes }) =>
+    `replab started anti-entropy on ${nodes === 'all' ? 'all nodes' : sayNames(nodes)}`,
   repaired: (who, { from, keys }) => `${who} repaired ${sayCount(keys, 'key')} from ${from}`,
   'tombstones-collected': (who, { count, checked }) =>
     `${who} removed ${sayCount(count, 'tombstone')}${sayIf(!checked, ' without asking the other replicas')}`,
