@@ -93,7 +93,7 @@ function describeStaleAddress(
 }
 
 function describeConnections(
-  { connections, dropped, address }: ProgramSummary,
+  { connections, dropped, address, hasNoSingleLeader }: ProgramSummary,
   style: Style,
 ): readonly string[] {
   const { opened, openedToReplicas, stayed, stuck, sentToOldLeader, silenced } = connections;
@@ -113,7 +113,7 @@ function describeConnections(
   ];
   const none = `none stayed at an old leader${address === 'close' ? ' (--address stale lets them stay)' : ''}`;
   return [
-    `${opened} to the cluster address, ${openedToReplicas} to the followers`,
+    `${opened} to the cluster address, ${openedToReplicas} to ${hasNoSingleLeader ? 'REPLICA_URL' : 'the followers'}`,
     ...(openedToNodes > 0
       ? [`${openedToNodes} to single nodes or Sentinels, counting replab's commands`]
       : []),

@@ -39,6 +39,8 @@ export interface ProgramSummary {
   /** The time in which writes needed the confirmation of a node that lags. */
   readonly lateWritesMs: number;
   readonly connections: AddressConnections;
+  /** `REPLICA_URL` then leads to nodes that need not be followers. */
+  readonly hasNoSingleLeader?: true;
   /** The value of `--address` at the end. */
   readonly address: string;
   /** Null: the leader never changed. */
@@ -82,6 +84,7 @@ export async function summarizeRun(
     staleAddressMs,
     lateWritesMs,
     connections: countConnections(before, after),
+    ...(kind.rules.leader === null && { hasNoSingleLeader: true }),
     address: after.addressBehaviour ?? address,
     dropped: hasNewLeader || isRewritten ? await findDrops(cluster, before.events) : null,
     gaps,
