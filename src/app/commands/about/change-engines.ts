@@ -40,7 +40,10 @@ export async function installServer(
   return {
     kind: 'document',
     json,
-    text: () => `${title} ${version} is ${changed ? 'now' : 'already'} installed: ${server}`,
+    text: () =>
+      changed || choice.version !== null
+        ? `${title} ${version} is ${changed ? 'now' : 'already'} installed: ${server}`
+        : `conda-forge has nothing newer than ${title} ${version}, which is already installed: ${server}`,
     next: [advise('up', null, [], { engine: await findShortestWord(database, installation) })],
   };
 }
