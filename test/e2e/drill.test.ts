@@ -281,6 +281,7 @@ test.for([
   ['--serve x --within 0s', /--within/],
   ['--serve x --nodes 1', /second node/],
   ['--serve x --mode leaderless', /single leader/],
+  ['--serve x --engine couchdb', /single leader.*\s--engine\s+couchdb/s],
   ['--serve x --report a.svg', /\.html/],
   ['--serve x --report /dev/null/a.html', /a\.html|\/dev\/null/],
   ['--serve x --junit same --accepted same', /would replace/],

@@ -50,6 +50,7 @@ test.skipIf(!hasCouch)('nano works under run', long, async () => {
   const program = join(import.meta.dirname, 'fixtures/nano-program.ts');
   const ran = await shell().run(['run', '--engine', 'couchdb', '--', process.execPath, program, 'replab']);
   expect(ran).toMatchObject({ exit: 0, stdout: '{"statusCode":409,"items":["eggs","rice"]}\n' });
+  expect(ran.stderr).toContain('to the cluster address, 0 to REPLICA_URL');
 });
 
 test.skipIf(!hasCouch)('reset returns to the data of --setup', long, async () => {
@@ -216,20 +217,25 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
   test('two bodies under one revision are a difference that no repair hides', long, async () => {
     for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
       await plant(own, node, database, { _id: 'x', _rev: '1-a', value });
-    await say(['repair']);
+    expect(await say(['repair'])).toMatchObject({
+      exit: 9,
+      stderr: expect.stringMatching(/n1\s+and\s+n3\s+have\s+different\s+values\s+of\s+x/i),
+    });
     expect(JSON.parse((await say(['diff', '--json'])).stdout)).toMatchObject({ exit: 1, state: 'diverged' });
     expect((await say(['wait', 'converged', '--timeout', '1s'])).exit).toBe(5);
   });
 
-  test('a node refuses a disk from before a reset, which would hide newer writes', long, async () => {
+  test('a disk from before a reset, which would hide newer writes, is not restored', long, async () => {
     await ok('disk', 'n3', 'save', 'early');
     await ok('reset');
     await ok('put', 'x', 'new', '--w', 'all');
-    expect((await say(['disk', 'n3', 'restore', 'early'])).stderr).toMatch(/before\s+a\s+reset/);
-    await ok('kill', 'n3', '--wipe');
-    await ok('start', 'n3');
-    await settle(own, 'suspects');
-    await ok('repair');
+    expect(await say(['disk', 'n3', 'restore', 'early'])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringMatching(/before\s+a\s+reset/),
+    });
+    expect(await readCopies(own, 'x')).toEqual({ n1: ['new'], n2: ['new'], n3: ['new'] });
+    await ok('disk', 'n3', 'save', 'early');
+    await ok('disk', 'n3', 'restore', 'early');
     expect(await readCopies(own, 'x')).toEqual({ n1: ['new'], n2: ['new'], n3: ['new'] });
   });
 
@@ -240,6 +246,13 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await json('reset')).toMatchObject({ inPlace: false });
     expect(await (await openHttp(own, 'n2'))('GET', setting)).toEqual({ status: 200, body: '5000' });
     expect(await json('reset')).toMatchObject({ inPlace: true });
+  });
+
+  test('reset takes new disks after a client has made a database of a single node', long, async () => {
+    const local = '/_node/_local/scratch';
+    expect((await (await openHttp(own, 'n2'))('PUT', local)).status).toBe(201);
+    expect(await json('reset')).toMatchObject({ inPlace: false });
+    expect((await (await openHttp(own, 'n2'))('GET', local)).status).toBe(404);
   });
 
   test.for(seeds)(
