@@ -2,6 +2,8 @@
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Revision } from '../../replication/revisions.ts';
 
+type Attachments = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
 export interface CouchDocument {
   readonly _id: string;
   readonly _rev: string;
@@ -9,6 +11,7 @@ export interface CouchDocument {
   readonly _conflicts?: readonly string[];
   /** The hashes of the revision and its ancestors, the newest first. `start` is the depth of the first. */
   readonly _revisions?: { readonly start: number; readonly ids: readonly string[] };
+  readonly _attachments?: Attachments;
   readonly [field: string]: unknown;
 }
 
@@ -56,5 +59,14 @@ export function readRevision(document: CouchDocument): Revision {
   const replaces = history?.ids.slice(1).map((hash, i) => `${history.start - 1 - i}-${hash}`) ?? [];
   if (isDeleted) return { id, value: null, replaces };
   const text = Object.keys(fields).length === 1 ? fields['value'] : undefined;
-  return { id, value: typeof text === 'string' ? text : JSON.stringify(fields), replaces };
+  if (typeof text === 'string') return { id, value: text, replaces };
+  const attachments = fields._attachments && omitUploadDepths(fields._attachments);
+  return { id, value: JSON.stringify({ ...fields, _attachments: attachments }), replaces };
+}
+
+/** An edit that keeps an attachment and one that uploads it again get the same revision, but another `revpos`. */
+function omitUploadDepths(attachments: Attachments): Attachments {
+  return Object.fromEntries(
+    Object.entries(attachments).map(([name, { revpos: _, ...stub }]) => [name, stub]),
+  );
 }
