@@ -13,8 +13,8 @@ export type VersionIds = ByPart<readonly string[]>;
 /** The newest versions of a key on one server. */
 export interface HeldVersions {
   readonly ids: readonly string[];
-  /** It covers the values too. */
-  readonly hash: number;
+  /** One for each id. It covers the value too. */
+  readonly hashes: readonly number[];
 }
 
 /**

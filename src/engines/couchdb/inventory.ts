@@ -25,7 +25,8 @@ interface DocumentSummary {
   readonly revs: readonly string[];
   /** The ancestors of `revs`, as far as the page had them. */
   readonly replaces: readonly string[];
-  readonly hash: Hash48;
+  /** One for each of `revs`. It covers the id of the document, the revision and its value. */
+  readonly hashes: readonly Hash48[];
   readonly values: number;
 }
 
@@ -69,12 +70,12 @@ export class ShardInventory {
   }
 
   #replace({ id, leaves }: ChangedDocument): void {
-    const { hash: oldHash = 0, values: before = 0 } = this.documents.get(id) ?? {};
-    const hash = hash48(identifyRevisions(leaves), hash48(id));
+    const { hashes: oldHashes = [], values: before = 0 } = this.documents.get(id) ?? {};
+    const hashes = leaves.map((leaf) => hash48(identifyRevisions([leaf]), hash48(id)));
     const values = listRevisionValues(leaves).length;
     const replaces = leaves.flatMap((leaf) => leaf.replaces);
-    this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), replaces, hash, values });
-    this.digest = addHash(subtractHash(this.digest, oldHash), hash);
+    this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), replaces, hashes, values });
+    this.digest = hashes.reduce(addHash, oldHashes.reduce(subtractHash, this.digest));
     this.keys += Number(values > 0) - Number(before > 0);
     this.siblings += Number(values > 1) - Number(before > 1);
   }

@@ -127,7 +127,7 @@ export class CouchQuorumControl implements QuorumControl {
     return new Map(
       [catalog, ...shards].map(({ name, inventory }) => [
         name,
-        new Map(Array.from(inventory.documents, ([id, { revs, hash }]) => [id, { ids: revs, hash }])),
+        new Map(Array.from(inventory.documents, ([id, { revs, hashes }]) => [id, { ids: revs, hashes }])),
       ]),
     );
   }

@@ -20,11 +20,14 @@ export const versionErrors = {
     (f) => `${detail(f, 'The node that was asked reaches too few of them.')} ${because(f, '')}`.trim(),
     (f) => endSuspicion(f, 'Ask a node that reaches more of them, or use fewer replicas (--w, --r).'),
   ),
-  'not-repaired': row<CauseFact | 'awaited' | 'asker'>(
+  'not-repaired': row<CauseFact | 'awaited' | 'asker' | 'isDiverged'>(
     exitCodes.unknown,
     'The repair is not complete, so replicas may still differ.',
     (f) => `${detail(f, 'Two nodes could not compare their keys.')} ${because(f, '')}`.trim(),
-    (f) => endCause(f, seeStatus(f)),
+    (f) =>
+      f.isDiverged
+        ? `No repair ends this difference. \`replab diff${c(f)}\` shows where it is.`
+        : endCause(f, seeStatus(f)),
   ),
   'bad-quorum': row<'key'>(
     refused,

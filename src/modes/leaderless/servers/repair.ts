@@ -121,17 +121,18 @@ class ServerRepair {
   }
 
   async #refuseDivergence(): Promise<void> {
-    for (const [id, { replicas }] of (await this.#dependencies.sampler.fresh()).reports) {
+    const { spec, sampler } = this.#dependencies;
+    const fail = (detail: string): ReplabError =>
+      new ReplabError('not-repaired', { cluster: spec.name, detail, isDiverged: true });
+    for (const [id, { replicas }] of (await sampler.fresh()).reports) {
       const { divergence } = replicas[0] as QuorumStatus;
-      if (divergence !== null) throw this.#fail(id, `${id} ${divergence}`);
+      if (divergence !== null) throw fail(`${id} ${divergence}`);
     }
     const held = await this.#listHeld();
     for (const [i, { id, peers }] of this.#servers.entries())
-      for (const [j, { id: other }] of this.#servers.slice(0, i).entries()) {
-        const key = peers.includes(other) ? findForgedKey(held[i]!, held[j]!) : null;
-        if (key !== null)
-          throw this.#fail(id, `${other} and ${id} have different values of ${key} under one version`);
-      }
+      for (const [j, { id: other }] of this.#servers.slice(0, i).entries())
+        if (peers.includes(other) && differUnderOneId(held[i]!, held[j]!))
+          throw fail(`${other} and ${id} have different values under one version of a key`);
   }
 
   #begin(): void {
@@ -184,14 +185,14 @@ class ServerRepair {
 }
 
 /** A client can choose the id of a version. Anti-entropy compares only the ids, so it never ends such a difference. */
-function findForgedKey(one: ByPart<HeldVersions>, other: ByPart<HeldVersions>): string | null {
+function differUnderOneId(one: ByPart<HeldVersions>, other: ByPart<HeldVersions>): boolean {
   for (const [part, keys] of one)
-    for (const [key, { ids, hash }] of keys) {
+    for (const [key, { ids, hashes }] of keys) {
       const theirs = other.get(part)?.get(key);
-      if (theirs === undefined || theirs.hash === hash) continue;
-      if (new Set(ids).symmetricDifference(new Set(theirs.ids)).size === 0) return key;
+      if (theirs?.ids.some((id, i) => ids.includes(id) && hashes[ids.indexOf(id)] !== theirs.hashes[i]))
+        return true;
     }
-  return null;
+  return false;
 }
 
 function joinIds(all: readonly ByPart<HeldVersions>[]): VersionIds {

@@ -219,11 +219,36 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
       await plant(own, node, database, { _id: 'x', _rev: '1-a', value });
     expect(await say(['repair'])).toMatchObject({
       exit: 9,
-      stderr: expect.stringMatching(/n1\s+and\s+n3\s+have\s+different\s+values\s+of\s+x/i),
+      stderr: expect.stringMatching(/n1\s+and\s+n3\s+have\s+different\s+values.*replab\s+diff/is),
     });
     expect(JSON.parse((await say(['diff', '--json'])).stdout)).toMatchObject({ exit: 1, state: 'diverged' });
     expect((await say(['wait', 'converged', '--timeout', '1s'])).exit).toBe(5);
+    await ok('put', 'x', 'c', '--w', 'all');
+    await ok('repair');
   });
+
+  test(
+    'an attachment that one edit keeps and an equal one uploads again is no difference',
+    long,
+    async () => {
+      const _attachments = { photo: { content_type: 'image/png', data: btoa('picture') } };
+      const http = await openHttp(own, 'n1');
+      const { rev: _rev } = (await http<{ rev: string }>('PUT', `/${database}/x?w=3`, { _attachments })).body;
+      const [shard] = await listShardPaths(http, database);
+      const seen = [];
+      for (const [node, photo] of Object.entries({ n1: { stub: true }, n3: _attachments.photo })) {
+        const at = await openHttp(own, node);
+        await at('PUT', `${shard}/x`, { _rev, title: 'new', _attachments: { photo } });
+        seen.push((await at<{ _rev: string }>('GET', `${shard}/x`)).body);
+      }
+      expect(seen).toMatchObject([
+        { _attachments: { photo: { revpos: 1 } } },
+        { _attachments: { photo: { revpos: 2 } }, _rev: seen[0]!._rev },
+      ]);
+      await ok('repair');
+      expect(await listDifferences(own)).toEqual(noDifference);
+    },
+  );
 
   test('a disk from before a reset, which would hide newer writes, is not restored', long, async () => {
     await ok('disk', 'n3', 'save', 'early');
