@@ -274,6 +274,14 @@ describe('load', () => {
     }
   });
 
+  test('a stop ends the appends that have lost a race, and they count as refused', async () => {
+    const own = await reused();
+    const crowd = ['--clients', '32', '--keys', '1', '--reads', '0%', '--within', '1m'];
+    await load(own, 'append', '--background', '--rate', 'max', ...crowd);
+    const { errors } = await load(own, 'stop');
+    expect(errors).toMatchObject([{ code: 'contended', outcome: 'refused' }]);
+  });
+
   test('a leader that is gone: what was refused is counted, and nothing is lost that was not', async () => {
     const own = await reused();
     await own.ok('kill', 'n1');

@@ -45,6 +45,8 @@ export interface ActorOptions {
   readonly client: number;
   /** The seed for its choice of nodes. */
   readonly seed: number;
+  /** Aborts when the load is stopped. An append then begins no further attempt. */
+  readonly stopped: AbortSignal;
 }
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
@@ -67,7 +69,7 @@ function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }
 }
 
 export function createActor(cluster: ClusterConnection, options: ActorOptions): Actor {
-  const { plan, watch } = options;
+  const { plan, watch, stopped } = options;
   const { withinMs, levels: { w, r } = {} } = plan;
   const session = openActorSession(cluster, options);
   const sendWrite = (op: WriteOp, ms = withinMs): Promise<SessionWrite> =>
@@ -76,7 +78,7 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
 
   /**
    * Appends with compare-and-set. The expected list is known from the previous attempt or append; at first the key is
-   * expected to be absent. Only the time limit ends the attempts, because one client can lose many races in a row.
+   * expected to be absent. The attempts have no fixed number, because one client can lose many races in a row.
    */
   const append = async (key: string, element: string): Promise<SessionWrite> => {
     const end = performance.now() + withinMs;
@@ -91,7 +93,8 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
       const tookMs = leftMs - (end - performance.now());
       leftMs -= tookMs;
       // An attempt that runs out of time has an unknown outcome. So far, it is certain that nothing was written.
-      if (leftMs <= 2 * tookMs) throw new ReplabError('contended', { cluster: cluster.name, key });
+      if (leftMs <= 2 * tookMs || stopped.aborted)
+        throw new ReplabError('contended', { cluster: cluster.name, key });
     }
   };
 

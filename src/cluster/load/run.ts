@@ -64,7 +64,7 @@ export async function runLoad(
     const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
     const pace = createPace(plan, nowMs, ended, loadLimits.operations);
     const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs, watch };
-    const sessions = await runClients(dependencies, (one) => {
+    const sessions = await runClients(dependencies, options.signal, (one) => {
       recorded.push(one);
       if (history.bytes >= findHistoryLimit(plan)) full.abort();
       options.onDone(one, nowMs());
@@ -174,6 +174,7 @@ function renumber(operations: readonly Operation[]): readonly Operation[] {
 /** Runs all clients. Returns the costs of their sessions together. */
 async function runClients(
   dependencies: LoadDependencies,
+  stopped: AbortSignal,
   onDone: (recorded: Recorded) => void,
 ): Promise<SessionCosts> {
   const { plan, live, watch } = dependencies;
@@ -185,6 +186,7 @@ async function runClients(
       plan,
       client,
       seed: seed + client,
+      stopped,
       watch,
     }),
   );
