@@ -274,9 +274,9 @@ describe('load', () => {
     }
   });
 
-  test('a stop ends the appends that have lost a race, and they count as refused', async () => {
+  test('a stop ends the appends that keep losing races, and they count as refused', async () => {
     const own = await reused();
-    const crowd = ['--clients', '32', '--keys', '1', '--reads', '0%', '--within', '1m'];
+    const crowd = ['--clients', '64', '--keys', '1', '--reads', '0%', '--within', '1m'];
     await load(own, 'append', '--background', '--rate', 'max', ...crowd);
     const { errors } = await load(own, 'stop');
     expect(errors).toMatchObject([{ code: 'contended', outcome: 'refused' }]);

@@ -45,9 +45,12 @@ export interface ActorOptions {
   readonly client: number;
   /** The seed for its choice of nodes. */
   readonly seed: number;
-  /** Aborts when the load is stopped. An append then begins no further attempt. */
+  /** Aborts when the load is stopped. An append then makes only its `usualTries`. */
   readonly stopped: AbortSignal;
 }
+
+/** An append makes so many attempts while it has any time left. Few clients seldom need more, but a crowd does. */
+const usualTries = 20;
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
   const { read, region, guarantee, waitMs } = plan;
@@ -78,11 +81,11 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
 
   /**
    * Appends with compare-and-set. The expected list is known from the previous attempt or append; at first the key is
-   * expected to be absent. The attempts have no fixed number, because one client can lose many races in a row.
+   * expected to be absent.
    */
   const append = async (key: string, element: string): Promise<SessionWrite> => {
     const end = performance.now() + withinMs;
-    for (let leftMs = withinMs; ;) {
+    for (let [tries, leftMs] = [1, withinMs]; ; tries += 1) {
       const expected = lists.get(key) ?? null;
       const value = expected === null ? element : `${expected} ${element}`;
       const answered = await sendWrite({ kind: 'cas', key, expected, value }, leftMs);
@@ -93,8 +96,8 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
       const tookMs = leftMs - (end - performance.now());
       leftMs -= tookMs;
       // An attempt that runs out of time has an unknown outcome. So far, it is certain that nothing was written.
-      if (leftMs <= 2 * tookMs || stopped.aborted)
-        throw new ReplabError('contended', { cluster: cluster.name, key });
+      const goesOn = tries < usualTries ? leftMs > 0 : leftMs > 2 * tookMs && !stopped.aborted;
+      if (!goesOn) throw new ReplabError('contended', { cluster: cluster.name, key });
     }
   };
 
