@@ -67,6 +67,6 @@ export function readRevision(document: CouchDocument): Revision {
 /** An edit that keeps an attachment and one that uploads it again get the same revision, but another `revpos`. */
 function omitUploadDepths(attachments: Attachments): Attachments {
   return Object.fromEntries(
-    Object.entries(attachments).map(([name, { revpos: _, ...stub }]) => [name, stub]),
+    Object.entries(attachments).map(([name, stub]) => [name, { ...stub, revpos: undefined }]),
   );
 }
