@@ -43,7 +43,7 @@ export async function installServer(
     text: () =>
       changed || choice.version !== null
         ? `${title} ${version} is ${changed ? 'now' : 'already'} installed: ${server}`
-        : `conda-forge has nothing newer than ${title} ${version}, which is already installed: ${server}`,
+        : `The download was ${title} ${version}, which is already installed: ${server}`,
     next: [advise('up', null, [], { engine: await findShortestWord(database, installation) })],
   };
 }
