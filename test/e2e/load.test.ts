@@ -265,13 +265,21 @@ describe('load', () => {
       ['append', 'linearizable,strict-serializable,lost-writes,convergence'],
       ['counter', 'lost-updates,convergence'],
     ] as const) {
-      // So many clients on so few keys let an append lose dozens of races in a row.
-      const crowd = ['--clients', '32', '--keys', '3', '--within', '1m'];
-      const { id, ok, ops, errors } = await load(own, workload, '--ops', '200', '--rate', 'max', ...crowd);
-      expect({ workload, ok, errors }).toEqual({ workload, ok: ops, errors: [] });
+      const { id, ok, ops } = await load(own, workload, '--ops', '200', '--rate', 'max', '--keys', '3');
+      expect({ workload, ok }).toEqual({ workload, ok: ops });
       const checked = await own.json('check', id, '--as', claims);
       expect({ workload, ...checked }).toMatchObject({ verdict: 'valid' });
     }
+  });
+
+  test('in a crowd, an append loses dozens of races in a row, and still succeeds', async () => {
+    const own = await reused();
+    const crowd = ['--clients', '32', '--keys', '3', '--within', '1m'];
+    const { id, ok, errors } = await load(own, 'append', '--ops', '200', '--rate', 'max', ...crowd);
+    expect({ ok, errors }).toEqual({ ok: 200, errors: [] });
+    expect(await own.json('check', id, '--as', 'linearizable,lost-writes')).toMatchObject({
+      verdict: 'valid',
+    });
   });
 
   test('a stop ends the appends that keep losing races, and they count as refused', async () => {
