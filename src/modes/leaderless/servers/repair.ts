@@ -185,7 +185,7 @@ class ServerRepair {
 }
 
 /** A client can choose the id of a version. Anti-entropy compares only the ids, so it never ends such a difference. */
-function differUnderOneId(one: ByPart<HeldVersions>, other: ByPart<HeldVersions>): boolean {
+export function differUnderOneId(one: ByPart<HeldVersions>, other: ByPart<HeldVersions>): boolean {
   for (const [part, keys] of one)
     for (const [key, { ids, hashes }] of keys) {
       const theirs = other.get(part)?.get(key);
