@@ -20,3 +20,11 @@ export function escapeInLines(text: string, escape: (char: string) => string = e
 function escapeOne(char: string): string {
   return `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
+
+const quotedCharacters = 160;
+
+/** The beginning of a program's text in backquotes, in a form that is safe on a terminal. */
+export function quoteStart(text: string): string {
+  const start = text.length > quotedCharacters ? `${text.slice(0, quotedCharacters).toWellFormed()}…` : text;
+  return `\`${escapeControls(start)}\``;
+}

@@ -16,11 +16,11 @@ export class TokenBucket {
     this.#at = now;
   }
 
-  /** False if there is no token. */
-  take(now: number): boolean {
+  /** False if there are too few tokens. */
+  take(now: number, tokens = 1): boolean {
     this.#fill(now);
-    if (this.#tokens < 1) return false;
-    this.#tokens -= 1;
+    if (this.#tokens < tokens) return false;
+    this.#tokens -= tokens;
     return true;
   }
 

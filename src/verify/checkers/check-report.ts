@@ -134,7 +134,10 @@ export function checkHistory(
   const claims = asked.map(({ checker, subject, keys }) => {
     progress(`checking ${checker.name}`);
     const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, request.fates);
-    const judged = promise?.inTheEnd === true ? inTheEnd(subject) : subject;
+    // The counter of the user's own program may be behind until the end, as in Maelstrom.
+    const isEventual =
+      history.header.setup?.mode === 'custom' && subject.kind === 'counter' && request.claims === null;
+    const judged = promise?.inTheEnd === true || isEventual ? inTheEnd(subject) : subject;
     const onViolated = (): void => {
       if (!lacksStart)
         progress(`${checker.name} does not hold; looking for the fewest operations that show it`);

@@ -11,12 +11,28 @@ export type Call =
    */
   | { readonly kind: 'append'; readonly key: string; readonly element: string }
   /** Reads every key with this prefix, at one position. */
-  | { readonly kind: 'scan'; readonly prefix: string; readonly limit: number };
+  | { readonly kind: 'scan'; readonly prefix: string; readonly limit: number }
+  | MessageCall;
+
+/** One request to a node that runs the user's program, in the messages of Maelstrom. */
+export interface MessageCall {
+  readonly kind: 'message';
+  readonly body: { readonly type: string; readonly [field: string]: unknown };
+  /** The index of the node that gets it; absent: the client's own. */
+  readonly node?: number | undefined;
+  /** Converts a reply into the value for the history. Undefined: the reply is malformed. */
+  take(this: void, reply: Readonly<Record<string, unknown>>): Value | undefined;
+  /** The rule that a malformed reply breaks, as a clause. */
+  readonly expected: string;
+  /** The error "no such key" is the value nil. */
+  readonly mayMissKey?: true;
+}
 
 /** The next operation of a client: as its history records it, and as a request to nodes. */
 export interface Planned {
-  readonly f: 'read' | 'write' | 'incr' | 'add' | 'append';
-  readonly key: string;
+  readonly f: 'read' | 'write' | 'incr' | 'add' | 'append' | 'cas' | 'txn' | 'echo' | 'generate';
+  /** Null: the operation has several keys, or the nodes have only one object. */
+  readonly key: string | null;
   /** As invoked; null for reads. */
   readonly value: Value;
   readonly call: Call;

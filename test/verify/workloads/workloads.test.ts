@@ -37,6 +37,8 @@ function createStore() {
   const pairs = new Map<string, string>();
   const carryOut = (call: Call): Answer => {
     switch (call.kind) {
+      case 'message':
+        throw new Error('a workload of keys sends no whole message');
       case 'get':
         return pairs.get(call.key) ?? null;
       case 'put':

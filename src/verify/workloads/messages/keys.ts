@@ -1,0 +1,126 @@
+/** Workloads of `read`, `write` and `cas`. Each value is written once, so a read shows which write it saw. */
+import { createRotation } from '../rotation.ts';
+import { createNumbers } from '../unique.ts';
+import type { Generator } from '../workload.ts';
+import {
+  isWholeNumber,
+  nameKey,
+  numberKey,
+  planChange,
+  type MessageSetup,
+  type MessageWorkload,
+  type PlannedMessage,
+} from './message-workload.ts';
+
+/** The error 20 counts as a read of nil. As a failure, it would hide a node that has lost all its data. */
+function planRead(key: string, node?: number): PlannedMessage {
+  const call = {
+    kind: 'message',
+    body: { type: 'read', key: numberKey(key) },
+    node,
+    expected: '"value" must be a number that a client has written',
+    take: ({ value }: { readonly value?: unknown }) =>
+      value === null || isWholeNumber(value) ? value : undefined,
+    mayMissKey: true,
+  } as const;
+  return { f: 'read', key, value: null, call };
+}
+
+function planWrite(key: string, value: number, node?: number): PlannedMessage {
+  return {
+    f: 'write',
+    key,
+    value,
+    call: planChange({ type: 'write', key: numberKey(key), value }, value, node),
+  };
+}
+
+/** With many unknown outcomes on one key, the search for an order takes too long. */
+const writesPerKey = 60;
+
+export const linKv: MessageWorkload = {
+  name: 'lin-kv',
+  summary: 'clients read, write and compare-and-set a few keys, which must be linearizable',
+  model: 'cas-register',
+  claims: ['linearizable'],
+  reads: 0.5,
+  converges: false,
+  create({ firstKey, keys, clients, reads, rng }) {
+    const number = createNumbers(clients);
+    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
+    const latest = new Map<string, number>();
+    return {
+      next(client) {
+        const chance = own[client]!;
+        const slot = chance.below(keys);
+        if (chance.chance(reads)) return planRead(rotation.at(slot));
+        const [key, to, isCas] = [rotation.put(slot), number(client), chance.chance(0.5)];
+        const from = latest.get(key);
+        // A `cas` that expects a replaced value must fail.
+        if (!isCas || chance.chance(0.7)) latest.set(key, to);
+        if (!isCas || from === undefined) return planWrite(key, to);
+        const call = planChange({ type: 'cas', key: numberKey(key), from, to }, [from, to]);
+        return { f: 'cas', key, value: [from, to], call };
+      },
+      keys: () => rotation.all(),
+    };
+  },
+  planFinalRead: planRead,
+};
+
+/** `writeAt`: the index of the node that gets all writes; undefined: that of each client. */
+function createReadsAndWrites(
+  { firstKey, keys, clients, reads, rng }: MessageSetup,
+  writeAt?: number,
+): Generator {
+  const number = createNumbers(clients);
+  const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+  const names = Array.from({ length: keys }, (_, i) => nameKey(firstKey + i));
+  return {
+    next(client) {
+      const chance = own[client]!;
+      const key = chance.pick(names);
+      return chance.chance(reads) ? planRead(key) : planWrite(key, number(client), writeAt);
+    },
+    keys: () => names,
+  };
+}
+
+const converging = { model: 'register', reads: 0.5, converges: true, planFinalRead: planRead } as const;
+
+export const anyNodeKv: MessageWorkload = {
+  ...converging,
+  name: 'kv',
+  summary: 'clients read and write a few keys at every node',
+  claims: ['convergence'],
+  create: (setup) => createReadsAndWrites(setup),
+};
+
+export const leaderKv: MessageWorkload = {
+  ...converging,
+  name: 'leader-kv',
+  summary: 'clients write a few keys at the first node, and read them at every node',
+  claims: ['consistent-prefix', 'lost-writes', 'convergence'],
+  create: (setup) => createReadsAndWrites(setup, 0),
+};
+
+export const sessionKv: MessageWorkload = {
+  ...converging,
+  name: 'session-kv',
+  summary: 'each client writes its own key at the first node, and then reads it at random nodes',
+  claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
+  reads: 2 / 3,
+  create({ firstKey, clients, nodes, reads, rng }) {
+    const number = createNumbers(clients);
+    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const names = own.map((_, client) => nameKey(firstKey + client));
+    return {
+      next(client) {
+        const [chance, key] = [own[client]!, names[client]!];
+        return chance.chance(reads) ? planRead(key, chance.below(nodes)) : planWrite(key, number(client), 0);
+      },
+      keys: () => names,
+    };
+  },
+};

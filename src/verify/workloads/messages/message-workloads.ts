@@ -1,0 +1,25 @@
+import { anyNodeKv, leaderKv, linKv, sessionKv } from './keys.ts';
+import type { MessageWorkload } from './message-workload.ts';
+import { broadcast, gCounter, gSet, pnCounter } from './objects.ts';
+import { echo, uniqueIds } from './stateless.ts';
+import { txnListAppend, txnRwRegister } from './transactions.ts';
+
+/** The workloads of Maelstrom, except kafka. */
+export const maelstromWorkloads: readonly MessageWorkload[] = [
+  echo,
+  uniqueIds,
+  broadcast,
+  gSet,
+  gCounter,
+  pnCounter,
+  linKv,
+  txnRwRegister,
+  txnListAppend,
+];
+
+/** Only the challenges of the chapter use these. */
+const chapterWorkloads: readonly MessageWorkload[] = [anyNodeKv, leaderKv, sessionKv];
+
+export function findMessageWorkload(name: string): MessageWorkload | null {
+  return [...maelstromWorkloads, ...chapterWorkloads].find((one) => one.name === name) ?? null;
+}
