@@ -9,8 +9,8 @@ import { engineMisfits } from '../faults/on-engines.ts';
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
 export interface EngineRow extends Engine {
   readonly database: ServerEngine | null;
-  /** The contract through which a mode steers the nodes: commands to replicas, or the `ServerControl` of a server. */
-  readonly steering: 'replicas' | 'servers';
+  /** The contract through which a mode steers the nodes: commands to replicas, the `ServerControl` of a server, or none. */
+  readonly steering: 'replicas' | 'servers' | 'programs';
   /** Absent if the engine has no files of statements. `what` names the files that `--init` takes. */
   readonly dumps?: { readonly what: string; loadReader(): Promise<DumpReader> };
   /** Parts of general features that the server cannot give, each with the reason. */

@@ -10,8 +10,9 @@ import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';
 import { replabEngine } from './replab/replab.ts';
 import { usageError, ReplabError } from '../cluster/control/errors/errors.ts';
+import { programEngine } from './program/program.ts';
 
-/** One row for each engine. README.md says what a new one needs. */
+/** One row for each engine that `--engine` chooses. README.md says what a new one needs. */
 export const engines: readonly EngineRow[] = [
   replabEngine,
   postgresEngine,
@@ -25,7 +26,7 @@ export const engines: readonly EngineRow[] = [
 export const engineNames: readonly string[] = engines.map(({ name }) => name);
 
 export function findEngine(name: string): EngineRow | null {
-  return engines.find((engine) => engine.name === name) ?? null;
+  return [...engines, programEngine].find((engine) => engine.name === name) ?? null;
 }
 
 export function nameDefaultMode({ modes }: Pick<EngineRow, 'modes'>): string {

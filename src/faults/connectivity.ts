@@ -1,6 +1,6 @@
 import type { Place } from '../model/place.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { builtInEngine } from '../model/spec.ts';
+import { builtInEngine, exchangesFrames } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { ActiveFault, Flow } from './fault.ts';
 import { judgeFlow, type Judgement, decodeFault } from './faults.ts';
@@ -68,7 +68,7 @@ export function connectivityUnder(
   const judge = (from: Place, to: NodeId): Judgement => {
     const ends = `${from} ${to}`;
     const verdict =
-      judged.get(ends) ?? judgeSending(active, { from, to, isStream: engine !== builtInEngine });
+      judged.get(ends) ?? judgeSending(active, { from, to, isStream: !exchangesFrames(engine) });
     judged.set(ends, verdict);
     return verdict;
   };

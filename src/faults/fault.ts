@@ -13,6 +13,8 @@ export interface Flow extends LinkId {
   readonly direction: 'forward' | 'back';
   /** The link is between nodes of a real engine, which send on both flows. */
   readonly isStream?: boolean;
+  /** A cut drops its frames, and does not hold them back. */
+  readonly cutsDrop?: boolean;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { splitWords } from '../lib/shell-words.ts';
-import { type NodeId, isNodeId } from '../replication/node-id.ts';
+import { type NodeId, isNodeName } from '../replication/node-id.ts';
 import { mergeConditions, type NodeConditions } from './conditions.ts';
 import { cut } from './cut.ts';
 import { disk } from './disk.ts';
@@ -20,7 +20,7 @@ import { lag } from './lag.ts';
 import { limit } from './limit.ts';
 import { link } from './link.ts';
 import { partition } from './partition.ts';
-import type { FlowShape, ShapePart } from './shape.ts';
+import { dropAll, type FlowShape, type ShapePart } from './shape.ts';
 import { skew } from './skew.ts';
 import { trap } from './trap.ts';
 
@@ -59,6 +59,7 @@ export function judgeFlow(faults: readonly ActiveFault[], flow: Flow, base: Flow
     const kind = kindOf(params);
     const verdict = kind.on === 'flow' ? kind.verdict(params as never, flow) : 'pass';
     if (verdict === 'reset') resets.push(id);
+    else if (verdict === 'hold' && flow.cutsDrop === true && params.kind !== 'lag') shape.push(dropAll(id));
     else if (verdict === 'hold') holds.push(id);
     else if (verdict !== 'pass') shape.push({ by: id, ...verdict });
   }
@@ -128,7 +129,7 @@ export function outlineFault(text: string): { readonly kind: string; readonly gr
   const [[kind = '', ...first] = [], ...others] = text.split('/').map((group) => group.split(/[,:\s]/));
   // `n1` in the pattern of a trap is no node.
   if (kind === 'trap') return { kind, groups: [[]] };
-  return { kind, groups: [first, ...others].map((words) => words.filter(isNodeId)) };
+  return { kind, groups: [first, ...others].map((words) => words.filter(isNodeName)) };
 }
 
 export interface Added {

@@ -26,7 +26,7 @@ export const engineMisfits = {
   },
 } as const satisfies Record<string, EngineMisfit>;
 
-export type FaultMisfits = Partial<typeof engineMisfits>;
+export type FaultMisfits = Partial<Readonly<Record<keyof typeof engineMisfits, EngineMisfit>>>;
 
 function needsMessages(reason: string): EngineMisfit {
   return {

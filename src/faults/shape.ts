@@ -25,16 +25,30 @@ export interface LinkConditions {
 export interface ShapePart extends LinkConditions {
   /** The id of the fault, or `distance`. */
   readonly by: string;
+  /** The part stands for a cut on a link whose cuts drop frames. */
+  readonly isCut?: true;
 }
 
 /** Used in place of a fault's id for the distance between two regions, which is no fault and cannot be healed. */
 export const distance = 'distance';
 
+const perfect: LinkConditions = {
+  delayMs: 0,
+  jitterMs: 0,
+  bytesPerSecond: null,
+  loss: 0,
+  duplicate: 0,
+  reorder: 0,
+  only: null,
+};
+
 /** The shape of a flow between two regions. */
 export function distanceShape(delayMs: number): FlowShape {
-  if (delayMs === 0) return [];
-  const rest = { jitterMs: 0, bytesPerSecond: null, loss: 0, duplicate: 0, reorder: 0, only: null };
-  return [{ by: distance, delayMs, ...rest }];
+  return delayMs === 0 ? [] : [{ ...perfect, by: distance, delayMs }];
+}
+
+export function dropAll(by: string): ShapePart {
+  return { ...perfect, by, loss: 1, isCut: true };
 }
 
 /**

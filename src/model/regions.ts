@@ -102,7 +102,7 @@ function named(text: string, nodes: readonly NodeId[] | null): Dealt | string {
   for (const [name = '', members, more] of groups) {
     if (more !== undefined) return 'write "/" between two regions, such as eu:n1,n2/us:n3';
     for (const node of members?.split(',') ?? []) {
-      if (!isNodeId(node)) return `${JSON.stringify(node)} is not a node`;
+      if (!isNodeId(node) && nodes?.includes(node) !== true) return `${JSON.stringify(node)} is not a node`;
       if (Object.hasOwn(of, node)) return `${node} is in two regions`;
       of[node] = name;
     }
@@ -119,6 +119,6 @@ function named(text: string, nodes: readonly NodeId[] | null): Dealt | string {
   };
 }
 
-export function nodesUpTo(count: number): readonly NodeId[] {
-  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
+export function nodesUpTo(count: number, first = 1): readonly NodeId[] {
+  return Array.from({ length: count }, (_, i) => `n${i + first}`);
 }

@@ -1,6 +1,6 @@
 import { assert } from '../lib/assert.ts';
 import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
-import { replicationModes } from '../replication/modes.ts';
+import { allModes, replicationModes } from '../replication/modes.ts';
 import {
   healthTopics,
   type HealthFinding,
@@ -178,7 +178,7 @@ export function snapshotShape(
   ofEngine: ModeFields | null = null,
 ): ValueShape & { readonly kind: 'object' } {
   const modes = [
-    ...replicationModes.filter(({ name }) => mode === anyMode || mode === name),
+    ...(mode === anyMode ? replicationModes : allModes.filter(({ name }) => mode === name)),
     ...(ofEngine === null ? [] : [{ fields: ofEngine }]),
   ];
   const ofReplicas = modes.flatMap(({ fields }) =>

@@ -30,6 +30,15 @@ export interface ClusterSpec {
   readonly config?: ServerConfig;
   /** The last `--lag` that a start was given. */
   readonly lagMs?: number;
+  /** The user's program, if the nodes run one. */
+  readonly program?: NodeProgram;
+}
+
+export interface NodeProgram {
+  /** A line of the shell. */
+  readonly command: string;
+  /** The folder in which it runs. */
+  readonly dir: string;
 }
 
 export const clusterNamePattern = /^[a-z0-9][a-z0-9._-]{0,62}$/;
@@ -37,3 +46,11 @@ export const maxNodes = 64;
 
 /** The engine of the nodes that come with replab. It has every mode. */
 export const builtInEngine = 'replab';
+
+/** The engine of nodes that run the user's program. `--program` chooses it. */
+export const programEngineName = 'program';
+
+/** True if the nodes of this engine exchange replab's frames. For code that has only a snapshot or a recording. */
+export function exchangesFrames(engine: string): boolean {
+  return engine === builtInEngine || engine === programEngineName;
+}

@@ -2,7 +2,7 @@ import type { ClientKind, ClientRules } from '../cluster/client/client-rules.ts'
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from '../engines/engine-row.ts';
 import { engines, requireKind } from '../engines/engines.ts';
-import type { ModeName } from '../replication/modes.ts';
+import type { AnyModeName } from '../replication/modes.ts';
 import type { SupervisorKind } from '../cluster/supervisor/supervisor-kind.ts';
 import { assert } from '../lib/assert.ts';
 
@@ -13,7 +13,7 @@ interface ModeRow {
 }
 
 /** A mode has one row for each contract through which it can steer nodes. */
-const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], ModeRow>>>> = {
+const modes: Readonly<Record<AnyModeName, Partial<Record<EngineRow['steering'], ModeRow>>>> = {
   'single-leader': {
     replicas: {
       loadRules: async () => (await import('./single-leader/client/client-rules.ts')).singleLeaderClient,
@@ -47,6 +47,12 @@ const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], Mod
       loadOperator: async () => (await import('./leaderless/servers/operator.ts')).createQuorumOperator,
     },
   },
+  custom: {
+    programs: {
+      loadRules: async () => (await import('./custom/client-rules.ts')).customClient,
+      loadOperator: async () => (await import('./custom/operator.ts')).createCustomOperator,
+    },
+  },
 };
 
 export async function loadClientKind(names: EngineAndMode): Promise<ClientKind> {
@@ -63,7 +69,7 @@ export async function loadSupervisorKind(names: EngineAndMode): Promise<Supervis
 
 function findRows(names: EngineAndMode): { kind: ReturnType<typeof requireKind>; row: ModeRow } {
   const kind = requireKind(names);
-  const row = modes[names.mode as ModeName][kind.engine.steering];
+  const row = modes[names.mode as AnyModeName][kind.engine.steering];
   assert(row !== undefined, 'an engine has only modes that can steer its nodes', { mode: names.mode });
   return { kind, row };
 }

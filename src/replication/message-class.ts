@@ -48,6 +48,8 @@ export const messageClasses = {
   state: { number: 25, lane: 'log', payload: true, keep: 'each' },
   prepare: { number: 26, lane: 'log', payload: true, keep: 'each' },
   prepared: { number: 27, lane: 'ctl', payload: false, keep: 'each' },
+  /** Any message of the user's program. */
+  custom: { number: 28, lane: 'log', payload: true, keep: 'each' },
 } as const satisfies Record<string, ClassRow>;
 
 export type MessageClass = keyof typeof messageClasses;

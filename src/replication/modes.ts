@@ -1,7 +1,8 @@
 import { leaderless } from './leaderless/mode.ts';
-import type { Mode } from './mode.ts';
+import type { Mode, ModeFace } from './mode.ts';
 import { multiLeader } from './multi-leader/mode.ts';
 import { singleLeader } from './single-leader/mode.ts';
+import { customMode } from './custom/mode.ts';
 
 /** One row for each mode, by its name. README.md says what else a new mode needs. */
 const modes = {
@@ -14,8 +15,13 @@ export type ModeName = keyof typeof modes;
 
 export const replicationModes: readonly Mode[] = Object.values(modes);
 
-export function findMode(name: string): Mode | null {
-  return replicationModes.find((mode) => mode.name === name) ?? null;
+/** Also the mode of the user's own program, for which replab has no replica. */
+export type AnyModeName = ModeName | 'custom';
+
+export const allModes: readonly (ModeFace & Pick<Mode, 'notes'>)[] = [...replicationModes, customMode];
+
+export function findMode(name: string): (typeof allModes)[number] | null {
+  return allModes.find((mode) => mode.name === name) ?? null;
 }
 
 export const modeNames: readonly string[] = replicationModes.map(({ name }) => name);

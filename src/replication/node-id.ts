@@ -1,7 +1,7 @@
 import { assert } from '../lib/assert.ts';
 import { joinWithAnd } from '../lib/text.ts';
 
-/** The name of a node, for the life of the cluster: `n1`, `n2`, … */
+/** The name of a node, for the life of the cluster: `n1`, `n2`, … Nodes that run the user's program begin at `n0`. */
 export type NodeId = string;
 
 /**
@@ -18,12 +18,16 @@ const nodesPerLife = 1024;
 
 /** 1 for `n1`. Throws if `node` is not the name of a node. */
 function ordinalOf(node: NodeId): number {
-  const match = /^n([1-9]\d{0,3})$/.exec(node);
-  const ordinal = match === null ? 0 : Number(match[1]);
-  assert(ordinal > 0 && ordinal < nodesPerLife, 'a node is named n1 to n1023', { node });
-  return ordinal;
+  assert(isNodeName(node), 'a node is named n0 to n1023', { node });
+  return Number(node.slice(1));
 }
 
+/** Like `isNodeId`, but also true for `n0`. */
+export function isNodeName(text: string): boolean {
+  return text === 'n0' || isNodeId(text);
+}
+
+/** True for the names that nodes of replab and of databases can have. */
 export function isNodeId(text: string): boolean {
   const match = /^n([1-9]\d{0,3})$/.exec(text);
   return match !== null && Number(match[1]) < nodesPerLife;
@@ -31,12 +35,13 @@ export function isNodeId(text: string): boolean {
 
 /** The `life`-th disk of a node; lives count from 1. */
 export function diskOf(node: NodeId, life = 1): DiskId {
-  return (life - 1) * nodesPerLife + ordinalOf(node);
+  // The first disk of n0 must not be `noDisk`.
+  return (life - 1) * nodesPerLife + (ordinalOf(node) || nodesPerLife);
 }
 
 /** The number of the disk among the disks of its node; 1 for the first. */
 export function lifeOf(disk: DiskId): number {
-  return Math.floor(disk / nodesPerLife) + 1;
+  return Math.max(1, Math.ceil(disk / nodesPerLife));
 }
 
 /** `n2` for the first disk of n2, `n2.2` for its second, `-` for no disk. */

@@ -200,7 +200,9 @@ export type RefusedCode =
   /** The write would lose by the wall clock, and still remove edits or increments. */
   | 'clock-behind'
   /** From the host: its clients use all the connections, or all the memory, that it has for them. */
-  | 'overloaded';
+  | 'overloaded'
+  /** The user's program has answered with a definite error. */
+  | 'program-refused';
 
 /** An indefinite outcome: the operation may have happened, or may still happen. */
 export type UnknownCode =
@@ -210,7 +212,11 @@ export type UnknownCode =
   | 'turn-failed'
   | 'node-stopping'
   /** From a real engine: a statement has failed after earlier ones had committed. */
-  | 'partly-done';
+  | 'partly-done'
+  /** The user's program has answered with an indefinite error. */
+  | 'program-unsure'
+  /** The user's program has crashed, or has broken the protocol. */
+  | 'program-mistake';
 
 /**
  * The outcome of an operation. The node decides it; if no answer comes, the client treats it as `unknown`. `at` is the

@@ -30,4 +30,5 @@ export const messageMeanings: Readonly<Record<MessageClass, string>> = {
   state: 'carries all data to a region that is too far behind',
   prepare: 'asks another region whether a write would conflict',
   prepared: 'answers whether a write would conflict',
+  custom: 'is a message of your program',
 };

@@ -50,7 +50,7 @@ export interface ClientRules {
   /** For modes in which nodes discard writes that other nodes lack. */
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
-  readonly back: 'caught-up' | 'suspects';
+  readonly back: 'caught-up' | 'suspects' | 'running';
   /** For modes in which each key has replicas of its own. `partition` is null if all nodes keep all keys. */
   locateKey?(
     snapshot: Snapshot,
@@ -58,6 +58,10 @@ export interface ClientRules {
   ): { partition: number | null; homes: readonly NodeId[]; others: readonly NodeId[] };
   /** A node answers requests although too few replicas take part, and does not say how many have answered a read. */
   readonly answersBelowQuorum?: true;
+  /** Nodes may treat the requests of one user specially, so the clients of a load always give their names. */
+  readonly namesUsers?: true;
+  /** `cas` cannot create a key. */
+  readonly casNeedsKey?: true;
   /** Versions are revisions, of which the last wins. */
   readonly keepsRevisions?: true;
   /** For nodes that keep a log: the named node, or else the best one to read. The snapshot shows one shard. */

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
-import type { NodeConnection } from './node-connection.ts';
+import type { Exchange, NodeConnection } from './node-connection.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { Epoch, Position } from '../../replication/position.ts';
 import type { ReplabError } from '../control/errors/errors.ts';
@@ -10,11 +10,14 @@ import type { Result } from '../../replication/request.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { Checkpoint } from '../../replication/store.ts';
+import type { Body } from '../../model/message-body.ts';
 
 /** The way in which clients talk to the nodes of an engine. */
 export interface EngineAccess {
   /** The connection opens with its first operation. */
   connect(cluster: ClusterConnection, target: ClientTarget): NodeConnection;
+  /** For nodes that take the messages of Maelstrom's workloads. */
+  openMessenger?(target: ClientTarget): Messenger;
   /** Reads the log of a node past the proxy. Rejects with `unsupported` if the engine cannot show it. */
   readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
   /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
@@ -60,6 +63,18 @@ export interface EngineAccess {
   /** The URL for the user's own programs. A password in it no longer counts as secret. */
   revealUrl(cluster: ClusterConnection, target: ClientTarget, how?: { readonly isAdmin: boolean }): ClientUrl;
 }
+
+/** A connection that sends whole requests, where a `NodeConnection` sends operations on keys. */
+export interface Messenger {
+  /** Never rejects. `as`: the user, who is the same client at every node; without it, the connection is the client. */
+  send(body: Body, as: string | undefined, withinMs: number): Promise<MessageExchange>;
+  close(): void;
+}
+
+/** `code`: the number in the node's `error`. */
+export type MessageExchange =
+  | { readonly type: 'reply'; readonly body: Body; readonly code?: never }
+  | (Exchange & { readonly code?: number });
 
 export interface ClientUrl {
   readonly url: string;

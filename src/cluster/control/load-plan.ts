@@ -20,6 +20,8 @@ export interface LoadPlan {
   readonly read: string;
   /** The levels of its writes and reads, if they differ from the settings. */
   readonly levels?: { readonly w?: string; readonly r?: string };
+  /** The shape of the neighbours that the workload broadcast suggests; the default is a grid. */
+  readonly topology?: string;
   /** Runs anti-entropy before the final reads. */
   readonly repair?: true;
   /** The region of its clients; null: next to the nodes. */

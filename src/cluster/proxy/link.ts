@@ -52,13 +52,13 @@ export interface LinkDependencies {
 }
 
 export function createLink(
-  { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false, wire }: OpenLink,
+  { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false, cutsDrop = false, wire }: OpenLink,
   { timers, clients, commits, gate, counts, upstreamOf }: LinkDependencies,
 ): Link {
   const clear = { state: 'pass', hits: [], shaping: null } as const;
   const id: LinkId = { from, to };
   const flow = (direction: Flow['direction']): FlowState => ({
-    flow: { ...id, direction, isStream },
+    flow: { ...id, direction, isStream, cutsDrop },
     base: distanceShape(latencyMs[direction]),
     ...clear,
   });
@@ -214,6 +214,7 @@ function isTouched({ state, shaping }: FlowState): boolean {
 
 function worst(flows: readonly FlowState[]): LinkView['state'] {
   if (flows.some(({ state }) => state === 'reset')) return 'reset';
-  if (flows.some(({ state }) => state === 'hold')) return 'held';
+  if (flows.some(({ state, shaping }) => state === 'hold' || shaping?.shape.some(({ isCut }) => isCut)))
+    return 'held';
   return flows.some(isTouched) ? 'slow' : 'ok';
 }

@@ -17,6 +17,8 @@ export interface OpenLink extends LinkId {
   readonly latencyMs?: { readonly forward: number; readonly back: number };
   /** The nodes are those of a real engine: both flows carry bytes of a protocol that the proxy does not know. */
   readonly isStream?: boolean;
+  /** A cut drops the frames of this link, and does not hold them back. */
+  readonly cutsDrop?: boolean;
   /** On a link of clients: the protocol in which the proxy finds commits. Without it, the proxy reads nothing. */
   readonly wire?: WireProtocol | undefined;
 }

@@ -9,7 +9,7 @@ import {
 } from '../../node/process/recording/records.ts';
 import type { MessageNotes } from '../../replication/message-notes.ts';
 import { findMode } from '../../replication/modes.ts';
-import { isNodeId, type NodeId } from '../../replication/node-id.ts';
+import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { readRecord } from '../control/cluster-record.ts';
 import { readFileEnd } from '../control/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
@@ -59,7 +59,7 @@ export class TrafficFollower {
   read(fromMs: number): FollowedTraffic {
     const atMs = this.nowMs();
     const files = findJournals(this.#dir);
-    const ids = [...files.keys()].filter(isNodeId);
+    const ids = [...files.keys()].filter(isNodeName);
     const share = this.#mostBytes / Math.max(1, ids.length);
     for (const id of ids) {
       const added = this.#readBatches<NodeJournalRecord>(id, files.get(id)!, share);

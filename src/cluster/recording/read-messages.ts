@@ -7,7 +7,7 @@ import {
   type NodeJournalRecord,
 } from '../../node/process/recording/records.ts';
 import { findMode } from '../../replication/modes.ts';
-import { isNodeId, type NodeId } from '../../replication/node-id.ts';
+import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
@@ -38,7 +38,7 @@ export function openMessages(
 ): Pick<Recording, 'endMs' | 'readMessages' | 'readAnswers' | 'readTraffic'> {
   const faults = readBatches<FaultsRecord>(journals.get(proxyJournals.faults) ?? []);
   const losses = readBatches<LossRecord>(journals.get(proxyJournals.losses) ?? []);
-  const ids = [...new Set([...known.spec.nodes, ...journals.keys()])].filter(isNodeId);
+  const ids = [...new Set([...known.spec.nodes, ...journals.keys()])].filter(isNodeName);
   const nodes = new Map(ids.map((id) => [id, readBatches<NodeJournalRecord>(journals.get(id) ?? [])]));
   const all = [faults, losses, ...nodes.values()];
   const keptFromUs = Math.max(...all.map((one) => one.keptFromUs));

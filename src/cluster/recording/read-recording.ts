@@ -2,7 +2,7 @@ import { chmodSync, copyFileSync, existsSync, statSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { builtInEngine } from '../../model/spec.ts';
+import { exchangesFrames } from '../../model/spec.ts';
 import { isSpec, readRecord } from '../control/cluster-record.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { snapshotJournal } from '../control/recording-facts.ts';
@@ -54,7 +54,7 @@ export function readRecording(dir: string): Recording {
     histories,
     drops: readSavedDrops(dir, 0),
   };
-  if (spec.engine !== builtInEngine) {
+  if (!exchangesFrames(spec.engine)) {
     const gap = `Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`;
     return { ...known, ...openMessages(new Map(), known, []), gaps: [...gaps, gap], messageGaps: [gap] };
   }

@@ -1,5 +1,5 @@
 import type { ModeFace } from '../../replication/mode.ts';
-import type { ModeName } from '../../replication/modes.ts';
+import type { AnyModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
@@ -36,14 +36,16 @@ export interface Engine {
   /** The product that users mean by `--shards`, and that replab does not run. */
   readonly shardedProduct?: string;
   /** The first is the default. */
-  readonly modes: Readonly<Partial<Record<ModeName, EngineMode>>>;
-  /** The product that the machine must have, and that errors name. Null: replab brings the program itself. */
+  readonly modes: Readonly<Partial<Record<AnyModeName, EngineMode>>>;
+  /** The product that the machine must have, and that errors name. Null: replab or the user brings the program. */
   readonly database: Database | null;
   /**
    * Nodes exchange replab's frames, so the proxy can tell messages apart: it records them, and gives them lanes.
    * Otherwise a link carries a stream of bytes.
    */
   readonly sendsFrames: boolean;
+  /** A cut drops the messages between nodes. Otherwise it holds them back until the heal. */
+  readonly cutsDrop?: true;
   /** The faults that cannot act on these nodes. */
   readonly faultMisfits: FaultMisfits;
   /** The protocol of its clients, if the proxy can find commits in it. Traps and `sweep` need that. */

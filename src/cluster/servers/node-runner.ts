@@ -56,6 +56,8 @@ export interface NodeStart {
   readonly onEvent: EmitEvent;
   /** Other nodes may call these services from now on, although the node does not serve clients yet. */
   onServices?(ports: Readonly<Record<string, number>>): void;
+  /** The links of other nodes lead to this port from now on, although the node does not serve clients yet. */
+  admitPeers?(replicationPort: number): Promise<void>;
   /** With false, the addresses of the node refuse new clients until true or the next start. Never rejects. */
   admitClients?(admits: boolean): Promise<void>;
   /** The node asks for the end of a node: of another one, or of itself. */

@@ -192,6 +192,7 @@ function takenOver(
             ...kept,
             options: renewKeptOptions(kind.face, kept.options, spec.options),
             ...(spec.config && { config: spec.config }),
+            ...(spec.program && { program: spec.program }),
             ...(spec.lagMs !== undefined && { lagMs: spec.lagMs }),
           },
     formats: lineFormats,

@@ -71,6 +71,8 @@ export class NodeLife {
         const ports = { replicationPort: null, clientPort: null, servicePorts };
         this.#world.proxy.upstream(this.#id, ports).catch(() => {});
       },
+      admitPeers: (replicationPort) =>
+        this.#world.proxy.upstream(this.#id, { replicationPort, clientPort: null }),
       admitClients: (admits): Promise<void> => this.#admitClients(process, admits),
       onShutDown: (order) => this.#world.shutDown(order, this.#id),
     });

@@ -150,6 +150,7 @@ export function listLinks({ spec, attached }: ClusterRecord, engine: Engine): re
     from,
     to,
     ...(!engine.sendsFrames && { isStream: true }),
+    ...(engine.cutsDrop && !isClientPlace(from) && { cutsDrop: true }),
     ...(isClientPlace(from) && attached === undefined && { wire: engine.wire }),
     latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
   }));

@@ -8,7 +8,7 @@ import {
   type OptionsMistake,
 } from '../../replication/check-options.ts';
 import type { ModeFace } from '../../replication/mode.ts';
-import { isNodeId } from '../../replication/node-id.ts';
+import { isNodeName } from '../../replication/node-id.ts';
 import { maxShards } from '../../replication/shard.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClusterKind } from '../servers/kind.ts';
@@ -29,7 +29,7 @@ export function completeSpec(
   if (!Number.isInteger(shards) || shards < 1 || shards > maxShards)
     throw usage(`A cluster has 1 to ${maxShards} shards.`);
   if (nodes.length < 1 || nodes.length > maxNodes) throw usage(`A cluster has 1 to ${maxNodes} nodes.`);
-  if (!nodes.every(isNodeId) || new Set(nodes).size !== nodes.length)
+  if (!nodes.every(isNodeName) || new Set(nodes).size !== nodes.length)
     throw usage('Nodes are named n1, n2, …, each once.');
 
   const misplaced = regionsFault(spec);

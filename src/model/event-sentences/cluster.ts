@@ -67,6 +67,7 @@ export const clusterSentences: EventSentences<keyof typeof clusterFields> = {
   'disk-saved': (who, { name }) => `The disk of ${who} was saved as ${name}`,
   'disk-restored': (who, { name }) => `The disk of ${who} was restored from ${name}`,
   recovered: (who, { reason }) => `${who} reloaded its state from disk after an error: ${reason}`,
+  'program-mistake': (who, { reason }) => `${who} made a mistake: ${reason}`,
   'send-dropped': (who, { to }) => `${who} dropped messages to ${to}, because its queue was full`,
   suspected: {
     sentence: (who, { node }) => `${who} stopped hearing from ${node}`,

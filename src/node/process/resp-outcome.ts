@@ -95,6 +95,7 @@ const sentences = {
   'clock-behind': 'the write would lose by the wall clock',
   'wrong-type': 'the value is not a string',
   overloaded: 'the clients of this node have reached one of its limits',
+  'program-refused': 'the program has refused the request',
 } as const satisfies Record<
   Exclude<Extract<Outcome, { type: 'refused' }>['code'], 'no-leader' | 'not-leader'>,
   string
@@ -107,6 +108,8 @@ const unknownCodes: Readonly<Record<UnknownCode, true>> = {
   'turn-failed': true,
   'node-stopping': true,
   'partly-done': true,
+  'program-unsure': true,
+  'program-mistake': true,
 };
 
 export interface ParsedFailure {

@@ -97,6 +97,8 @@ export const clusterFields = {
   'disk-saved': { name: 'string', bytes: 'number', frozenMs: 'number' },
   'disk-restored': { name: 'string', disk: 'string', bytes: 'number' },
   recovered: { reason: 'string' },
+  /** The user's program has broken the protocol, and runs on. */
+  'program-mistake': { reason: 'string' },
   'send-dropped': { to: 'string', lane: 'string' },
   suspected: { node: 'string', epoch: 'string?', silentMs: 'number?' },
   unsuspected: { node: 'string' },

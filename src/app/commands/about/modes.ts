@@ -1,4 +1,4 @@
-import { replicationModes, findMode, modeNames } from '../../../replication/modes.ts';
+import { replicationModes, modeNames } from '../../../replication/modes.ts';
 import type { LossTable, Mode } from '../../../replication/mode.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
@@ -32,8 +32,8 @@ export const modesCommand = defineCommand({
 });
 
 function modeNamed(name: string): Mode {
-  const mode = findMode(name);
-  if (mode !== null) return mode;
+  const mode = replicationModes.find((one) => one.name === name);
+  if (mode !== undefined) return mode;
   const meant = closestWord(name, modeNames);
   throw usageError(
     'modes',

@@ -7,7 +7,12 @@ import { summarizeClusters, type ClusterSummary } from '../../../cluster/control
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
-import { type ClusterSpec, type Durability } from '../../../model/spec.ts';
+import {
+  programEngineName,
+  type ClusterSpec,
+  type Durability,
+  type NodeProgram,
+} from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
@@ -26,6 +31,7 @@ import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
 import type { InitReport } from './make-baseline.ts';
 import { addLag, startLag } from './start-lag.ts';
+import { chooseProgram } from './choose-program.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -53,14 +59,16 @@ export async function startCluster(
   const kept = read.type === 'record' ? read.record : null;
   // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
   if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
-  const kind = chooseKind(name, options, kept?.spec ?? null);
+  const program = chooseProgram(context, options, kept?.spec ?? null);
+  const chosen = program === null ? options : { ...options, engine: programEngineName };
+  const kind = chooseKind(name, chosen, kept?.spec ?? null);
   const installation = await requireInstallation(kind.engine, process.env, options.engine, kept);
   const preset = expandPreset(options.preset, kind, 'up');
   const given = { ...preset, ...pickModeOptions(options) };
   const { nodes, durability, shards, regions, latency } = options;
   const usual = isForProgram && kept === null ? kind.engine.databaseNames?.forPrograms : undefined;
   const database = options.database ?? usual ?? null;
-  const asked = { database, nodes, durability, shards, regions, latency };
+  const asked = { database, nodes, durability, shards, regions, latency, program };
   const plain = await specOf(context, { name, ...kind }, kept, asked, given);
   checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);
   const configs = options.config.length === 0 ? null : await import('./check-config.ts');
@@ -133,6 +141,7 @@ interface Asked {
   readonly regions: string | null;
   readonly latency: string | null;
   readonly database: string | null;
+  readonly program: NodeProgram | null;
 }
 
 type Texts = Readonly<Record<string, string>>;
@@ -148,9 +157,15 @@ async function specOf(
   asked: Asked,
   given: Texts,
 ): Promise<ClusterSpec | null> {
-  const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
+  const { program } = asked;
+  const size = asked.nodes ?? kept?.spec.nodes.length ?? (program && startDefaults.nodes);
   // After `node rm`, the names of kept nodes have gaps.
-  const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
+  const counted =
+    size === null
+      ? null
+      : size === kept?.spec.nodes.length
+        ? kept.spec.nodes
+        : nodesUpTo(size, program === null ? 1 : 0);
   const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, startDefaults.nodes);
   const nodes = counted ?? dealt?.nodes ?? nodesUpTo(startDefaults.nodes);
   const options = kept === null ? given : renewKeptOptions(mode, kept.spec.options, given);
@@ -168,6 +183,7 @@ async function specOf(
     durability,
     ...chooseDatabase(engine, asked.database, kept?.spec),
     ...(regions === undefined ? {} : { regions }),
+    ...(program && { program }),
   };
 }
 
@@ -201,7 +217,8 @@ function chooseKind(
   kept: EngineAndMode | null,
 ): ClusterKind {
   if (kept !== null) refuseNewerKind(cluster, kept);
-  const engine = findEngineOf(asked.engine ?? kept?.engine ?? null);
+  const word = asked.engine ?? kept?.engine ?? null;
+  const engine = findEngine(word ?? '') ?? findEngineOf(word);
   const chosen = { mode: asked.mode ?? kept?.mode ?? nameDefaultMode(engine), engine: engine.name };
   for (const field of ['mode', 'engine'] as const) {
     if (kept !== null && kept[field] !== chosen[field])

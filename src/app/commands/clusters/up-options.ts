@@ -89,6 +89,8 @@ export const startOptions = {
 };
 
 export type StartValues = ValuesOf<typeof startOptions> & {
+  /** Only `up` has this option: see `chooseProgram`. */
+  readonly program?: string | null;
   /** Saves a baseline also without data. A server returns to that much faster than to a new disk. */
   readonly isResetOften?: true;
   /** The cluster gets no reset, so it needs no copy of its first data. */

@@ -4,7 +4,7 @@ import { defineCommand, type Context, type CommandResult, type StreamItem } from
 import { count } from '../../../lib/text.ts';
 import { eventItem } from '../shared/event-text.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { flag } from '../params.ts';
+import { flag, text } from '../params.ts';
 import { modePresetNotes } from '../shared/presets.ts';
 import { presetsNote } from './regions.ts';
 import { statusText } from '../shared/status-text.ts';
@@ -26,15 +26,17 @@ export const upCommand = defineCommand({
     `Without -c NAME, the cluster is called ${defaultName}. With the mode single-leader, n1 is the first leader. If you interrupt the command, it ends the cluster again.`,
     'With --shards 2, the keys are divided into two halves: n1 leads one and n2 the other, each with its own log. Every node has a replica of both. `put` prints the shard of a key. Keys with the same tag in braces, such as `cart:{alice}`, are in the same shard.',
     'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
+    'With --program, each node runs your program, which reads and prints the JSON lines of Maelstrom. These nodes are n0, n1 and so on. `replab help own-nodes` describes the messages.',
     presetsNote,
     ...modePresetNotes,
-    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, --config, --port, --lag and --sql-time-limit.',
+    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, --config, --program, --port, --lag and --sql-time-limit.',
   ],
   args: {},
   takesModeOptions: true,
   readsOptionsFile: true,
   options: withModeFlags({
     ...startOptions,
+    program: text('COMMAND', 'run your own program as each node: a line of the shell'),
     foreground: flag(
       'do not return, but print events as they happen; the cluster ends together with this process (for CI)',
     ),

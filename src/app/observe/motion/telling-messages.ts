@@ -44,6 +44,7 @@ const showing: Readonly<
   state: 'once',
   prepare: 'always',
   prepared: 'always',
+  custom: 'always',
 };
 
 interface TellingTime {

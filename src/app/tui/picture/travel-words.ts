@@ -33,6 +33,7 @@ const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] 
   changes: null,
   probe: null,
   prepared: null,
+  custom: null,
   heartbeat: ['heartbeat', 'tells $ in a heartbeat that it leads'],
   ack: ['got it', 'confirms the write to $'],
   have: ['got it', 'confirms the write to $'],

@@ -71,6 +71,7 @@ export const refusedCodes = {
   'bad-quorum': 'bad-quorum',
   unavailable: 'unavailable',
   'too-many-siblings': 'too-many-siblings',
+  'program-refused': 'program-refused',
 } as const satisfies Record<RefusedCode, ErrorCode>;
 
 export const unknownCodes = {
@@ -80,4 +81,6 @@ export const unknownCodes = {
   'turn-failed': 'commit-failed',
   'node-stopping': 'node-stopping',
   'partly-done': 'partly-done',
+  'program-unsure': 'program-unsure',
+  'program-mistake': 'program-mistake',
 } as const satisfies Record<UnknownCode, ErrorCode>;

@@ -1,10 +1,16 @@
-import { detail, row } from './error-row.ts';
+import { c, detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RowFacts } from './facts.ts';
 
 function quoteOutput(facts: RowFacts): string {
   return facts.detail ? `It printed "${facts.detail}".` : 'It printed nothing.';
 }
+
+function seeLogs(facts: RowFacts): string {
+  return `\`replab logs${c(facts)} ${facts.node}\` shows its standard error.`;
+}
+
+const seeProtocol = '`replab help own-nodes` describes the messages.';
 
 /** The errors about programs of the user that replab starts. */
 export const programErrors = {
@@ -13,6 +19,31 @@ export const programErrors = {
     (f) => `The program ${JSON.stringify(f.program)} cannot start.`,
     (f) => detail(f, 'No folder of the PATH has it.'),
     "Install it, or give its path. For a line of the shell, put `sh -c` before it: `-- sh -c 'make && make test'`.",
+  ),
+  'program-broke': row<'output'>(
+    exitCodes.refused,
+    (f) => `The program of ${f.node} did not start: ${f.detail}.`,
+    (f) =>
+      f.output ? `The end of its standard error:\n${f.output}` : 'It printed nothing on standard error.',
+    `Correct the program. ${seeProtocol}`,
+  ),
+  'program-refused': row(
+    exitCodes.refused,
+    (f) => `${f.node} answered with ${f.detail}.`,
+    'After an error with this code, the operation has not happened.',
+    seeLogs,
+  ),
+  'program-unsure': row<'context'>(
+    exitCodes.unknown,
+    (f) => `${f.node} answered with ${f.detail}.`,
+    'After an error with this code, the operation may or may not have happened.',
+    seeLogs,
+  ),
+  'program-mistake': row<'context'>(
+    exitCodes.unknown,
+    (f) => `${f.node} gave no valid answer: ${f.detail}.`,
+    'The operation may or may not have happened.',
+    (f) => `${seeLogs(f)} ${seeProtocol}`,
   ),
   'init-failed': row<'source' | 'line' | 'isBuiltIn' | 'advice'>(
     exitCodes.refused,

@@ -1,0 +1,36 @@
+import type { EngineAccess } from '../../cluster/client/engine-access.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { ProgramConnection } from './connection.ts';
+import { ProgramMessenger } from './messenger.ts';
+
+const lookMs = 3000;
+
+export const programAccess: EngineAccess = {
+  connect: (_cluster, { address }) => new ProgramConnection(address),
+  openMessenger: ({ address }) => new ProgramMessenger(address),
+  readLog({ name: cluster }, { id }) {
+    const advice = `\`replab logs -c ${cluster} ${id}\` shows its standard error.`;
+    const detail = 'replab cannot read the replication log of your program';
+    return Promise.reject(new ReplabError('unsupported', { cluster, detail, advice }));
+  },
+  needsPassword: false,
+  roundTrips: 1,
+  askLedEpoch: () => Promise.resolve(null),
+  async readKeys({ name: cluster }, _snapshot, { id: node, address }, prefix) {
+    if (address.direct === null) throw new ReplabError('node-down', { cluster, node });
+    const messenger = new ProgramMessenger(address.direct);
+    const known = await messenger.look(lookMs).finally(() => messenger.close());
+    if ('type' in known) throw new ReplabError('node-silent', { cluster, node });
+    if (known.source === 'answered') {
+      const advice = '`replab help own-nodes` shows the line with which a program tells them.';
+      throw new ReplabError('unsupported', { cluster, detail: `${node} has not printed its values`, advice });
+    }
+    const pairs = known.pairs.filter(([key]) => key.startsWith(prefix));
+    return new Map(pairs.map(([key, value]) => [key, value!]));
+  },
+  revealUrl({ name: cluster }) {
+    const detail = 'Your program reads its requests on standard input, so it has no URL';
+    const advice = '`put`, `get`, `cas` and `load` send requests to it.';
+    throw new ReplabError('unsupported', { cluster, detail, advice });
+  },
+};

@@ -1,0 +1,165 @@
+import type { Writable } from 'node:stream';
+import { createRng } from '../../lib/rng.ts';
+import { joinWithAnd } from '../../lib/text.ts';
+import type { Body } from '../../model/message-body.ts';
+import { Counters } from '../../node/process/counters.ts';
+import type { NodeInit } from '../../node/process/ipc.ts';
+import { MessageRecorder } from '../../node/process/recording/message-recorder.ts';
+import { Transport } from '../../node/process/transport.ts';
+import { customNotes, type CustomMessage } from '../../replication/custom/message.ts';
+import type { CustomStatus } from '../../replication/custom/status.ts';
+import type { EmitEvent } from '../../replication/events/event.ts';
+import { ProgramPort } from './client-port.ts';
+import type { PortAnswer } from './client-wire.ts';
+import { isClientName } from './clients.ts';
+import { KnownState } from './known-state.ts';
+import type { NodeTotals, ProgramNetwork } from './network.ts';
+import { abridgeBody, parseEnvelope, programLimits, type Envelope } from './protocol.ts';
+import { quoteStart } from '../../lib/controls.ts';
+
+const clock = { now: () => performance.now(), wall: () => Date.now(), timerMs: (ms: number) => ms };
+
+/**
+ * Connects the lines of one program to the cluster. Messages to other nodes become frames on the links of the proxy, as
+ * those of the built-in nodes. A link belongs to the process that sends, whatever `src` says.
+ */
+export class ProgramAdapter {
+  readonly boot: number;
+  readonly #init: NodeInit;
+  readonly #stdin: Writable;
+  readonly #network: ProgramNetwork;
+  readonly #totals: NodeTotals;
+  readonly #emit: EmitEvent;
+  readonly #known = new KnownState();
+  readonly #counters = new Counters();
+  readonly #recorder: MessageRecorder | undefined;
+  readonly #transport: Transport;
+  readonly #port: ProgramPort;
+  /** Messages of other nodes wait until the program has its `init`. */
+  #isGreeted = false;
+  #mistake: string | null = null;
+
+  constructor(init: NodeInit, stdin: Writable, network: ProgramNetwork, emit: EmitEvent) {
+    [this.#init, this.#stdin, this.#network, this.#emit] = [init, stdin, network, emit];
+    this.#totals = network.totalsOf(init.self);
+    this.boot = this.#totals.boots += 1;
+    this.#recorder =
+      init.recording && new MessageRecorder(init.recording, init.self, customNotes, init.members.length);
+    this.#transport = new Transport({
+      ...init,
+      boot: this.boot,
+      clock,
+      rng: createRng(`${init.self}/${this.boot}`),
+      counters: this.#counters,
+      recorder: this.#recorder,
+      onMessage: () => this.#passArrived(),
+      onOverflow: (to, lane) => emit('send-dropped', { to, lane }),
+    });
+    this.#port = new ProgramPort({
+      clients: network.clients,
+      known: this.#known,
+      send: (src, body) => {
+        if (body.type === 'topology') this.#totals.topology = body;
+        this.deliver({ src, dest: init.self, body });
+      },
+    });
+    stdin.on('drain', () => this.#passArrived());
+  }
+
+  async listen(): Promise<{ readonly replicationPort: number; readonly clientPort: number }> {
+    const [replicationPort, clientPort] = await Promise.all([this.#transport.listen(), this.#port.listen()]);
+    return { replicationPort, clientPort };
+  }
+
+  /** Sends `init`, and resolves with the answer. */
+  async greet(): Promise<PortAnswer> {
+    const { self, members } = this.#init;
+    const greeted = this.#ask({ type: 'init', node_id: self, node_ids: members });
+    this.#isGreeted = true;
+    this.#passArrived();
+    const answer = await greeted;
+    const { topology } = this.#totals;
+    if (topology !== undefined) void this.#ask(topology);
+    return answer;
+  }
+
+  deliver(envelope: Envelope): void {
+    if (this.#stdin.writableLength > programLimits.unreadBytes) this.#counters.count('queue-full');
+    else this.#write(JSON.stringify({ id: this.#network.nextId(), ...envelope }));
+  }
+
+  /** Sends a line of standard output on its way. Returns the reason why the program must end, as a clause, or null. */
+  route(line: string): string | null {
+    const envelope = parseEnvelope(line);
+    if (typeof envelope === 'string') return envelope;
+    const { dest, body } = envelope;
+    const { self, members } = this.#init;
+    if (isClientName(dest)) {
+      this.#noteMistake(this.#network.clients.takeReply(envelope, line));
+      return null;
+    }
+    this.#totals.sent += 1;
+    if (dest === self) this.deliver(envelope);
+    else if (members.includes(dest)) {
+      const message: CustomMessage = {
+        class: 'custom',
+        line: 'id' in envelope ? line : `{"id":${this.#network.nextId()},${line.trimStart().slice(1)}`,
+        type: typeof body.type === 'string' ? body.type : 'message',
+        brief: abridgeBody(body),
+      };
+      this.#transport.send(dest, 'log', message, 0);
+    } else if (!this.#network.askService(envelope)) {
+      const nodes = members.length > 3 ? `${members[0]} to ${members.at(-1)}` : members.join(', ');
+      const known = joinWithAnd([nodes, 'clients', ...this.#network.serviceNames]);
+      return `it sent a message to the unknown destination ${quoteStart(dest)} (there are ${known}): ${quoteStart(line)}`;
+    }
+    return null;
+  }
+
+  notePrinted(line: string): void {
+    this.#noteMistake(this.#known.notePrinted(line));
+  }
+
+  report(): { readonly status: CustomStatus; readonly dropped: Readonly<Record<string, number>> } {
+    this.#recorder?.noteAlive();
+    const own = { sent: this.#totals.sent, mistake: this.#mistake, pending: this.#port.pending };
+    const status = { ...this.#known.report(), ...own, suspects: [], stopped: null };
+    return { status, dropped: this.#counters.all() };
+  }
+
+  close(reason: string | null): void {
+    this.#transport.close();
+    this.#recorder?.close();
+    this.#port.close(reason);
+  }
+
+  #ask(request: Body): Promise<PortAnswer> {
+    return new Promise((answer) => {
+      const { clients } = this.#network;
+      const client = clients.findClient();
+      const { body } = clients.open({ client, body: request, answer });
+      this.deliver({ src: client.name, dest: this.#init.self, body });
+    });
+  }
+
+  /** A program that does not read leaves its messages in the links, whose queues have limits. */
+  #passArrived(): void {
+    const arrived = this.#transport.lane('log', 0);
+    while (this.#isGreeted && !this.#stdin.writableNeedDrain) {
+      const input = arrived.take({ now: 0, wall: 0 })?.input;
+      if (input?.type !== 'message') return;
+      this.#write((input.message as CustomMessage).line);
+    }
+  }
+
+  #write(line: string): void {
+    if (this.#stdin.writable) this.#stdin.write(`${line}\n`);
+  }
+
+  /** Only the first mistake of a process is an event, because a program repeats its mistakes. */
+  #noteMistake(clause: string | null): void {
+    if (clause === null) return;
+    if (this.#mistake === null) this.#emit('program-mistake', { reason: clause });
+    this.#mistake = clause;
+  }
+}

@@ -1,0 +1,77 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { dirname, join } from 'node:path';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { identify, markVariable, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
+import type { NodeExit, NodeStart } from '../../cluster/servers/node-runner.ts';
+import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { quoteLiterally } from '../../lib/shell-words.ts';
+import type { NodeProgram } from '../../model/spec.ts';
+
+/** The process of a program. It begins as a shell that waits, so that the record has its pid before the program runs. */
+export interface ProgramChild {
+  readonly identity: ProcessIdentity;
+  readonly stdin: Socket;
+  readonly stdout: Socket;
+  readonly stderr: Socket;
+  readonly exited: Promise<Omit<NodeExit, 'reason'>>;
+  /** Replaces the shell by the program. `dataDir` is the folder that survives a kill. */
+  run(program: NodeProgram, dataDir: string): void;
+}
+
+export function spawnChild({ node, logFile, mark }: NodeStart): ProgramChild {
+  const [input, output, errors] = openPipes(dirname(logFile));
+  const [command, ...args] = [...(parentDeathCommand() ?? []), '/bin/sh', '-c', 'eval "$(cat <&3)"'];
+  // The process leads a group of its own, so that its children can be ended after it.
+  const child = spawn(command, args, {
+    detached: true,
+    env: { ...process.env, [markVariable]: mark, REPLAB_NODE: node },
+    stdio: [input.read, output.write, errors.write, 'pipe'],
+  });
+  for (const fd of [input.read, output.write, errors.write]) closeSync(fd);
+  const streams = {
+    stdin: new Socket({ fd: input.write, readable: false }),
+    stdout: new Socket({ fd: output.read, writable: false }),
+    stderr: new Socket({ fd: errors.read, writable: false }),
+  };
+  const script = child.stdio[3] as Socket;
+  // The event `exit`, or the missing pid below, reports every failure.
+  for (const one of [child, script, ...Object.values(streams)]) one?.on('error', () => {});
+  const identity = child.pid === undefined ? null : identify(child.pid);
+  if (identity === null) {
+    for (const stream of Object.values(streams)) stream.destroy();
+    throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
+  }
+  return {
+    identity,
+    ...streams,
+    exited: new Promise((resolve) => {
+      child.once('exit', (code, signal) => resolve({ code, signal }));
+    }),
+    run({ command: line, dir }, dataDir) {
+      const variables = `export REPLAB_DATA_DIR=${quoteLiterally(dataDir)}`;
+      script.end(`cd ${quoteLiterally(dir)} && ${variables} && exec /bin/sh -c ${quoteLiterally(line)} 3<&-`);
+    },
+  };
+}
+
+interface PipeEnds {
+  readonly read: number;
+  readonly write: number;
+}
+
+/** Node.js would give the program sockets. On Linux, a program could then not open `/dev/stdin` or `/dev/stderr`. */
+function openPipes(parent: string): readonly [PipeEnds, PipeEnds, PipeEnds] {
+  const dir = mkdtempSync(join(parent, 'pipes-'));
+  const open = (name: string): PipeEnds => ({
+    read: openSync(join(dir, name), constants.O_RDONLY | constants.O_NONBLOCK),
+    write: openSync(join(dir, name), constants.O_WRONLY),
+  });
+  try {
+    execFileSync('mkfifo', ['in', 'out', 'err'], { cwd: dir });
+    return [open('in'), open('out'), open('err')];
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}

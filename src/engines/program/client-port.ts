@@ -1,0 +1,88 @@
+import { createServer, type Server, type Socket } from 'node:net';
+import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
+import type { Body } from '../../model/message-body.ts';
+import { listenLocally } from '../../node/process/receiver.ts';
+import type { ClientLine, PortAnswer } from './client-wire.ts';
+import type { ProgramClient, ProgramClients } from './clients.ts';
+import type { KnownState } from './known-state.ts';
+import { readLines } from './lines.ts';
+import { programLimits } from './protocol.ts';
+
+interface ServedNode {
+  readonly clients: ProgramClients;
+  readonly known: KnownState;
+  /** Writes a request to the program. */
+  send(client: string, body: Body): void;
+}
+
+interface Waiting {
+  close(): void;
+  answer(answer: PortAnswer): void;
+}
+
+/** The port at which replab's clients reach one program. The proxy's links of clients lead here. */
+export class ProgramPort {
+  readonly #node: ServedNode;
+  readonly #server: Server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+  readonly #connections = new Map<Socket, Set<Waiting>>();
+
+  constructor(node: ServedNode) {
+    this.#node = node;
+  }
+
+  /** The number of requests that wait for the program. */
+  get pending(): number {
+    return [...this.#connections.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  listen(): Promise<number> {
+    return listenLocally(this.#server);
+  }
+
+  /** With a `mistake`, the clients that wait learn why the program has ended. */
+  close(mistake: string | null): void {
+    this.#server.close();
+    for (const [socket, waiting] of this.#connections) {
+      if (mistake !== null) for (const { answer } of waiting) answer({ mistake });
+      socket.destroySoon();
+    }
+  }
+
+  #accept(socket: Socket): void {
+    const { clients, known, send } = this.#node;
+    const waiting = new Set<Waiting>();
+    let anonymous: ProgramClient | undefined;
+    this.#connections.set(socket, waiting);
+    // 'close' follows each error.
+    socket.on('error', () => {});
+    socket.on('close', () => {
+      this.#connections.delete(socket);
+      for (const { close } of waiting) close();
+    });
+    const onLine = (line: string): void => {
+      const asked = parseExactJson(line);
+      if (!isClientLine(asked)) return void socket.destroy();
+      const write = (answer: PortAnswer): void =>
+        void socket.write(`${JSON.stringify({ id: asked.id, ...answer })}\n`);
+      if ('isLook' in asked) return write({ known: known.listValues() });
+      const client =
+        asked.as === undefined ? (anonymous ??= clients.findClient()) : clients.findClient(asked.as);
+      const answer = (given: PortAnswer): void => {
+        waiting.delete(request);
+        if ('body' in given) known.noteAnswer(asked.body, given.body);
+        write(given);
+      };
+      const { body, close } = clients.open({ client, body: asked.body, answer });
+      const request = { close, answer };
+      waiting.add(request);
+      send(client.name, body);
+    };
+    readLines(socket, programLimits.lineBytes, { onLine, onTooLong: () => socket.destroy() });
+  }
+}
+
+function isClientLine(value: unknown): value is ClientLine {
+  if (!isJsonObject(value) || typeof value.id !== 'number') return false;
+  const { isLook, body, as = '' } = value;
+  return isLook === true || (isJsonObject(body) && typeof body.type === 'string' && typeof as === 'string');
+}

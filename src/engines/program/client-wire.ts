@@ -1,0 +1,23 @@
+/** The JSON lines between replab's clients and the client port of a program's node. */
+import type { Body } from '../../model/message-body.ts';
+
+export type ClientLine = { readonly id: number } & (
+  | { readonly body: Body; readonly as?: string | undefined }
+  /** Asks for the values that replab knows of the node. The program gets no message. */
+  | { readonly isLook: true }
+);
+
+export type PortLine = { readonly id: number } & PortAnswer;
+
+export type PortAnswer =
+  | { readonly body: Body }
+  /** The program has crashed, or has answered wrongly. The clause begins with `it`. */
+  | { readonly mistake: string }
+  | { readonly known: KnownValues };
+
+export interface KnownValues {
+  /** `printed`: all values that the program says it stores. `answered`: its last answers to clients. */
+  readonly source: 'printed' | 'answered';
+  /** The value of a missing key is null. */
+  readonly pairs: readonly (readonly [key: string, value: string | null, ageMs: number])[];
+}

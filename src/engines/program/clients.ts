@@ -1,0 +1,97 @@
+import type { Body } from '../../model/message-body.ts';
+import type { PortAnswer } from './client-wire.ts';
+import type { Envelope } from './protocol.ts';
+import { quoteStart } from '../../lib/controls.ts';
+
+/** A client as programs see it. Its name is `c` and a number. */
+export interface ProgramClient {
+  readonly name: string;
+  lastId: number;
+  /** The `token` of its latest reply that had one. It goes along with each request. */
+  token?: unknown;
+}
+
+interface OpenRequest {
+  readonly client: ProgramClient;
+  readonly body: Body;
+  answer(answer: PortAnswer): void;
+}
+
+const mostUsers = 10_000;
+
+export function isClientName(name: string): boolean {
+  return /^c\d+$/.test(name);
+}
+
+/**
+ * The clients of all nodes, and their open requests. They belong to the cluster, because a node may forward a request
+ * with the client's name in `src`, and another node then replies.
+ */
+export class ProgramClients {
+  #count = 0;
+  readonly #users = new Map<string, ProgramClient>();
+  /** By the client's name, and then by `msg_id`. */
+  readonly #open = new Map<string, Map<unknown, OpenRequest>>();
+
+  /** A user with a name is the same client at every node. */
+  findClient(user?: string): ProgramClient {
+    const known = user === undefined ? undefined : this.#users.get(user);
+    if (known !== undefined) return known;
+    const client = { name: `c${this.#count}`, lastId: 0 };
+    this.#count += 1;
+    if (user !== undefined) this.#users.set(user, client);
+    if (this.#users.size > mostUsers) this.#users.delete(this.#users.keys().next().value!);
+    return client;
+  }
+
+  /** After a reset, the tokens of users name data that no longer exist. */
+  forgetUsers(): void {
+    this.#users.clear();
+  }
+
+  /** Returns the body to send, and a function that gives the request up. */
+  open(request: OpenRequest): { readonly body: Body; readonly close: () => void } {
+    const { client } = request;
+    const id = (client.lastId += 1);
+    const own = this.#open.get(client.name) ?? new Map<unknown, OpenRequest>();
+    this.#open.set(client.name, own.set(id, request));
+    const { token } = client;
+    const body = { ...request.body, ...(token !== undefined && { token }), msg_id: id };
+    return { body, close: () => this.#close(client.name, id) };
+  }
+
+  /** Takes a message to a client, which ignores late replies. Returns the mistake in it as a clause, or null. */
+  takeReply({ dest, body }: Envelope, line: string): string | null {
+    const own = this.#open.get(dest) ?? new Map<unknown, OpenRequest>();
+    const isAnswerTo = ({ body: { type } }: OpenRequest): boolean =>
+      body.type === 'error' || body.type === `${type as string}_ok`;
+    const named = body.in_reply_to;
+    const [id, request] =
+      typeof named === 'number'
+        ? [named, own.get(named)]
+        : ([...own].find(([, one]) => isAnswerTo(one)) ?? []);
+    if (request === undefined) return null;
+    this.#close(dest, id);
+    const mistake = findReplyMistake(request.body, body, isAnswerTo(request));
+    if (mistake === null && body.token !== undefined) request.client.token = body.token;
+    const clause = mistake && `${mistake}: ${quoteStart(line)}`;
+    request.answer(clause === null ? { body } : { mistake: clause });
+    return clause;
+  }
+
+  #close(name: string, id: unknown): void {
+    const own = this.#open.get(name);
+    own?.delete(id);
+    if (own?.size === 0) this.#open.delete(name);
+  }
+}
+
+function findReplyMistake(request: Body, reply: Body, hasRightType: boolean): string | null {
+  const type = request.type as string;
+  if (typeof reply.in_reply_to !== 'number')
+    return `it answered \`${type}\` without "in_reply_to", which must be the "msg_id" of the request`;
+  if (!hasRightType) return `it answered \`${type}\` with another type than \`${type}_ok\` or \`error\``;
+  if (reply.type === 'error' && typeof reply.code !== 'number')
+    return `it answered \`${type}\` with an error that has no number in "code"`;
+  return null;
+}

@@ -1,0 +1,25 @@
+import { plainDisk } from '../../cluster/servers/server-runner.ts';
+import type { EngineHosting } from '../../cluster/supervisor/supervisor-kind.ts';
+import { assert } from '../../lib/assert.ts';
+import { ProgramNetwork } from './network.ts';
+import { ProgramProcess } from './process.ts';
+import { programLimits } from './protocol.ts';
+
+export const programHosting: EngineHosting = {
+  loadRunner(record) {
+    const { program } = record.now.spec;
+    assert(program !== undefined, 'a cluster of programs has a command');
+    const network = new ProgramNetwork();
+    return Promise.resolve({
+      // The process has a limit of its own for `init`, and says more about its failure.
+      bootMs: 3 * programLimits.initMs,
+      disk: plainDisk,
+      start(options) {
+        network.enterLife(record.now.life);
+        return new ProgramProcess(options, program, network);
+      },
+    });
+  },
+  // With this, the cluster has a reaper, which also ends the children of programs if the supervisor dies.
+  cleanUp: () => Promise.resolve(),
+};

@@ -1,0 +1,107 @@
+import { formatCanonicalJson, isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
+import { hash48 } from '../../lib/hash.ts';
+import { decodeText, errorCodes, type Body } from '../../model/message-body.ts';
+import type { CustomStatus, Told } from '../../replication/custom/status.ts';
+import { isNodeName } from '../../replication/node-id.ts';
+import type { KnownValues } from './client-wire.ts';
+import { quoteStart } from '../../lib/controls.ts';
+
+/** A line on standard error that begins with this tells replab the state of the node. */
+export const stateMark = 'replab:';
+
+const mostAnswers = 1000;
+
+interface Field {
+  readonly expected: string;
+  accepts(value: unknown): boolean;
+}
+
+const wholeNumber: Field = {
+  expected: 'a whole number',
+  accepts: (value) => Number.isSafeInteger(value) && (value as number) >= 0,
+};
+
+const fields: Readonly<Record<keyof Told | 'values', Field>> = {
+  role: {
+    expected: 'one word in lower case',
+    accepts: (value) => typeof value === 'string' && /^[a-z][a-z-]{0,15}$/.test(value),
+  },
+  leader: {
+    expected: 'the name of a node',
+    accepts: (value) => typeof value === 'string' && isNodeName(value),
+  },
+  epoch: wholeNumber,
+  position: wholeNumber,
+  values: { expected: 'an object', accepts: isJsonObject },
+};
+
+/** All that replab knows of one process without asking it: its marked lines, and its answers to clients. */
+export class KnownState {
+  #told: Told = { role: null, leader: null, epoch: null, position: null };
+  #printed: { readonly values: Body; readonly atMs: number; digest?: number } | null = null;
+  readonly #answers = new Map<string, { readonly value: string | null; readonly atMs: number }>();
+
+  /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
+  notePrinted(line: string): string | null {
+    const given = parseExactJson(line.slice(stateMark.length));
+    if (!isJsonObject(given))
+      return `it printed no JSON object after \`${stateMark}\` in ${quoteStart(line)}`;
+    for (const [name, value] of Object.entries(given)) {
+      if (!Object.hasOwn(fields, name))
+        return `it printed a field other than ${Object.keys(fields).join(', ')} in ${quoteStart(line)}`;
+      const { accepts, expected } = fields[name as keyof Told];
+      if (value !== null && !accepts(value)) return `its "${name}" is not ${expected} in ${quoteStart(line)}`;
+    }
+    const { values, ...told } = given;
+    this.#told = { ...this.#told, ...told };
+    if (values !== undefined)
+      this.#printed = values === null ? null : { values: values as Body, atMs: performance.now() };
+    return null;
+  }
+
+  noteAnswer(request: Body, reply: Body): void {
+    const shown = findShownValue(request, reply);
+    if (shown === undefined) return;
+    const key = request.key === undefined ? 'read' : decodeText(request.key);
+    this.#answers.delete(key);
+    this.#answers.set(key, { value: shown === null ? null : decodeText(shown), atMs: performance.now() });
+    if (this.#answers.size > mostAnswers) this.#answers.delete(this.#answers.keys().next().value!);
+  }
+
+  report(): Told & Pick<CustomStatus, 'keys' | 'digest'> {
+    const printed = this.#printed;
+    if (printed === null) return { ...this.#told, keys: 0, digest: null };
+    printed.digest ??= hash48(formatCanonicalJson(printed.values));
+    return { ...this.#told, keys: Object.keys(printed.values).length, digest: printed.digest };
+  }
+
+  listValues(): KnownValues {
+    const measureAge = (atMs: number): number => Math.round(performance.now() - atMs);
+    const printed = this.#printed;
+    if (printed === null) {
+      const pairs = [...this.#answers].map(
+        ([key, { value, atMs }]) => [key, value, measureAge(atMs)] as const,
+      );
+      return { source: 'answered', pairs };
+    }
+    const pairs = Object.entries(printed.values).map(([key, value]) => {
+      const text = typeof value === 'string' ? value : formatCanonicalJson(value);
+      return [key, text, measureAge(printed.atMs)] as const;
+    });
+    return { source: 'printed', pairs };
+  }
+}
+
+/** The value that a reply shows or confirms. Null: the key is missing. Undefined: the reply says nothing about a value. */
+function findShownValue(request: Body, reply: Body): unknown {
+  switch (reply.type) {
+    case 'read_ok':
+      return reply.value ?? reply.messages ?? null;
+    case 'write_ok':
+      return request.value;
+    case 'cas_ok':
+      return request.to;
+    default:
+      return reply.type === 'error' && reply.code === errorCodes.noSuchKey ? null : undefined;
+  }
+}

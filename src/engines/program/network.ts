@@ -1,0 +1,65 @@
+import { createRng } from '../../lib/rng.ts';
+import type { Body } from '../../model/message-body.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { isClientName, ProgramClients } from './clients.ts';
+import type { Envelope } from './protocol.ts';
+import { createServices, type Service } from './services.ts';
+
+/** A node whose program runs now. */
+export interface Member {
+  /** Settles when the links lead to the node, or when it has ended. */
+  readonly reachable: Promise<unknown>;
+  /** Gives the program a message that has passed no link. */
+  deliver(envelope: Envelope): void;
+}
+
+/** The figures of a node that outlast its processes. */
+export interface NodeTotals {
+  boots: number;
+  sent: number;
+  /** The last `topology` of a client, which a new process needs again. */
+  topology?: Body;
+}
+
+/** The parts that the programs of one cluster share: clients, services, and the numbers of messages. */
+export class ProgramNetwork {
+  readonly clients = new ProgramClients();
+  readonly members = new Map<NodeId, Member>();
+  readonly #totals = new Map<NodeId, NodeTotals>();
+  #services: ReadonlyMap<string, Service> = new Map();
+  #life: string | undefined | null = null;
+  #lastId = -1;
+
+  get serviceNames(): readonly string[] {
+    return [...this.#services.keys()];
+  }
+
+  /** Empties the services if the cluster has new data, as after a reset. */
+  enterLife(life: string | undefined): void {
+    if (life === this.#life) return;
+    this.#life = life;
+    this.#services = createServices(createRng(life ?? ''));
+    this.clients.forgetUsers();
+    for (const totals of this.#totals.values()) delete totals.topology;
+  }
+
+  totalsOf(node: NodeId): NodeTotals {
+    if (!this.#totals.has(node)) this.#totals.set(node, { boots: 0, sent: 0 });
+    return this.#totals.get(node)!;
+  }
+
+  /** Maelstrom numbers all messages in the field `id`, and some programs require it. */
+  nextId(): number {
+    return (this.#lastId += 1);
+  }
+
+  /** False if `dest` is no service. No fault acts on the request or on its answer. */
+  askService({ src, dest, body }: Envelope): boolean {
+    const service = this.#services.get(dest);
+    if (service === undefined) return false;
+    const reply = { src: dest, dest: src, body: { ...service(body, src), in_reply_to: body.msg_id } };
+    if (isClientName(src)) this.clients.takeReply(reply, JSON.stringify(reply));
+    else this.members.get(src)?.deliver(reply);
+    return true;
+  }
+}

@@ -1,0 +1,105 @@
+import { closeSync, openSync, writeSync } from 'node:fs';
+import type { Readable } from 'node:stream';
+import { quoteStart, escapeControls } from '../../lib/controls.ts';
+import { TokenBucket } from '../../lib/token-bucket.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { ProgramChild } from './child.ts';
+import { stateMark } from './known-state.ts';
+import { readLines } from './lines.ts';
+import { programLimits } from './protocol.ts';
+
+export interface OutputHandlers {
+  onMessage(line: string): void;
+  onState(line: string): void;
+  /** The program has exceeded a limit, and must end. The clause begins with `it`. */
+  onExcess(clause: string): void;
+}
+
+const tailLines = 12;
+const tailCharacters = 200;
+const mebibyte = 1024 * 1024;
+
+/** Reads the two outputs of a program within its limits, and writes its standard error to the node's log. */
+export class ProgramOutput {
+  /** Gives the text on standard output that no line break has followed yet. */
+  readonly readUnfinished: () => string;
+  readonly #readUnfinishedError: () => string;
+  readonly #tail: string[] = [];
+  #log: number | null;
+  #unlogged = '';
+  #loggedBytes = 0;
+
+  constructor({ stdout, stderr }: ProgramChild, logFile: string, handlers: OutputHandlers) {
+    this.#log = openSync(logFile, 'a', 0o600);
+    this.readUnfinished = readLimited(stdout, 'standard output', handlers.onExcess, (line) => {
+      if (line.trim() !== '') handlers.onMessage(line);
+    });
+    this.#readUnfinishedError = readLimited(stderr, 'standard error', handlers.onExcess, (line) =>
+      line.startsWith(stateMark) ? handlers.onState(line) : this.#keep(line),
+    );
+    // This listener comes after that of the lines, so each chunk causes one write.
+    stderr.on('data', () => this.#writeLog());
+  }
+
+  /** The last lines of standard error. */
+  get tail(): readonly string[] {
+    return this.#tail.map((line) => escapeControls(line.replaceAll('\t', '  ')));
+  }
+
+  close(): void {
+    const rest = this.#readUnfinishedError();
+    if (rest !== '') this.#keep(rest);
+    this.#writeLog();
+    this.#closeLog();
+  }
+
+  #keep(line: string): void {
+    if (this.#log !== null) this.#unlogged += `${line}\n`;
+    if (line.trim() === '') return;
+    if (this.#tail.push(line.slice(0, tailCharacters)) > tailLines) this.#tail.shift();
+  }
+
+  #writeLog(): void {
+    const log = this.#log;
+    if (log === null || this.#unlogged === '') return;
+    // The disk may be full. The program goes on without its log.
+    this.#loggedBytes += tryOr(() => writeSync(log, this.#unlogged), 0);
+    this.#unlogged = '';
+    if (this.#loggedBytes < programLimits.logBytes) return;
+    const last = `replab logs only the first ${programLimits.logBytes / mebibyte} MiB of each process.\n`;
+    tryOr(() => writeSync(log, last), 0);
+    this.#closeLog();
+  }
+
+  #closeLog(): void {
+    if (this.#log !== null) closeSync(this.#log);
+    this.#log = null;
+  }
+}
+
+function readLimited(
+  stream: Readable,
+  name: string,
+  onExcess: OutputHandlers['onExcess'],
+  onLine: (line: string) => void,
+): () => string {
+  const { lineBytes, linesPerS, bytesPerS } = programLimits;
+  const lines = new TokenBucket(linesPerS, linesPerS, performance.now());
+  const bytes = new TokenBucket(bytesPerS, bytesPerS, performance.now());
+  const end = (clause: string): void => {
+    onExcess(clause);
+    stream.destroy();
+  };
+  return readLines(stream, lineBytes, {
+    onLine(line) {
+      const now = performance.now();
+      if (lines.take(now) && bytes.take(now, line.length)) return onLine(line);
+      const most = `${linesPerS.toLocaleString('en-US')} lines or ${bytesPerS / mebibyte} MiB`;
+      end(`it printed more than ${most} a second on ${name}, such as ${quoteStart(line)}`);
+    },
+    onTooLong: (start) =>
+      end(
+        `it printed more than ${lineBytes / mebibyte} MiB on ${name} without a line break: ${quoteStart(start)}`,
+      ),
+  });
+}

@@ -1,0 +1,32 @@
+import { laggingByLink } from '../../cluster/servers/lagging.ts';
+import { engineMisfits } from '../../faults/on-engines.ts';
+import { programEngineName } from '../../model/spec.ts';
+import { customMode } from '../../replication/custom/mode.ts';
+import type { EngineRow } from '../engine-row.ts';
+
+/** Each node runs a program of the user, which speaks the JSON lines of Maelstrom. */
+export const programEngine: EngineRow = {
+  name: programEngineName,
+  aliases: [],
+  title: 'your program',
+  modes: { custom: { face: customMode, lagging: () => laggingByLink } },
+  database: null,
+  sendsFrames: true,
+  cutsDrop: true,
+  faultMisfits: {
+    skew: { ...engineMisfits.skew, why: 'your program reads the clock of the machine' },
+    limit: { ...engineMisfits.limit, why: 'your program takes its requests at its own pace' },
+    'disk slow': { ...engineMisfits['disk slow'], why: 'replab is not between your program and its disk' },
+    'disk full': { ...engineMisfits['disk full'], why: 'replab is not between your program and its disk' },
+    'disk lose-unsynced': {
+      ...engineMisfits['disk lose-unsynced'],
+      why: 'replab does not know which data your program has synced',
+    },
+  },
+  namesSuspects: 'none',
+  variables: { url: 'DATABASE_URL' },
+  sql: {},
+  steering: 'programs',
+  loadHosting: async () => (await import('./hosting.ts')).programHosting,
+  loadAccess: async () => (await import('./access.ts')).programAccess,
+};

@@ -1,0 +1,133 @@
+/** The stores that Maelstrom offers to nodes as further destinations. They live in the supervisor's memory. */
+import { formatCanonicalJson } from '../../lib/exact-json.ts';
+import type { Rng } from '../../lib/rng.ts';
+import { errorCodes, type Body } from '../../model/message-body.ts';
+
+/** Answers the request of a sender. */
+export type Service = (body: Body, sender: string) => Body;
+
+/** The answer to a request about a key. `wrote` is there if the request gives the key a value. */
+interface Step {
+  readonly reply: Body;
+  readonly wrote?: Stored;
+}
+
+interface Stored {
+  readonly value: unknown;
+}
+
+/** `seq-kv` answers from one of this many newest states. */
+const keptStates = 32;
+const lwwReplicas = 2;
+
+export function createServices(rng: Rng): ReadonlyMap<string, Service> {
+  return new Map([
+    ['lin-kv', createLinearizable()],
+    ['seq-kv', createSequential(rng.fork('seq-kv'))],
+    ['lww-kv', createLastWriteWins(rng.fork('lww-kv'))],
+    ['lin-tso', createTimestamps()],
+  ]);
+}
+
+function refuse(code: number, text: string): Step {
+  return { reply: { type: 'error', code, text } };
+}
+
+function refuseType({ type }: Body): Step {
+  return refuse(errorCodes.unsupported, `this service has no request of the type ${JSON.stringify(type)}`);
+}
+
+function applyRequest(body: Body, stored: Stored | undefined): Step {
+  const missing = refuse(errorCodes.noSuchKey, 'key does not exist');
+  switch (body.type) {
+    case 'read':
+      return stored === undefined ? missing : { reply: { type: 'read_ok', value: stored.value } };
+    case 'write':
+      return { reply: { type: 'write_ok' }, wrote: { value: body.value ?? null } };
+    case 'cas':
+      if (stored === undefined && body.create_if_not_exists !== true) return missing;
+      if (stored !== undefined && !isSame(stored.value, body.from))
+        return refuse(errorCodes.wrongOldValue, `the value is ${JSON.stringify(stored.value)}`);
+      return { reply: { type: 'cas_ok' }, wrote: { value: body.to ?? null } };
+    default:
+      return refuseType(body);
+  }
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return formatCanonicalJson(a) === formatCanonicalJson(b);
+}
+
+function createLinearizable(): Service {
+  const store = new Map<string, Stored>();
+  return (body) => {
+    const key = formatCanonicalJson(body.key);
+    const { reply, wrote } = applyRequest(body, store.get(key));
+    if (wrote !== undefined) store.set(key, wrote);
+    return reply;
+  };
+}
+
+/** A request that changes nothing sees any kept state since that of its sender's last request. */
+function createSequential(rng: Rng): Service {
+  const store = new Map<string, Stored>();
+  /** The latest writes, the oldest first, each with the value that it replaced. */
+  const undo: { readonly key: string; readonly before: Stored | undefined }[] = [];
+  const seenBy = new Map<string, number>();
+  let newest = 0;
+  return (body, sender) => {
+    const key = formatCanonicalJson(body.key);
+    const oldest = Math.max(seenBy.get(sender) ?? 0, newest - undo.length);
+    const state = oldest + rng.below(newest - oldest + 1);
+    const later = undo.slice(undo.length - (newest - state)).find((one) => one.key === key);
+    const stored = later === undefined ? store.get(key) : later.before;
+    const old = applyRequest(body, stored);
+    if (old.wrote === undefined || (stored !== undefined && isSame(stored.value, old.wrote.value))) {
+      seenBy.set(sender, state);
+      return old.reply;
+    }
+    const { reply, wrote } = applyRequest(body, store.get(key));
+    if (wrote !== undefined) {
+      undo.push({ key, before: store.get(key) });
+      if (undo.length === keptStates) undo.shift();
+      store.set(key, wrote);
+      newest += 1;
+    }
+    seenBy.set(sender, newest);
+    return reply;
+  };
+}
+
+/** A random replica answers. Before each request, one replica may learn the newer versions of another. */
+function createLastWriteWins(rng: Rng): Service {
+  interface Version extends Stored {
+    readonly timestamp: number;
+  }
+  const replicas = Array.from({ length: lwwReplicas }, () => ({
+    store: new Map<string, Version>(),
+    /** The keys whose versions the other replica may lack. */
+    unsent: new Set<string>(),
+  }));
+  let clock = 0;
+  return (body) => {
+    const [from, to] = [rng.pick(replicas), rng.pick(replicas)];
+    for (const key of from === to ? [] : from.unsent) {
+      const version = from.store.get(key)!;
+      if (version.timestamp > (to.store.get(key)?.timestamp ?? 0)) to.store.set(key, version);
+      from.unsent.delete(key);
+    }
+    const { store, unsent } = rng.pick(replicas);
+    const key = formatCanonicalJson(body.key);
+    const { reply, wrote } = applyRequest(body, store.get(key));
+    if (wrote !== undefined) {
+      store.set(key, { ...wrote, timestamp: (clock += 1) });
+      unsent.add(key);
+    }
+    return reply;
+  };
+}
+
+function createTimestamps(): Service {
+  let last = -1;
+  return (body) => (body.type === 'ts' ? { type: 'ts_ok', ts: (last += 1) } : refuseType(body).reply);
+}

@@ -1,0 +1,196 @@
+import { encodeAdvice } from '../../lib/advice.ts';
+import { count, someOf } from '../../lib/text.ts';
+import type { SeenEvent } from '../events/event.ts';
+import type { NodeId } from '../node-id.ts';
+import {
+  differAt,
+  noDifference,
+  type ClusterReport,
+  type Observer,
+  type ProbeAnswer,
+  type ReplicaReport,
+  type ReportedFinding,
+  type SeenNode,
+  type ShardReport,
+} from '../observer.ts';
+import type { CustomStatus, Told } from './status.ts';
+
+/** The facts about a program, as snapshots contain them. */
+export interface CustomReplicaReport extends ReplicaReport, Pick<Told, 'leader' | 'epoch' | 'position'> {
+  readonly sent: number;
+}
+
+interface Answered extends CustomStatus {
+  readonly id: NodeId;
+}
+
+/** The role of a program that has named none. */
+const unnamedRole = 'node';
+
+/** Judges programs by what they print about themselves. Where they print nothing, it knows nothing. */
+export class CustomObserver implements Observer<CustomStatus> {
+  /** Why the last process of a node has ended by itself. */
+  readonly #ends = new Map<NodeId, string>();
+  #fingerprint = '';
+  #isMoving = false;
+
+  note(answers: readonly ProbeAnswer<CustomStatus>[]): void {
+    const now = fingerprint(answers.map(({ id, replicas }) => ({ id, ...replicas[0]! })));
+    this.#isMoving = now !== this.#fingerprint;
+    this.#fingerprint = now;
+  }
+
+  noteEvent(event: SeenEvent): void {
+    if (event.name === 'started') this.#ends.delete(event.node!);
+    if (event.name === 'exited' && event.fields.reason) this.#ends.set(event.node!, event.fields.reason);
+  }
+
+  isMoving(): boolean {
+    return this.#isMoving;
+  }
+
+  forget(): void {
+    this.#fingerprint = '';
+  }
+
+  report(nodes: readonly SeenNode<CustomStatus>[]): ClusterReport {
+    const answered = nodes.flatMap(({ id, replicas }) => (replicas === null ? [] : { id, ...replicas[0]! }));
+    const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
+    const leaders = answered.filter(isLeading).toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0));
+    const { clause, ...compared } = compareValues(answered, silent.length === 0);
+    const lead = leaders.length === 0 ? '' : `${someOf(idsOf(leaders))} ${sayLead(leaders)}; `;
+    const summary = `${lead}${clause}`;
+    const positions = answered.flatMap(({ position }) => position ?? []);
+    const furthest = positions.length === 0 ? null : Math.max(...positions);
+    const shard: ShardReport = {
+      summary,
+      findings: [...this.#listMistakes(answered), ...listDivergence(compared), ...listRivals(leaders)],
+      missing: silent.length === 0 ? null : `waiting for an answer of ${silent.join(', ')}`,
+      ...compared,
+      fingerprint: fingerprint(answered),
+      writers: idsOf([...leaders, ...answered.filter((one) => !isLeading(one))]),
+      lastWriter: null,
+      writes: furthest,
+      roles: listRoles(idsOf(nodes), answered, leaders),
+      replicas: Object.fromEntries(answered.map((one) => [one.id, reportProgram(one, furthest)])),
+    };
+    return { cluster: {}, options: {}, summary, facts: {}, notes: [], shards: [shard] };
+  }
+
+  #listMistakes(answered: readonly Answered[]): readonly ReportedFinding[] {
+    const toFinding = (node: NodeId, text: string, level: 'bad' | 'caution'): ReportedFinding => ({
+      level,
+      node,
+      text,
+      next: encodeAdvice('logs', [node]),
+    });
+    return [
+      ...[...this.#ends].map(([id, reason]) => toFinding(id, `has ended: ${reason}`, 'bad')),
+      ...answered.flatMap(({ id, mistake }) =>
+        mistake === null ? [] : toFinding(id, `made a mistake: ${mistake}`, 'caution'),
+      ),
+    ];
+  }
+}
+
+function isLeading({ role }: Told): boolean {
+  return role === 'leader';
+}
+
+function sayLead(leaders: readonly Answered[]): string {
+  return leaders.length === 1 ? 'says that it leads' : 'say that they lead';
+}
+
+function idsOf(nodes: readonly { readonly id: NodeId }[]): readonly NodeId[] {
+  return nodes.map(({ id }) => id);
+}
+
+function fingerprint(answered: readonly Answered[]): string {
+  return answered.map(({ id, position, digest }) => `${id} ${position} ${digest}`).join();
+}
+
+type Compared = Pick<ShardReport, 'contents' | 'difference' | 'differenceAt'>;
+
+/** Different values are a divergence only at the same place in a log. Elsewhere a message may be on its way. */
+function compareValues(
+  answered: readonly Answered[],
+  isAll: boolean,
+): Compared & { readonly clause: string } {
+  const mute = answered.filter(({ digest }) => digest === null);
+  const told = answered.filter(({ digest }) => digest !== null);
+  const pairs = told.flatMap((a, i) =>
+    told.slice(0, i).flatMap((b) => (a.digest === b.digest ? [] : { a, b })),
+  );
+  const clash = pairs.find(
+    ({ a, b }) => a.position !== null && a.position === b.position && a.epoch === b.epoch,
+  );
+  if (clash !== undefined) {
+    const { a, b } = clash;
+    const found = differAt(a.id, `and ${b.id} print different values at position ${a.position}`);
+    return { contents: 'diverged', ...found, clause: found.difference };
+  }
+  if (pairs[0] !== undefined) {
+    const found = differAt(pairs[0].a.id, `and ${pairs[0].b.id} print different values`);
+    return { contents: 'behind', ...found, clause: found.difference };
+  }
+  if (told.length === 0) {
+    const clause = `${count(answered.length, 'node')} of your program ${answered.length === 1 ? 'runs' : 'run'}; none has printed its values`;
+    return { contents: 'unknown', difference: null, clause };
+  }
+  if (mute.length > 0)
+    return { contents: 'unknown', difference: null, clause: `${someOf(idsOf(mute))} printed no values` };
+  return isAll
+    ? { contents: 'equal', ...noDifference, clause: 'all nodes print the same values' }
+    : { contents: 'unknown', ...noDifference, clause: 'the nodes that run print the same values' };
+}
+
+function listDivergence({ contents, difference }: Compared): readonly ReportedFinding[] {
+  if (contents !== 'diverged') return [];
+  const text = `diverged: ${difference}`;
+  return [
+    { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') },
+  ];
+}
+
+/** Without epochs, several leaders may be the design. */
+function listRivals(leaders: readonly Answered[]): readonly ReportedFinding[] {
+  const rivals = leaders.filter(({ epoch }) => epoch !== null);
+  if (rivals.length < 2) return [];
+  const epochs = [...new Set(rivals.map(({ epoch }) => epoch))];
+  const text = `${someOf(idsOf(rivals))} say that they lead, in ${epochs.length === 1 ? 'epoch' : 'the epochs'} ${epochs.join(', ')}`;
+  const level = epochs.length < rivals.length ? 'bad' : 'caution';
+  return [{ level, node: null, text, topic: 'several-leaders', brief: 'several leaders', next: null }];
+}
+
+function listRoles(
+  members: readonly NodeId[],
+  answered: readonly Answered[],
+  leaders: readonly Answered[],
+): ShardReport['roles'] {
+  const followers = idsOf(answered.filter(({ role }) => role === 'follower'));
+  const minority = Math.floor((members.length - 1) / 2);
+  return {
+    leader: idsOf(leaders.slice(0, 1)),
+    followers,
+    follower: followers,
+    minority: members.slice(0, minority),
+    majority: members.slice(minority),
+  };
+}
+
+function reportProgram(one: Answered, furthest: number | null): CustomReplicaReport {
+  const { role, leader, epoch, position, digest, keys, sent, suspects, stopped, pending } = one;
+  return {
+    role: role ?? unnamedRole,
+    behind: position === null ? null : furthest! - position,
+    troubles: [],
+    keys: digest === null ? null : keys,
+    suspects,
+    stopped,
+    pending,
+    leader,
+    epoch,
+    position,
+    sent,
+  };
+}
