@@ -1,10 +1,10 @@
-import { unreachable } from '../../lib/assert.ts';
+import { assert, unreachable } from '../../lib/assert.ts';
 import { createChance } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatShardPosition } from '../../replication/token.ts';
-import { registerValue } from '../../verify/history/value.ts';
-import type { Answer, Call } from '../../verify/workloads/workload.ts';
+import { registerValue, type Value } from '../../verify/history/value.ts';
+import type { Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
 import { Session } from '../client/session.ts';
@@ -31,7 +31,7 @@ interface CallResult {
   /** The role in which the node answered a read. The latest snapshot may not show a new role yet. */
   readonly role?: string;
   /** The answer to a read. For a write it is null, or the values that the write left if there are several. */
-  readonly answer: Answer;
+  readonly answer: Value;
   /** The position of a write in the replication log. */
   readonly at: string | null;
 }
@@ -56,7 +56,8 @@ function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }
   const { read, region, guarantee, waitMs } = plan;
   // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
   // that tells nodes the name.
-  const named = guarantee.length > 0 || keyRulesOf(cluster).hasContexts;
+  const named =
+    guarantee.length > 0 || keyRulesOf(cluster).hasContexts || cluster.kind.rules.namesUsers === true;
   // Clients without a region are spread over the regions, or only one node would get writes.
   const groups = region === null ? cluster.kind.rules.regional?.listGroups(cluster.spec) : undefined;
   return new Session(cluster, {
@@ -103,6 +104,7 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
 
   return {
     async call(call) {
+      assert(call.kind !== 'message', 'a workload of keys sends no whole message');
       switch (call.kind) {
         case 'get': {
           const shown = await session.read({ kind: 'get', key: call.key }, { withinMs, parts: partsOf(r) });

@@ -8,8 +8,6 @@ import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/s
 import { subjectOf, type Subject, type SubjectKind } from '../../verify/checkers/subject.ts';
 import { visibilityTimes } from '../../verify/checkers/visibility.ts';
 import type { History } from '../../verify/history/operation.ts';
-import type { Workload } from '../../verify/workloads/workload.ts';
-import { claimsOf } from './claims.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
@@ -61,14 +59,11 @@ export interface Found {
 
 const never = (): boolean => false;
 
-/** `model`: the type of the keys, if the cluster changes it. */
-export function findAnomalies(
-  history: History,
-  workload: Workload,
-  model: SubjectKind = workload.model,
-): Found {
-  const subject = subjectOf(history, { kind: model });
-  const claims = claimsOf(workload, model);
+/** The header of the history names its model and its claims. Without a model, it has no anomalies to count. */
+export function findAnomalies(history: History): Found {
+  const { model, claims = [] } = history.header;
+  const judged = model === undefined ? { ...history, operations: [] } : history;
+  const subject = subjectOf(judged, { kind: (model ?? 'register') as SubjectKind });
   const findings = new Map<Checker, Finding>();
   const findingOf = (checker: Checker): Finding | null => {
     if (!claims.includes(checker.name)) return null;

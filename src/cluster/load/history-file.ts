@@ -10,7 +10,7 @@ export interface Begun {
   readonly process: number;
   readonly session: string;
   readonly f: string;
-  readonly key: string;
+  readonly key: string | null;
   readonly value: Value;
   readonly final?: true;
 }
@@ -65,7 +65,12 @@ export class HistoryFile {
     const id = this.#operations;
     const start = this.#events;
     const startMs = this.#nowMs();
-    const who = { process, ...(session === String(process) ? {} : { session }), f, key };
+    const who = {
+      process,
+      ...(session === String(process) ? {} : { session }),
+      f,
+      ...(key !== null && { key }),
+    };
     const last = final === undefined ? {} : { final };
     this.#operations += 1;
     this.#events += 1;

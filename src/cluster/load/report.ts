@@ -4,6 +4,7 @@ import { findMode } from '../../replication/modes.ts';
 import type { Operation, OperationOutcome } from '../../verify/history/operation.ts';
 import type { Anomalies, Found } from './anomalies.ts';
 import { quantilesOf, rounded, type Quantiles } from './quantiles.ts';
+import type { ReplabError } from '../control/errors/errors.ts';
 
 /** An operation of a load, with data that its history does not contain. */
 export interface Recorded {
@@ -14,6 +15,8 @@ export interface Recorded {
   readonly isRead: boolean;
   /** The code of its error; null if it succeeded. */
   readonly code: string | null;
+  /** The error of an operation in messages. A challenge quotes it. */
+  readonly error?: ReplabError;
   /** The role that the node had when it answered, out of the mode's `readRoles`; null after an error. */
   readonly role: string | null;
 }

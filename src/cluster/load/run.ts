@@ -5,16 +5,10 @@ import { keyRulesOf } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../control/state-dir.ts';
-import type { SubjectKind } from '../../verify/checkers/subject.ts';
-import type { Header, Operation } from '../../verify/history/operation.ts';
-import { assert } from '../../lib/assert.ts';
-import { createRng } from '../../lib/rng.ts';
-import type { Generator, Workload } from '../../verify/workloads/workload.ts';
-import { type WorkloadName, workloads } from '../../verify/workloads/workloads.ts';
-import { type Actor, createActor } from './actor.ts';
+import type { Header, History, Operation } from '../../verify/history/operation.ts';
+import type { Actor } from './actor.ts';
 import { findAnomalies } from './anomalies.ts';
-import { claimsOf } from './claims.ts';
-import { finalReads } from './finals.ts';
+import { driveWorkload, type DrivenWorkload } from './driven.ts';
 import { HistoryFile } from './history-file.ts';
 import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
@@ -22,7 +16,6 @@ import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } 
 import { happenedSince, setupOf } from './setup.ts';
 import type { WriteWatch } from '../client/load-rules.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
-import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 
 export interface LoadRunOptions {
   readonly id: string;
@@ -34,6 +27,20 @@ export interface LoadRunOptions {
   readonly interrupted: AbortSignal;
   /** Called with every operation that is over. */
   onDone(recorded: Recorded, atMs: number): void;
+  /** Called just before the first operation. */
+  beforeClients?(load: RunningLoad): void;
+  /** The final reads wait for this. */
+  afterClients?(load: RunningLoad): Promise<void>;
+  /** Gets the whole history at the end. */
+  onHistory?(history: History): void;
+}
+
+/** A load, for a caller that acts during it. */
+export interface RunningLoad {
+  /** The clock of the history. */
+  nowMs(this: void): number;
+  /** After the time limit, lets a client make one more operation. The history has it, and the report does not. */
+  runOnce(this: void, client: number): Promise<Recorded>;
 }
 
 /** Runs a load to its end. Errors of operations are part of the result; only a full disk makes it throw. */
@@ -42,14 +49,10 @@ export async function runLoad(
   plan: LoadPlan,
   options: LoadRunOptions,
 ): Promise<LoadReport> {
-  const workload: Workload = workloads[plan.workload as WorkloadName];
-  assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
   const { id, startTMs, interrupted } = options;
-  const prefix = choosePrefix(cluster, id);
-  const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const loadRules = await cluster.kind.rules.importLoadRules?.();
   const opening = await cluster.freshSnapshot();
-  const model = modelIn(cluster, workload);
+  const workload = await driveWorkload(cluster, opening, plan, id);
   const header = createHeader(cluster, opening, plan, workload);
   const axisMs = openAxisClock(cluster.dir);
   const beganMs = axisMs();
@@ -63,23 +66,21 @@ export async function runLoad(
     const full = new AbortController();
     const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
     const pace = createPace(plan, nowMs, ended, loadLimits.operations);
-    const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs, watch };
-    const sessions = await runClients(dependencies, options.signal, (one) => {
+    const dependencies: LoadDependencies = { plan, workload, history, live, pace, nowMs, watch };
+    const { sessions, tookMs, later } = await runClients(dependencies, options, (one) => {
       recorded.push(one);
       if (history.bytes >= findHistoryLimit(plan)) full.abort();
       options.onDone(one, nowMs());
     });
-    const tookMs = nowMs();
-    const process = (recorded.length + 1) * plan.clients * plan.pipeline;
-    const finals = await finalReads({ ...dependencies, cluster, prefix, process, interrupted });
+    const done = [...recorded, ...later].map(({ operation }) => operation);
+    const process = (done.length + 1) * plan.clients * plan.pipeline;
+    const finals = await workload.readFinals({ history, process, interrupted, done });
     const happened = await listHappened(cluster, opening, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
-    const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);
-    const found = findAnomalies(
-      { header, operations, keyed: false, logs: finals.logs, happened },
-      workload,
-      model,
-    );
+    const operations = renumber([...done, ...finals.operations]);
+    const whole = { header, operations, keyed: false, logs: finals.logs, happened };
+    options.onHistory?.(whole);
+    const found = findAnomalies(whole);
     return reportOf({
       id,
       plan,
@@ -132,30 +133,23 @@ function createHeader(
   cluster: ClusterConnection,
   opening: Snapshot,
   plan: LoadPlan,
-  workload: Workload,
+  { model, claims }: DrivenWorkload,
 ): Header {
-  const model = modelIn(cluster, workload);
   return {
     life: cluster.life(),
     nodes: opening.nodes.map(({ id }) => id),
     initial: null,
-    model,
-    claims: claimsOf(workload, model),
+    ...(model !== null && { model }),
+    claims,
     setup: setupOf(opening, cluster.spec.shards, plan),
     ...(keyRulesOf(cluster).dropsWrites ? { dropsWrites: true } : {}),
     appended: true,
   };
 }
 
-/** The type of the workload's keys in this cluster. */
-function modelIn(cluster: ClusterConnection, { model }: Workload): SubjectKind {
-  return model === 'register' && keyRulesOf(cluster).hasSiblings ? 'multi-value-register' : model;
-}
-
 interface LoadDependencies {
   readonly plan: LoadPlan;
-  readonly workload: Workload;
-  readonly generator: Generator;
+  readonly workload: DrivenWorkload;
   readonly history: HistoryFile;
   readonly live: LiveCluster;
   readonly pace: Pace;
@@ -171,80 +165,83 @@ function renumber(operations: readonly Operation[]): readonly Operation[] {
   return operations.toSorted((a, b) => a.start - b.start).map((operation, id) => ({ ...operation, id }));
 }
 
-/** Runs all clients. Returns the costs of their sessions together. */
+interface ClientsRun {
+  /** The costs of all sessions together. */
+  readonly sessions: SessionCosts;
+  readonly tookMs: number;
+  /** The operations of `runOnce`. */
+  readonly later: readonly Recorded[];
+}
+
 async function runClients(
   dependencies: LoadDependencies,
-  stopped: AbortSignal,
+  options: LoadRunOptions,
   onDone: (recorded: Recorded) => void,
-): Promise<SessionCosts> {
-  const { plan, live, watch } = dependencies;
+): Promise<ClientsRun> {
+  const { plan, live, watch, workload, nowMs } = dependencies;
   const { clients, pipeline, seed, asPrefix } = plan;
-  const slots = clients * pipeline;
   const actors = Array.from({ length: clients }, (_, client) =>
-    createActor(live.connectionOf(client), {
+    workload.createActor(live.connectionOf(client), {
       as: `${asPrefix}${client + 1}`,
       plan,
       client,
       seed: seed + client,
-      stopped,
+      stopped: options.signal,
       watch,
     }),
   );
+  const slots = Array.from({ length: clients * pipeline }, (_, slot): Slot => {
+    const client = slot % clients;
+    return { slot, client, session: `${asPrefix}${client + 1}`, actor: actors[client]!, process: slot };
+  });
+  const later: Recorded[] = [];
+  const runOnce = async (client: number): Promise<Recorded> => {
+    const recorded = await runOperation(dependencies, slots[client]!, nowMs());
+    later.push(recorded);
+    return recorded;
+  };
   try {
-    await Promise.all(
-      Array.from({ length: slots }, (_, slot) => {
-        const client = slot % clients;
-        const slotClient = {
-          slot,
-          slots,
-          client,
-          session: `${asPrefix}${client + 1}`,
-          actor: actors[client]!,
-        };
-        return runSlot(dependencies, slotClient, onDone);
-      }),
-    );
-    return costsOf(actors.map(({ counts }) => counts));
+    options.beforeClients?.({ nowMs, runOnce });
+    await Promise.all(slots.map((slot) => runSlot(dependencies, slot, onDone)));
+    const tookMs = nowMs();
+    await options.afterClients?.({ nowMs, runOnce });
+    return { sessions: costsOf(actors.map(({ counts }) => counts)), tookMs, later };
   } finally {
     for (const actor of actors) actor.close();
   }
 }
 
-interface SlotClient {
+/** A sequence of operations of one client. A client with a pipeline has several. */
+interface Slot {
   readonly slot: number;
-  readonly slots: number;
   readonly client: number;
   readonly session: string;
   readonly actor: Actor;
+  /** After an unknown outcome the slot goes on as a new process, as in Jepsen. */
+  process: number;
 }
 
-/**
- * Runs the operations of a slot one after another. After an unknown outcome the slot goes on as a new process, as in
- * Jepsen.
- */
 async function runSlot(
   dependencies: LoadDependencies,
-  slotClient: SlotClient,
+  slot: Slot,
   onDone: (recorded: Recorded) => void,
 ): Promise<void> {
-  const { slot, slots } = slotClient;
-  for (let process = slot; ;) {
-    const dueMs = await dependencies.pace.next(slot);
+  for (;;) {
+    const dueMs = await dependencies.pace.next(slot.slot);
     if (dueMs === null) return;
-    const recorded = await runOperation(dependencies, slotClient, process, dueMs);
-    if (recorded.operation.outcome === 'info') process += slots;
+    const recorded = await runOperation(dependencies, slot, dueMs);
     onDone(recorded);
     if (recorded.code !== null) await dependencies.pace.rest();
   }
 }
 
 async function runOperation(
-  { generator, history, workload, live, nowMs }: LoadDependencies,
-  { client, session, actor }: SlotClient,
-  process: number,
+  { plan, history, workload, live, nowMs }: LoadDependencies,
+  slot: Slot,
   dueMs: number,
 ): Promise<Recorded> {
-  const { f, key, value, call } = generator.next(client);
+  const { client, session, actor, process } = slot;
+  const { f, key, value, call } = workload.generator.next(client);
   const isRead = f === 'read';
   const begun = history.begin({ process, session, f, key, value });
   const over = (operation: Operation, code: string | null, role: Recorded['role']): Recorded => {
@@ -253,12 +250,16 @@ async function runOperation(
   try {
     const { node, role, answer, at } = await actor.call(call);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
-    const seenRole = live.roleOf(node, key);
+    const seenRole = live.roleOf(node, key ?? '');
     return over(begun.ended('ok', node, output, at), null, seenRole === null ? null : (role ?? seenRole));
   } catch (thrown) {
-    const { code, facts, definite } = clusterErrorOf(thrown);
-    const node = typeof facts.node === 'string' ? facts.node : null;
-    return over(begun.ended(definite ? 'fail' : 'info', node, value), code, null);
+    const error = clusterErrorOf(thrown);
+    const node = typeof error.facts.node === 'string' ? error.facts.node : null;
+    // A read changes nothing, whatever became of it.
+    const isDefinite = error.definite || (isRead && call.kind === 'message');
+    if (!isDefinite) slot.process += plan.clients * plan.pipeline;
+    const failed = over(begun.ended(isDefinite ? 'fail' : 'info', node, value), error.code, null);
+    return call.kind === 'message' ? { ...failed, error } : failed;
   }
 }
 
@@ -268,9 +269,4 @@ function clusterErrorOf(thrown: unknown): ReplabError {
   if (error.code === 'internal' || error.code === 'disk-full' || error.code === 'state-unwritable')
     throw thrown;
   return error;
-}
-
-/** An attached cluster still has the keys of earlier attachments, whose loads had the same ids. */
-function choosePrefix(cluster: ClusterConnection, id: string): string {
-  return cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { LoadPlan } from '../../../src/cluster/control/load-plan.ts';
 import type { Operation, OperationOutcome } from '../../../src/verify/history/operation.ts';
 import { findAnomalies } from '../../../src/cluster/load/anomalies.ts';
+import { claimsOf } from '../../../src/cluster/load/claims.ts';
 import { reportOf, type LoadReport, type Recorded } from '../../../src/cluster/load/report.ts';
 import { workloads } from '../../../src/verify/workloads/workloads.ts';
 import { lanes } from '../../verify/checkers/lanes.ts';
@@ -56,10 +57,11 @@ function reportOn(done: readonly Done[], tookMs: number): LoadReport {
     notBegun: 0,
     nodes: ['n1', 'n2'],
     recorded,
-    found: findAnomalies(
-      { header: { initial: null, nodes: ['n1', 'n2'] }, operations, keyed: false },
-      workloads.register,
-    ),
+    found: findAnomalies({
+      header: { initial: null, nodes: ['n1', 'n2'], model: 'register', claims: claimsOf(workloads.register) },
+      operations,
+      keyed: false,
+    }),
     sessions: { waits: 0, waitedMs: 0, moves: 0, losses: 0 },
     finals: [],
     doubt: null,
@@ -130,18 +132,15 @@ test.for([
     const { operations, ...history } = lanes`
     1: |- add 1 @n1 -||- add 1 @n1 -||- read → 2 @n1 -|`;
     const starts = last.startsWith('2') ? ['1@n1/1', '2@n2/4'] : ['1@n1/1'];
-    const { anomalies } = findAnomalies(
-      {
-        ...history,
-        header: { nodes: ['n1', 'n2'] },
-        operations: operations.map((one, i) => ({ ...one, at: `1@n1/${i + 3}` })),
-        logs: [
-          { node: 'n1', shard: 0, log: null },
-          { node: 'n2', shard: 0, log: { starts, last } },
-        ],
-      },
-      workloads.counter,
-    );
+    const { anomalies } = findAnomalies({
+      ...history,
+      header: { nodes: ['n1', 'n2'], model: 'counter', claims: claimsOf(workloads.counter) },
+      operations: operations.map((one, i) => ({ ...one, at: `1@n1/${i + 3}` })),
+      logs: [
+        { node: 'n1', shard: 0, log: null },
+        { node: 'n2', shard: 0, log: { starts, last } },
+      ],
+    });
     expect(anomalies).toMatchObject({ lostWrites, undecidedWrites });
   },
 );

@@ -32,6 +32,13 @@ import {
 } from '../params.ts';
 import type { Chance } from '../../../lib/chance.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
+import { requestEvents } from '../../../cluster/control/client.ts';
+import type { MessageWorkload } from '../../../verify/workloads/messages/message-workload.ts';
+import {
+  findMessageWorkload,
+  maelstromWorkloads,
+} from '../../../verify/workloads/messages/message-workloads.ts';
 
 const asPrefix = text('NAME', 'prefix for the names of the users: u gives u1, u2, …', parseIdentity);
 
@@ -81,12 +88,7 @@ const defaultForMs = 5000;
 /** A plan for a load. If `read` is null, the mode of the cluster decides where clients read. */
 export type AskedLoad = Omit<LoadPlan, 'read'> & { readonly read: string | null };
 
-export function planOf(
-  workload: WorkloadName,
-  options: LoadOptions,
-  seed: number,
-  endless: boolean,
-): AskedLoad {
+export function planOf(workload: string, options: LoadOptions, seed: number, endless: boolean): AskedLoad {
   const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
   return {
     workload,
@@ -98,7 +100,7 @@ export function planOf(
     ...(options['max-history'] !== null && { historyBytes: options['max-history'] }),
     keys,
     seed,
-    reads: options.reads ?? workloads[workload].reads,
+    reads: options.reads ?? (findMessageWorkload(workload) ?? workloads[workload as WorkloadName]).reads,
     read,
     ...((w ?? r) !== null && { levels: { ...(w !== null && { w }), ...(r !== null && { r }) } }),
     ...(options.repair && { repair: true }),
@@ -122,7 +124,9 @@ export async function planFor(
   chance: Chance,
 ): Promise<LoadPlan> {
   const { region, workload, guarantee } = asked;
-  refuseWorkload(workloads[workload as WorkloadName], cluster);
+  const messages = findMessageWorkload(workload);
+  if (messages === null) refuseWorkload(workloads[workload as WorkloadName], cluster);
+  else await refuseMessages(messages, asked, cluster);
   refuseLevels(asked, cluster);
   const read = asked.read ?? defaultPolicy(cluster.kind.rules).kind;
   const policy = parseReadPolicy(read);
@@ -148,15 +152,61 @@ function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
   if (message !== null) throw usageError('load', message);
 }
 
+/** The workloads of Maelstrom that `check` can judge. The others run only as challenges. */
+export const loadedMessages: readonly MessageWorkload[] = maelstromWorkloads.filter(
+  ({ model }) => model !== null,
+);
+
+/** The operations of which a cluster's loads can be made. A list begins with a `cas` on a missing key. */
+export function listLoadOperations({ face, rules }: ClientKind): readonly string[] {
+  return face.accepted.operations.filter((op) => op !== 'cas' || rules.casNeedsKey !== true);
+}
+
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */
 function refuseWorkload({ name, needs }: Workload, { name: cluster, spec, kind }: ClusterConnection): void {
-  const { operations, without = {} } = kind.face.accepted;
+  const { without = {} } = kind.face.accepted;
+  const operations = listLoadOperations(kind);
   const missing = needs.find((one) => !operations.includes(one));
   if (missing === undefined) return;
-  const possible = workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op)));
+  const possible = [
+    ...workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op))),
+    ...(kind.access.openMessenger === undefined ? [] : loadedMessages.map((one) => one.name)),
+  ];
   const why = without[missing] === undefined ? '' : `, because ${without[missing]}`;
   const detail = `The workload ${name} needs the operation \`${missing}\`. The mode ${spec.mode} does not have it${why}. These workloads work: ${possible.join(', ')}`;
   throw new ReplabError('unsupported', { cluster, detail, advice: 'Name one of these workloads.' });
+}
+
+async function refuseMessages(
+  { name, hasOneObject }: MessageWorkload,
+  { read }: AskedLoad,
+  connection: ClusterConnection,
+): Promise<void> {
+  const { name: cluster, kind } = connection;
+  if (kind.access.openMessenger === undefined) {
+    const detail = `The workload ${name} needs nodes that run your own program`;
+    throw new ReplabError('unsupported', {
+      cluster,
+      detail,
+      advice: '`replab help own-nodes` shows how to start them.',
+    });
+  }
+  if (read !== null)
+    throw usageError(
+      'load',
+      `In the workload ${name}, each client stays at one node, so --read does not fit.`,
+    );
+  if (!hasOneObject) return;
+  const last = (await requestEvents(connection, 0)).findLast(
+    (event) => event.name === 'reset' || (event.name === 'load-started' && event.fields.workload === name),
+  );
+  if (last?.name !== 'load-started') return;
+  const detail = `The workload ${name} has no keys, so a second load would meet the data of the first`;
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail,
+    advice: `Empty the nodes first: \`replab reset -c ${cluster}\`.`,
+  });
 }
 
 /**

@@ -2,22 +2,22 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
-import { workloads, workloadNames, type WorkloadName } from '../../../verify/workloads/workloads.ts';
+import { workloads, workloadNames } from '../../../verify/workloads/workloads.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
-import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
+import { loadedMessages, loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
 import { withCompletion, flag, optional, requiredChoice } from '../params.ts';
 
-const whats = [...workloadNames, 'stop', 'ls'] as const;
-type What = (typeof whats)[number];
+const whats = [...workloadNames, ...loadedMessages.map(({ name }) => name), 'stop', 'ls'];
 
 export const loadCommand = defineCommand({
   name: 'load',
   summary: 'run many clients at once, and report speed, refusals and anomalies such as stale reads',
   notes: [
     `Workloads:\n${workloadNames.map((name) => `  ${name}\n      ${workloads[name].summary}`).join('\n')}`,
+    `With \`up --program\`, these workloads of Maelstrom work too: ${loadedMessages.map(({ name }) => name).join(', ')}.`,
     'All operations and their results are recorded as a history, and at the end the load reads every key from every node that has caught up. `replab check` checks the history. The keys begin with the id of the load, so they are new.',
     'With a rate, operations start at fixed times, also while earlier ones are slow, and their latency counts from these times. With `--rate max`, each client sends its next operation as soon as it has an answer.',
     '`--background`: the load runs in its own process until `load stop`, `--for`, `--max-history`, a million operations or `down`. The command prints the id of the load after the first acknowledged operation. If there is none within --timeout, it ends with exit 5 and the reason. `load stop` ends the load and prints its report.',
@@ -62,7 +62,7 @@ export const loadCommand = defineCommand({
 });
 
 interface Input {
-  readonly args: { readonly what: What };
+  readonly args: { readonly what: string };
   readonly options: Parameters<typeof planOf>[1] & { readonly background: boolean };
 }
 
@@ -72,7 +72,7 @@ function isRun({ args: { what } }: Input): boolean {
 
 /** Only for an input that runs a workload, not for `stop` and `ls`. */
 function planIn({ args: { what }, options }: Input, seed: number): AskedLoad {
-  return planOf(what as WorkloadName, options, seed, options.background);
+  return planOf(what, options, seed, options.background);
 }
 
 /** Runs the load in this process until it ends. */
@@ -82,7 +82,9 @@ async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentRes
   return await withCluster(uninterrupted, async (cluster) => {
     const plan = await planFor(cluster, asked, context.chance);
     let id = '';
-    const registers = workloads[plan.workload as WorkloadName].model === 'register';
+    const registers = workloadNames.some(
+      (name) => name === plan.workload && workloads[name].model === 'register',
+    );
     const live = createLive(() => id, registers, context.progress);
     const { document, event } = await runAnnounced(cluster, plan, {
       signal: context.signal,

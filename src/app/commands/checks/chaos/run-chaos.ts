@@ -10,6 +10,7 @@ import { loadCommand } from '../load.ts';
 import { callCommand } from '../../shared/call-command.ts';
 import { waitCommand } from '../wait.ts';
 import { requestEvents } from '../../../../cluster/control/client.ts';
+import { listLoadOperations } from '../load-options.ts';
 
 /** The time that a healed cluster gets for each step of its recovery. */
 const recoveryMs = 30_000;
@@ -84,7 +85,7 @@ export async function runChaos(
 /** Each workload lets other checkers apply. */
 function chooseWorkloads({ spec, kind }: ClusterConnection): readonly string[] {
   const { shards } = spec;
-  const { operations } = kind.face.accepted;
+  const operations = listLoadOperations(kind);
   return workloadNames.filter((name) =>
     workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
   );

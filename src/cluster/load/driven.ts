@@ -1,0 +1,127 @@
+/** The steps of a load that depend on how its clients talk to the nodes: in operations on keys, or in whole messages. */
+import { existsSync } from 'node:fs';
+import { assert } from '../../lib/assert.ts';
+import { createRng } from '../../lib/rng.ts';
+import { decodeText } from '../../model/message-body.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { SubjectKind } from '../../verify/checkers/subject.ts';
+import type { Operation } from '../../verify/history/operation.ts';
+import type { Value } from '../../verify/history/value.ts';
+import {
+  planChange,
+  type MessageWorkload,
+  type PlannedMessage,
+} from '../../verify/workloads/messages/message-workload.ts';
+import { findMessageWorkload } from '../../verify/workloads/messages/message-workloads.ts';
+import { listNeighbours, type TopologyName } from '../../verify/workloads/messages/topologies.ts';
+import type { Answer, Generator, Workload } from '../../verify/workloads/workload.ts';
+import { workloads, type WorkloadName } from '../../verify/workloads/workloads.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
+import { keyRulesOf } from '../client/mode-rules.ts';
+import type { LoadPlan } from '../control/load-plan.ts';
+import { manualHistory, paths } from '../control/state-dir.ts';
+import { ownKeyPrefix } from '../servers/attached/attachment.ts';
+import { createActor, type Actor, type ActorOptions } from './actor.ts';
+import { askFinalReads } from './asked-finals.ts';
+import { claimsOf } from './claims.ts';
+import { finalReads, type Finals, type FinalsOptions } from './finals.ts';
+import { createMessageActor } from './message-actor.ts';
+
+type Ending = Pick<FinalsOptions, 'history' | 'process' | 'interrupted'> & {
+  readonly done: readonly Operation[];
+};
+
+/** A workload on one cluster. */
+export interface DrivenWorkload {
+  /** The type of the keys in this cluster; null if the requests store nothing. */
+  readonly model: SubjectKind | null;
+  readonly claims: readonly string[];
+  readonly generator: Generator;
+  /** Converts the answer to a read into the value for the history. */
+  shown(answer: Value): Value;
+  createActor(connection: ClusterConnection, options: ActorOptions): Actor;
+  readFinals(ending: Ending): Promise<Finals>;
+}
+
+/** Each load has this many numbers for its keys. */
+const keysPerLoad = 1_000_000;
+
+/** Throws the error of a node that does not take its `topology`. */
+export async function driveWorkload(
+  cluster: ClusterConnection,
+  opening: Snapshot,
+  plan: LoadPlan,
+  id: string,
+): Promise<DrivenWorkload> {
+  const workload = findMessageWorkload(plan.workload);
+  if (workload === null) return driveKeys(cluster, plan, id);
+  if (workload.needsTopology) await sendTopology(cluster, opening, plan);
+  // The first load has the keys from 0 on, unless the user has written keys by hand.
+  const turn = Number(id.slice(1)) - (existsSync(paths.history(cluster.dir, manualHistory)) ? 0 : 1);
+  const nodes = cluster.spec.nodes.length;
+  const generator = workload.create({
+    ...plan,
+    nodes,
+    firstKey: turn * keysPerLoad,
+    rng: createRng(plan.seed),
+  });
+  return {
+    model: workload.model,
+    claims: workload.claims,
+    generator,
+    shown: (answer) => answer,
+    createActor: (_connection, { as, client }) =>
+      createMessageActor(cluster, opening, { as: `${id}/${as}`, client, plan }),
+    readFinals: (ending) => askFinalReads({ ...ending, cluster, workload, generator, plan }),
+  };
+}
+
+function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): DrivenWorkload {
+  const workload: Workload = workloads[plan.workload as WorkloadName];
+  assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
+  // An attached cluster still has the keys of earlier attachments, whose loads had the same ids.
+  const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
+  const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
+  const model =
+    workload.model === 'register' && keyRulesOf(cluster).hasSiblings
+      ? 'multi-value-register'
+      : workload.model;
+  const parts = { cluster, generator, plan };
+  return {
+    model,
+    claims: claimsOf(workload, model),
+    generator,
+    shown: (answer) => workload.shown(answer as Answer),
+    createActor,
+    readFinals: (ending) =>
+      cluster.kind.access.openMessenger === undefined
+        ? finalReads({ ...ending, ...parts, workload, prefix })
+        : askFinalReads({ ...ending, ...parts, workload: readingTexts }),
+  };
+}
+
+/** The final reads of a workload of `get` and `put` on the user's program. */
+const readingTexts: Pick<MessageWorkload, 'converges' | 'planFinalRead'> = {
+  converges: true,
+  planFinalRead: (key): PlannedMessage => ({
+    f: 'read',
+    key,
+    value: null,
+    call: {
+      kind: 'message',
+      body: { type: 'read', key },
+      expected: '"value" must be there',
+      take: ({ value }) => (value === undefined || value === null ? value : decodeText(value)),
+      mayMissKey: true,
+    },
+  }),
+};
+
+async function sendTopology(cluster: ClusterConnection, snapshot: Snapshot, plan: LoadPlan): Promise<void> {
+  const { nodes } = cluster.spec;
+  const topology = listNeighbours((plan.topology ?? 'grid') as TopologyName, nodes);
+  const actor = createMessageActor(cluster, snapshot, { client: 0, plan });
+  await Promise.all(
+    nodes.map((_, i) => actor.call(planChange({ type: 'topology', topology }, null, i))),
+  ).finally(() => actor.close());
+}

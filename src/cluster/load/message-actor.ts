@@ -1,0 +1,57 @@
+import { assert } from '../../lib/assert.ts';
+import { quoteStart } from '../../lib/controls.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Value } from '../../verify/history/value.ts';
+import type { MessageCall } from '../../verify/workloads/workload.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
+import { placeIn, targetIn } from '../client/cluster-view.ts';
+import type { Messenger } from '../client/engine-access.ts';
+import { errorOfExchange } from '../client/exchange-errors.ts';
+import { firstState } from '../client/session/state.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import type { LoadPlan } from '../control/load-plan.ts';
+import { errorCodes } from '../../model/message-body.ts';
+import type { Actor } from './actor.ts';
+
+export interface MessageActorOptions {
+  /** The user, whom the nodes see as one client. Without it, each connection is a client. */
+  readonly as?: string;
+  /** Its number in the load, from 0, which chooses its node. */
+  readonly client: number;
+  readonly plan: Pick<LoadPlan, 'region' | 'withinMs'>;
+}
+
+/** A client that sends each request to one node, once, as those of Maelstrom do. It never looks for a leader. */
+export function createMessageActor(
+  cluster: ClusterConnection,
+  snapshot: Snapshot,
+  { as, client, plan: { region, withinMs } }: MessageActorOptions,
+): Actor {
+  const { name, spec, kind } = cluster;
+  const messengers = new Map<NodeId, Messenger>();
+  const send = async (node: NodeId, { body, take, expected, mayMissKey }: MessageCall): Promise<Value> => {
+    if (!messengers.has(node))
+      messengers.set(node, kind.access.openMessenger!(targetIn(snapshot, node, placeIn(cluster, region))!));
+    const exchange = await messengers.get(node)!.send(body, as, withinMs);
+    if (exchange.type !== 'reply') {
+      if (mayMissKey === true && exchange.code === errorCodes.noSuchKey) return null;
+      throw errorOfExchange(exchange, { cluster: name, node }, withinMs);
+    }
+    const value = take(exchange.body);
+    if (value !== undefined) return value;
+    const detail = `it answered \`${body.type}\` with ${quoteStart(JSON.stringify(exchange.body))}, but ${expected}`;
+    throw new ReplabError('program-mistake', { cluster: name, node, detail });
+  };
+  return {
+    async call(call) {
+      assert(call.kind === 'message', 'a workload of messages has no other calls');
+      const node = spec.nodes[(call.node ?? client) % spec.nodes.length]!;
+      return { node, answer: await send(node, call), at: null };
+    },
+    counts: firstState(null).counts,
+    close() {
+      for (const messenger of messengers.values()) messenger.close();
+    },
+  };
+}
