@@ -21,7 +21,7 @@ const contracts = [
   'verify/history',
   ...model,
 ];
-const records = ['verify/checkers', 'verify/workloads', 'verify/history'];
+const records = ['verify/challenges', 'verify/checkers', 'verify/workloads', 'verify/history'];
 
 /**
  * The folders of src/, top to bottom, and what each may import. Read this table as the architecture: imports go
@@ -162,6 +162,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'node/process': { from: ['node/store', ...model] },
   'node/store': { from: model },
   'verify/sim': { from: model },
+  'verify/challenges': { from: ['verify/checkers', 'verify/workloads', 'verify/history', 'lib'], pure: true },
   'verify/checkers': { from: ['verify/history', 'replication', 'lib'], pure: true },
   'verify/traces': { from: ['verify/datasets', 'model'], pure: true },
   'verify/datasets': { from: ['model', 'replication', 'lib'], pure: true },

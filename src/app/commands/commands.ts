@@ -23,6 +23,7 @@ export interface CommandRow {
 /** Every command. The command line, its help and the README's table are made from this. */
 export const commands = {
   lab: { group: 'labs', load: async () => (await import('./labs/lab.ts')).labCommand },
+  challenge: { group: 'labs', load: async () => (await import('./labs/challenge.ts')).challengeCommand },
   up: { group: 'clusters', load: async () => (await import('./clusters/up.ts')).upCommand },
   run: { group: 'clusters', load: async () => (await import('./clusters/run.ts')).runProgramCommand },
   drill: { group: 'clusters', load: async () => (await import('./clusters/drill.ts')).drillCommand },

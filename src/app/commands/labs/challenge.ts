@@ -1,0 +1,128 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
+import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
+import type { Challenge } from '../../../verify/challenges/challenge.ts';
+import { maelstromWorkloads } from '../../../verify/workloads/messages/message-workloads.ts';
+import { verdictExits } from '../checks/check.ts';
+import { refuseProgramInLab } from '../clusters/setup-command.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { optional, several, text, withCompletion } from '../params.ts';
+import { files, fixed } from '../shared/completes.ts';
+import { buildChallenge, maelstromOptions, type MaelstromValues } from './challenge/options.ts';
+import {
+  describeChallenge,
+  drawWitness,
+  formatChallengeJunit,
+  type FinishedChallenge,
+} from './challenge/text.ts';
+
+const workloadNames = maelstromWorkloads.map(({ name }) => name);
+
+export const challengeCommand = defineCommand({
+  name: 'challenge',
+  summary: 'test your own node under load and faults: exit 0 passed, 1 failed, 2 not decided',
+  notes: [
+    'Each node runs your program, which reads and prints the JSON lines of Maelstrom. `replab help own-nodes` describes the messages.',
+    `Workloads:\n${maelstromWorkloads.map(({ name, summary }) => `  ${name}\n      ${summary}`).join('\n')}`,
+    'The options have the names and units of `maelstrom test`. The same --seed gives the same faults; the timing of real processes differs from run to run.',
+  ],
+  args: {
+    what: withCompletion(fixed(...workloadNames), optional('WHAT', 'a workload')),
+    command: withCompletion(files, several('COMMAND', 'your program and its arguments, after --', false)),
+  },
+  options: {
+    workload: {
+      ...withCompletion(fixed(...workloadNames), text('NAME', 'the workload, in place of WHAT')),
+      short: 'w',
+    },
+    bin: withCompletion(files, text('FILE', 'your program, in place of COMMAND')),
+    ...maelstromOptions,
+    junit: withCompletion(files, text('FILE', 'write the result as JUnit XML')),
+    report: withCompletion(
+      files,
+      text('FILE', 'write the page of the run to this file, also if it has passed'),
+    ),
+  },
+  examples: [],
+  endless: () => true,
+  removesCluster: () => true,
+  unwindMs: 10_000,
+  async run(context, { args, options }) {
+    // `maelstrom test -w echo` carries over with or without the word `test`.
+    const words = [args.what ?? [], args.command].flat();
+    const [name, ...command] =
+      options.workload === null ? words : [options.workload, ...words.slice(words[0] === 'test' ? 1 : 0)];
+    if (name === undefined) throw usageError('challenge', `Name a workload: ${workloadNames.join(', ')}.`);
+    const challenge = chooseChallenge(name, options);
+    refuseProgramInLab(context, 'challenge', '`challenge`');
+    const program = chooseCommand(name, command, options.bin);
+    const { report, junit } = options;
+    if (report !== null)
+      (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
+    const { attemptChallenge } = await import('./challenge/attempt.ts');
+    const again = formatRepeat(context, name, command);
+    const finished = await attemptChallenge(context, { challenge, program, report, again });
+    if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
+    return toDocument(finished);
+  },
+});
+
+function chooseChallenge(name: string, options: MaelstromValues): Challenge {
+  const workload = maelstromWorkloads.find((one) => one.name === name);
+  if (workload !== undefined) return buildChallenge(workload, options);
+  const known = `the workloads are: ${workloadNames.join(', ')}.`;
+  if (name === 'kafka')
+    throw usageError('challenge', `replab has no checker for the offsets of the workload kafka; ${known}`);
+  const guess = didYouMean(closestWord(name, workloadNames));
+  throw usageError('challenge', `There is no challenge ${JSON.stringify(name)}; ${known}${guess}`);
+}
+
+/** Returns a line of the shell. One word that names no file is such a line already, as in `up --program`. */
+function chooseCommand(name: string, command: readonly string[], bin: string | null): string {
+  if (bin !== null && command.length > 0)
+    throw usageError('challenge', 'Give your program after -- or with --bin, not both.');
+  const words = bin === null ? command : [existsSync(bin) ? resolve(bin) : bin];
+  if (words.length === 0)
+    throw usageError('challenge', `Name your program: \`replab challenge ${name} -- python3 node.py\`.`);
+  return words.length === 1 && !existsSync(words[0]!) ? words[0]! : words.map(quoteLiterally).join(' ');
+}
+
+/** The repeated run must not replace the files of this one. */
+function formatRepeat({ typed, chance }: Context, name: string, command: readonly string[]): string {
+  const options = Object.entries(typed?.options ?? {})
+    .filter(([option]) => !['workload', 'junit', 'report', 'seed'].includes(option))
+    .flatMap(([option, values]) => values.flatMap((value) => [`--${option}`, value]));
+  const words = [
+    name,
+    ...options,
+    '--seed',
+    String(chance.seed),
+    ...(command.length === 0 ? [] : ['--', ...command]),
+  ];
+  return `${typed?.calledAs() ?? 'replab'} challenge ${words.map(quoteWord).join(' ')}`;
+}
+
+function toDocument(finished: FinishedChallenge): DocumentResult {
+  const { challenge, verdict, decisive, demands, ...run } = finished;
+  const { name, workload, nodes, clients, ratePerS, forMs, network } = challenge;
+  const json = {
+    schema: 'replab.challenge/1',
+    challenge: name,
+    verdict,
+    promise: decisive?.name ?? null,
+    sentence: decisive?.sentence ?? null,
+    lanes: decisive === null ? [] : drawWitness(decisive),
+    promises: demands.map((one) => ({ name: one.name, verdict: one.verdict })),
+    setting: { workload: workload.name, nodes, clients, ratePerS, forMs, network },
+    ...run,
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style) => describeChallenge(finished, style),
+    exit: verdictExits[decisive?.verdict ?? 'valid'],
+  };
+}

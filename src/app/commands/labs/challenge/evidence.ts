@@ -1,0 +1,50 @@
+/** The files that a run leaves, so that the learner can find the cause of a failure. */
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { readFileEnd } from '../../../../cluster/control/file-part.ts';
+import { makePrivateDir, paths } from '../../../../cluster/control/state-dir.ts';
+import { copyRecording } from '../../../../cluster/recording/read-recording.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { Context } from '../../command.ts';
+
+const tailBytes = 2000;
+const tailLines = 12;
+
+/** A name with a dot at its start is no cluster. */
+export function findChallengesDir(root: string): string {
+  return join(root, '.challenges');
+}
+
+/** Copies the recording and the logs of the nodes. They replace those of the challenge's last failure. */
+export function keepEvidence(
+  root: string,
+  name: string,
+  { dir, spec }: Pick<ClusterConnection, 'dir' | 'spec'>,
+): string {
+  const kept = join(findChallengesDir(root), name);
+  rmSync(kept, { recursive: true, force: true });
+  makePrivateDir(kept);
+  copyRecording(dir, kept);
+  for (const node of spec.nodes) {
+    const log = paths.nodeLog(dir, node);
+    if (existsSync(log)) cpSync(log, join(kept, `${node}.log`));
+  }
+  return kept;
+}
+
+export function readLogTail(dir: string, node: NodeId): readonly string[] {
+  const text = tryOr(() => readFileEnd(paths.nodeLog(dir, node), 0, tailBytes).bytes.toString(), '');
+  const lines = text.replaceAll('\t', '  ').split('\n');
+  return lines.filter((line) => line.trim() !== '').slice(-tailLines);
+}
+
+/** Writes the page of the run in `dir`. */
+export async function writePage(context: Context, dir: string, file: string): Promise<void> {
+  const { describeRecordedRun } = await import('../../status/report-page.ts');
+  const { writeReportFile } = await import('../../status/report-file.ts');
+  context.progress('drawing the page');
+  const { run } = await describeRecordedRun({ ...context, progress() {} }, { dir, load: null });
+  await writeReportFile('challenge', file, [run], null);
+}

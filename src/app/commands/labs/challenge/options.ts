@@ -1,0 +1,133 @@
+import { usageError } from '../../../../cluster/control/errors/errors.ts';
+import { maxNodes } from '../../../../model/spec.ts';
+import { listDemands, type Challenge } from '../../../../verify/challenges/challenge.ts';
+import { isolationLevels } from '../../../../verify/challenges/claims.ts';
+import { nemesisNames, planNemeses } from '../../../../verify/challenges/nemesis.ts';
+import type { MessageWorkload } from '../../../../verify/workloads/messages/message-workload.ts';
+import { topologyNames } from '../../../../verify/workloads/messages/topologies.ts';
+import type { Option, ValuesOf } from '../../command.ts';
+import { choice, integer, parsedOption, parseWordOf, UsageError, withCompletion } from '../../params.ts';
+import { fixed } from '../../shared/completes.ts';
+
+const usual = {
+  nodes: 3,
+  ratePerS: 50,
+  seconds: 20,
+  intervalSeconds: 10,
+  clientsPerNode: 2,
+  keys: 5,
+} as const;
+const mostClients = 1000;
+/** Such a history takes about a gigabyte while it is judged. */
+const mostOperations = 200_000;
+
+function decimal(placeholder: string, summary: string, least: number, most: number): Option<number | null> {
+  return parsedOption(placeholder, summary, (given) => {
+    const number = /^\d+(?:\.\d+)?$/.test(given) ? Number(given) : Number.NaN;
+    if (!(number >= least && number <= most))
+      throw new UsageError(`a number from ${least} to ${most}, without a unit`);
+    return number;
+  });
+}
+
+function wordList<T extends string>(
+  placeholder: string,
+  summary: string,
+  words: readonly T[],
+): Option<readonly T[] | null> {
+  const parse = (given: string): readonly T[] => given.split(',').map((word) => parseWordOf(...words)(word));
+  return withCompletion(fixed(...words), parsedOption(placeholder, `${summary}: ${words.join(', ')}`, parse));
+}
+
+/** The options of `maelstrom test`, with its names and units. */
+export const maelstromOptions = {
+  'node-count': integer('N', `the number of nodes; the default is ${usual.nodes}`, 1, maxNodes),
+  'time-limit': decimal('SECONDS', `how long the clients work; the default is ${usual.seconds}`, 1, 3600),
+  rate: decimal(
+    'N',
+    `requests per second of all clients together; the default is ${usual.ratePerS}`,
+    0.1,
+    10_000,
+  ),
+  concurrency: parsedOption(
+    'N|Kn',
+    `the number of clients, or K for each node; the default is ${usual.clientsPerNode}n`,
+    (given) => {
+      const [, number, perNode] = /^([1-9]\d{0,3})(n?)$/.exec(given) ?? [];
+      if (number === undefined)
+        throw new UsageError('a number of clients, such as 4, or 2n for two at each node');
+      return (nodes: number): number => Number(number) * (perNode === 'n' ? nodes : 1);
+    },
+  ),
+  latency: decimal('MS', 'the delay of each message between two nodes', 0, 10_000),
+  nemesis: wordList('FAULTS', 'the faults; without --node-count, the default is partition', [
+    ...nemesisNames,
+    'none',
+  ]),
+  'nemesis-interval': decimal(
+    'SECONDS',
+    `the longest usual time between two changes of the faults; the default is ${usual.intervalSeconds}`,
+    0.5,
+    3600,
+  ),
+  availability: withCompletion(
+    fixed('total'),
+    parsedOption('total|SHARE', 'the share of requests that must succeed, such as 0.9', (given) => {
+      if (given === 'total') return 1;
+      if (!/^(?:0?\.\d+|1(?:\.0+)?)$/.test(given))
+        throw new UsageError('total, or a share from 0 to 1 such as 0.9');
+      return Number(given);
+    }),
+  ),
+  'consistency-models': wordList(
+    'LEVELS',
+    'the isolation that transactions need; the default is the last',
+    isolationLevels,
+  ),
+  topology: choice('SHAPE', 'the neighbours that broadcast suggests; the default is grid', topologyNames),
+} as const;
+
+export type MaelstromValues = ValuesOf<typeof maelstromOptions>;
+
+/** Throws `usage` if the options do not fit together. */
+export function buildChallenge(workload: MessageWorkload, options: MaelstromValues): Challenge {
+  const nodes = options['node-count'] ?? usual.nodes;
+  // The lines of Gossip Glomers all have --node-count, and mean no faults unless they name some.
+  const named = options.nemesis ?? (options['node-count'] === null ? (['partition'] as const) : []);
+  const nemeses = named.filter((name) => name !== 'none');
+  const clients = options.concurrency?.(nodes) ?? usual.clientsPerNode * nodes;
+  const [ratePerS, latencyMs] = [options.rate ?? usual.ratePerS, options.latency ?? 0];
+  const forMs = Math.round((options['time-limit'] ?? usual.seconds) * 1000);
+  const mistakes = {
+    'A partition needs two nodes or more.': nemeses.includes('partition') && nodes < 2,
+    [`--concurrency gives ${clients} clients; a challenge has at most ${mostClients}.`]:
+      clients > mostClients,
+    [`--rate and --time-limit give more than ${mostOperations} requests, which is the limit.`]:
+      (ratePerS * forMs) / 1000 > mostOperations,
+    [`The workload ${workload.name} has no transactions, so --consistency-models does not fit.`]:
+      options['consistency-models'] !== null && !workload.name.startsWith('txn-'),
+    [`The workload ${workload.name} sends no topology.`]:
+      options.topology !== null && !workload.needsTopology,
+  };
+  const [mistake] = Object.entries(mistakes).find(([, isMade]) => isMade) ?? [];
+  if (mistake !== undefined) throw usageError('challenge', mistake);
+  const isolation = isolationLevels.findLast(
+    (level) => options['consistency-models']?.includes(level) ?? true,
+  )!;
+  const demands = listDemands(workload, { isolation, availability: options.availability });
+  const intervalMs = (options['nemesis-interval'] ?? usual.intervalSeconds) * 1000;
+  return {
+    name: workload.name,
+    workload,
+    nodes,
+    clients,
+    ratePerS,
+    forMs,
+    keys: usual.keys,
+    withinMs: Math.max(10 * latencyMs, workload.name === 'lin-kv' ? 1000 : 5000),
+    ...(options.topology !== null && { topology: options.topology }),
+    network: latencyMs > 0 && nodes > 1 ? `--delay ${latencyMs}ms` : null,
+    planFaults: (setting) => planNemeses(nemeses, intervalMs, setting),
+    demands: demands.filter(({ name }) => nodes > 1 || (name !== 'convergence' && name !== 'replicates')),
+  };
+}

@@ -1,0 +1,208 @@
+/** Runs the load and the faults of a challenge on a cluster of the program. */
+import { setTimeout as wait } from 'node:timers/promises';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { describeError, type ReplabError } from '../../../../cluster/control/errors/errors.ts';
+import type { LoadPlan } from '../../../../cluster/control/load-plan.ts';
+import { runAnnounced, type LoadDocument } from '../../../../cluster/load/announced.ts';
+import { quietMs } from '../../../../cluster/load/asked-finals.ts';
+import type { Recorded } from '../../../../cluster/load/report.ts';
+import type { LoadRunOptions, RunningLoad } from '../../../../cluster/load/run.ts';
+import { readEvent } from '../../../../model/event.ts';
+import type { CustomReplicaReport } from '../../../../replication/custom/observer.ts';
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { Challenge } from '../../../../verify/challenges/challenge.ts';
+import type { FaultTime } from '../../../../verify/challenges/demand.ts';
+import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
+import { isChange } from '../../../../verify/challenges/progress.ts';
+import type { History } from '../../../../verify/history/operation.ts';
+import type { Context } from '../../command.ts';
+
+/** A crash, or a breach of the protocol. The clause begins with `it`. */
+export interface Mistake {
+  readonly node: NodeId;
+  readonly clause: string;
+}
+
+export interface Played {
+  readonly load: LoadDocument;
+  readonly history: History;
+  /** The operations within the time limit, and those that tested the nodes after the faults. */
+  readonly timed: readonly Recorded[];
+  readonly afterHeal: readonly Recorded[];
+  readonly faults: readonly FaultTime[];
+  /** The first mistake of the program. It ends the run. */
+  readonly mistake: Mistake | null;
+  /** The first command of a fault that failed, with its error. */
+  readonly faultError: string | null;
+  /** The messages that nodes sent to nodes and services. */
+  readonly messages: number;
+}
+
+/** The pause between two rounds of requests after the faults. */
+const roundMs = 100;
+
+export function findMistakeIn({ code, facts }: ReplabError): Mistake | null {
+  const isMistake = code === 'program-mistake' || code === 'program-broke';
+  return isMistake ? { node: String(facts.node), clause: String(facts.detail) } : null;
+}
+
+/** One run. It ends early at the first mistake of the program, or if the user interrupts. */
+export class Play {
+  readonly #context: Context;
+  readonly #cluster: ClusterConnection;
+  readonly #challenge: Challenge;
+  readonly #ended = new AbortController();
+  readonly #signal: AbortSignal;
+  readonly #timed: Recorded[] = [];
+  readonly #afterHeal: Recorded[] = [];
+  readonly #faults: FaultTime[] = [];
+  #mistake: Mistake | null = null;
+  #faultError: string | null = null;
+
+  constructor(context: Context, cluster: ClusterConnection, challenge: Challenge) {
+    [this.#context, this.#cluster, this.#challenge] = [context, cluster, challenge];
+    this.#signal = AbortSignal.any([context.signal, this.#ended.signal]);
+  }
+
+  async run(planned: readonly PlannedFault[]): Promise<Played> {
+    const { network, forMs } = this.#challenge;
+    const { nodes } = this.#cluster.spec;
+    this.#followEvents();
+    let history: History | undefined;
+    let faulting: Promise<unknown> = Promise.resolve();
+    const hooks: Omit<LoadRunOptions, 'id' | 'startTMs' | 'interrupted'> = {
+      signal: this.#signal,
+      beforeClients: (load) =>
+        void (faulting = Promise.all(planned.map((fault) => this.#runFault(fault, load)))),
+      onDone: (recorded, atMs) => {
+        this.#note(this.#timed, recorded);
+        this.#context.progress(`running: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`);
+      },
+      afterClients: async (load) => {
+        await faulting;
+        this.#context.progress('waiting until the nodes serve and agree');
+        await this.#testRecovery(load);
+      },
+      onHistory: (whole) => (history = whole),
+    };
+    try {
+      if (network !== null) await this.#invoke(`link ${nodes.join()}:${nodes.join()} ${network}`);
+      const { document: load } = await runAnnounced(this.#cluster, this.#planLoad(), hooks);
+      this.#context.signal.throwIfAborted();
+      const views = (await this.#cluster.freshSnapshot()).nodes as unknown as readonly CustomReplicaReport[];
+      const messages = views.reduce((sum, { sent }) => sum + sent, 0);
+      const [timed, afterHeal, faults] = [this.#timed, this.#afterHeal, this.#faults];
+      return {
+        load,
+        history: history!,
+        timed,
+        afterHeal,
+        faults,
+        messages,
+        mistake: this.#mistake,
+        faultError: this.#faultError,
+      };
+    } finally {
+      this.#ended.abort();
+    }
+  }
+
+  #planLoad(): LoadPlan {
+    const { workload, clients, ratePerS, forMs, keys, withinMs, topology } = this.#challenge;
+    const { seed } = this.#context.chance;
+    const unused = {
+      pipeline: 1,
+      ops: null,
+      read: 'nearest',
+      region: null,
+      guarantee: '',
+      waitMs: 0,
+      min: 0,
+    };
+    const chosen = { clients, ratePerS, forMs, keys, withinMs, seed, ...(topology && { topology }) };
+    return {
+      ...unused,
+      ...chosen,
+      workload: workload.name,
+      reads: workload.reads,
+      asPrefix: 'u',
+      settleMs: quietMs,
+    };
+  }
+
+  #followEvents(): void {
+    const onItem = (item: Parameters<typeof readEvent>[0]): void => {
+      const event = readEvent(item);
+      if (event.name === 'exited' || event.name === 'program-mistake')
+        this.#fail({ node: event.node!, clause: event.fields.reason ?? 'it ended' });
+    };
+    // The load reports the end of the cluster.
+    this.#cluster
+      .request('events', { after: 0, follow: true }, { signal: this.#signal, onItem })
+      .catch(() => {});
+  }
+
+  #fail(mistake: Mistake | null): void {
+    if (mistake === null) return;
+    this.#mistake ??= mistake;
+    this.#ended.abort();
+  }
+
+  #note(list: Recorded[], recorded: Recorded): void {
+    list.push(recorded);
+    if (recorded.error !== undefined) this.#fail(findMistakeIn(recorded.error));
+  }
+
+  async #runFault({ atMs, forMs, begin, end }: PlannedFault, { nowMs }: RunningLoad): Promise<void> {
+    const waitUntil = (ms: number): Promise<boolean> =>
+      wait(Math.max(0, ms - nowMs()), true, { signal: this.#signal }).catch(() => false);
+    if (!(await waitUntil(atMs))) return;
+    await this.#invoke(begin);
+    const fromMs = nowMs();
+    if (!(await waitUntil(fromMs + forMs))) return;
+    this.#faults.push({ line: begin, fromMs, toMs: nowMs() });
+    if (end !== undefined) await this.#invoke(end);
+  }
+
+  async #invoke(line: string): Promise<void> {
+    const words = [...line.split(' '), '-c', this.#cluster.name, '--timeout', '60s'];
+    const { exit, error } = await this.#context.invoke(words, { unattended: true });
+    if (exit === 0) return;
+    const [, node, clause] = /^The program of (\S+) did not start: (.*)\.$/.exec(error?.what ?? '') ?? [];
+    if (node !== undefined) return this.#fail({ node, clause: `when it started again, ${clause}` });
+    this.#faultError ??= `\`${line}\` failed: ${error?.what ?? `exit ${exit}`}`;
+  }
+
+  /** Each client goes on until its node answers and some write has succeeded, or the time is up. */
+  async #testRecovery({ runOnce, nowMs }: RunningLoad): Promise<void> {
+    const { clients, nodes } = this.#challenge;
+    const endMs = nowMs() + quietMs;
+    const answering = new Set<NodeId | null>();
+    let hasWritten = false;
+    const test = async (client: number): Promise<void> => {
+      while (!this.#signal.aborted && nowMs() < endMs) {
+        const recorded = await runOnce(client);
+        const { operation } = recorded;
+        this.#note(this.#afterHeal, recorded);
+        if (wasAnswered(recorded)) answering.add(operation.node);
+        hasWritten ||= operation.outcome === 'ok' && isChange(operation);
+        if (hasWritten && answering.has(operation.node)) return;
+        await wait(roundMs);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(clients, nodes) }, (_, client) => test(client)));
+  }
+}
+
+export function wasAnswered({ code }: Recorded): boolean {
+  return code === null || code === 'program-refused';
+}
+
+/** The error of an operation, as a clause. */
+export function describeFailure({ error }: Recorded): string {
+  return error === undefined
+    ? 'it succeeded'
+    : describeError(error)
+        .what.replace(/\.$/, '')
+        .replace(/^(?:The|Node) /, (word) => word.toLowerCase());
+}

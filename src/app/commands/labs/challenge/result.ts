@@ -1,0 +1,96 @@
+import { quantilesOf, type Quantiles } from '../../../../cluster/load/quantiles.ts';
+import type { Challenge } from '../../../../verify/challenges/challenge.ts';
+import type { ChallengeRun } from '../../../../verify/challenges/demand.ts';
+import { judgeDemands, type JudgedDemand } from '../../../../verify/challenges/verdict.ts';
+import { subjectOf, type SubjectKind } from '../../../../verify/checkers/subject.ts';
+import type { Operation } from '../../../../verify/history/operation.ts';
+import { describeFailure, wasAnswered, type Mistake, type Played } from './play.ts';
+
+export interface ChallengeFigures {
+  readonly operations: Readonly<Record<'all' | 'ok' | 'refused' | 'unknown', number>>;
+  /** Messages that nodes sent to nodes and services, up to the final reads. */
+  readonly messages: number;
+  readonly messagesPerOperation: number | null;
+  /** From a request to its successful reply. */
+  readonly latencyMs: Quantiles;
+  /** For a set: from the acknowledgement of an element to the last read that missed it. */
+  readonly visibleMs: Quantiles | null;
+}
+
+export interface ChallengeResult {
+  readonly verdict: 'passed' | 'failed' | 'not-decided';
+  /** The demand that decides a verdict other than `passed`. */
+  readonly decisive: JudgedDemand | null;
+  /** The demands up to the first that is broken. */
+  readonly demands: readonly JudgedDemand[];
+  /** The node that has crashed or broken the protocol. */
+  readonly culprit: string | null;
+  /** Null if the load did not start. */
+  readonly figures: ChallengeFigures | null;
+}
+
+const protocol = 'protocol';
+
+export function failForMistake(
+  { node, clause }: Mistake,
+  figures: ChallengeFigures | null = null,
+): ChallengeResult {
+  const sentence = `The program of ${node} does not work: ${clause}.`;
+  const decisive = { name: protocol, verdict: 'violated', sentence, operations: [] } as const;
+  return { verdict: 'failed', decisive, demands: [decisive], culprit: node, figures };
+}
+
+export function judgePlayed(challenge: Challenge, played: Played): ChallengeResult {
+  const figures = measure(challenge, played);
+  if (played.mistake !== null) return failForMistake(played.mistake, figures);
+  const demands: JudgedDemand[] = [
+    { name: protocol, verdict: 'valid', sentence: null, operations: [] },
+    ...judgeDemands(challenge.demands, describeRun(played), () => performance.now()),
+  ];
+  const doubt =
+    played.faultError ?? (played.load.limit && 'the history reached its largest size before the time limit.');
+  if (doubt !== null)
+    demands.push({
+      name: 'whole-run',
+      verdict: 'unknown',
+      sentence: `The run is incomplete: ${doubt}`,
+      operations: [],
+    });
+  const broken = demands.find(({ verdict }) => verdict === 'violated');
+  const decisive = broken ?? demands.find(({ verdict }) => verdict === 'unknown') ?? null;
+  const verdict = decisive === null ? 'passed' : broken === undefined ? 'not-decided' : 'failed';
+  return { verdict, decisive, demands, culprit: null, figures };
+}
+
+function describeRun({ history, timed, afterHeal, faults }: Played): ChallengeRun {
+  // The verdict draws the operations, so its sentence names no lines of a file.
+  const operations = history.operations.map((one): Operation => ({ ...one, isDrawn: true }));
+  const byLine = new Map(operations.map((one) => [one.line, one]));
+  const records = new Map([...timed, ...afterHeal].map((one) => [one.operation.line, one]));
+  const { model, nodes = [] } = history.header;
+  return {
+    nodes,
+    operations,
+    timed: timed.map(({ operation }) => byLine.get(operation.line)!),
+    afterHeal: afterHeal.map(({ operation }) => byLine.get(operation.line)!),
+    subject:
+      model === undefined ? null : subjectOf({ ...history, operations }, { kind: model as SubjectKind }),
+    faults,
+    wasAnswered: ({ line }) => wasAnswered(records.get(line)!),
+    describeError: ({ line }) => describeFailure(records.get(line)!),
+  };
+}
+
+function measure({ workload }: Challenge, { load, timed, messages }: Played): ChallengeFigures {
+  const { ops: all, ok, refused, unknown, visibleMs } = load;
+  const latencies = timed.flatMap(({ operation: { outcome, startMs, endMs } }) =>
+    outcome === 'ok' ? endMs! - startMs! : [],
+  );
+  return {
+    operations: { all, ok, refused, unknown },
+    messages,
+    messagesPerOperation: all === 0 ? null : Math.round((messages / all) * 10) / 10,
+    latencyMs: quantilesOf(latencies),
+    visibleMs: workload.model === 'set' ? visibleMs : null,
+  };
+}

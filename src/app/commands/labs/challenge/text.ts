@@ -1,0 +1,126 @@
+import type { Quantiles } from '../../../../cluster/load/quantiles.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
+import { formatDuration } from '../../../../lib/duration.ts';
+import { formatJunit } from '../../../../lib/junit.ts';
+import type { Style } from '../../../../lib/style.ts';
+import { count } from '../../../../lib/text.ts';
+import type { Challenge } from '../../../../verify/challenges/challenge.ts';
+import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
+import type { JudgedDemand } from '../../../../verify/challenges/verdict.ts';
+import { drawLanes } from '../../../../verify/checkers/lanes.ts';
+import type { ChallengeFigures, ChallengeResult } from './result.ts';
+
+/** A result, with the facts about its run. */
+export interface FinishedChallenge extends ChallengeResult {
+  readonly challenge: Challenge;
+  readonly seed: number;
+  readonly faults: readonly PlannedFault[];
+  readonly tookMs: number;
+  /** The end of the culprit's standard error. */
+  readonly output: readonly string[];
+  /** The folder with the recording and the logs, and the page; null if there is none. */
+  readonly dir: string | null;
+  readonly page: string | null;
+  /** The command line that repeats the faults. */
+  readonly again: string;
+}
+
+const mostDrawn = 12;
+const verdictWords = { passed: 'passed', failed: 'failed', 'not-decided': 'not decided' } as const;
+
+export function describeSetting(
+  { name, nodes, clients, ratePerS, forMs, network }: Challenge,
+  faults: number,
+): string {
+  const parts = [
+    count(nodes, 'node'),
+    count(clients, 'client'),
+    `${ratePerS} requests/s for ${formatDuration(forMs)}`,
+  ];
+  return `${name}: ${[...parts, ...(network === null ? [] : [`links ${network}`]), faults === 0 ? 'no faults' : count(faults, 'fault')].join(', ')}`;
+}
+
+export function drawWitness({ operations }: JudgedDemand): readonly string[] {
+  return operations.length === 0 ? [] : drawLanes(operations.slice(-mostDrawn));
+}
+
+export function describeChallenge(finished: FinishedChallenge, style: Style): string {
+  const { verdict, decisive, demands, figures, challenge, faults, output, dir, page, again } = finished;
+  const paint = { passed: style.good, failed: style.bad, 'not-decided': style.caution }[verdict];
+  const sentence =
+    decisive?.sentence ?? `The program kept these promises: ${demands.map(({ name }) => name).join(', ')}.`;
+  const shown = decisive === null ? [] : [...drawWitness(decisive), ...output];
+  const rows = [
+    ...(figures === null ? [] : describeFigures(figures)),
+    ...(figures === null ? [] : faults).map(({ atMs, forMs, begin }, i) => [
+      i === 0 ? 'faults' : '',
+      `at ${formatDuration(atMs)}: ${begin.replace(/ --for \S+/, '')}, for ${formatDuration(forMs)}`,
+    ]),
+    ...(page === null ? [] : [['page', page]]),
+    ...(dir === null ? [] : [['logs', dir]]),
+    ...(decisive === null ? [] : [['again', again]]),
+  ];
+  return [
+    style.dim(describeSetting(challenge, faults.length)),
+    `${paint(verdictWords[verdict])}  ${escapeControls(sentence)}`,
+    ...(shown.length === 0 ? [] : ['', ...shown.map((line) => `  ${escapeControls(line)}`)]),
+    '',
+    ...rows.map(([name, text]) => `${style.dim(name!.padEnd(9))} ${escapeControls(text!)}`),
+  ].join('\n');
+}
+
+function describeFigures(figures: ChallengeFigures): readonly (readonly string[])[] {
+  const {
+    operations: { all, ok, refused, unknown },
+    messages,
+    messagesPerOperation,
+    latencyMs,
+    visibleMs,
+  } = figures;
+  const describeTimes = (
+    name: string,
+    { p50, p99, max }: Quantiles,
+    of: string,
+  ): readonly (readonly string[])[] =>
+    p50 === null
+      ? []
+      : [
+          [
+            name,
+            `median ${formatDuration(p50)}, 99% ${formatDuration(p99!)}, worst ${formatDuration(max!)} ${of}`,
+          ],
+        ];
+  return [
+    ['requests', `${all}: ${ok} ok, ${refused} refused, ${unknown} unknown`],
+    [
+      'messages',
+      `${messages}${messagesPerOperation === null ? '' : `, or ${messagesPerOperation} for each request`}`,
+    ],
+    ...describeTimes('latency', latencyMs, 'until the reply'),
+    ...(visibleMs === null ? [] : describeTimes('spread', visibleMs, 'until all reads show an element')),
+  ];
+}
+
+/** Each demand is a test case. One that is not decided is an error, so that a CI server does not show it as green. */
+export function formatChallengeJunit({
+  challenge: { name },
+  demands,
+  seed,
+  tookMs,
+  again,
+  output,
+}: FinishedChallenge): string {
+  const cases = demands.map((demand) => ({
+    classname: name,
+    name: demand.name,
+    ms: 0,
+    problem:
+      demand.sentence === null
+        ? null
+        : {
+            element: demand.verdict === 'violated' ? ('failure' as const) : ('error' as const),
+            text: [demand.sentence, ...drawWitness(demand), ...output, again].join('\n'),
+          },
+  }));
+  return formatJunit('replab challenge', [{ name, ms: tookMs, properties: { seed }, cases }]);
+}

@@ -1,0 +1,98 @@
+/** The demands on what clients see. Most are claims of `check`. */
+import { unknown, violated, type Checker, type Finding, type OutOfTime } from '../checkers/checker.ts';
+import { checkers, type ClaimName } from '../checkers/checkers.ts';
+import { judgeHistory } from '../checkers/judge.ts';
+import { describeOperation } from '../checkers/words.ts';
+import type { Operation } from '../history/operation.ts';
+import { listPossibleSums } from '../workloads/messages/objects.ts';
+import type { ChallengeRun, Demand } from './demand.ts';
+import { readUncommitted } from './read-uncommitted.ts';
+
+const brokenWords = {
+  'read-your-writes': 'A client missed its own write',
+  'monotonic-reads': 'A client read backwards in time',
+  'consistent-prefix': 'A node showed writes out of their order',
+  staleness: 'A read missed an acknowledged write',
+  'lost-updates': 'An update was lost',
+  'lost-writes': 'An acknowledged write was lost',
+  convergence: 'The nodes do not converge',
+  linearizable: 'The keys are not linearizable',
+  'read-uncommitted': 'The transactions break read uncommitted',
+  'read-committed': 'The transactions break read committed',
+  'snapshot-isolation': 'The transactions break snapshot isolation',
+  serializable: 'The transactions are not serializable',
+  'strict-serializable': 'The transactions are not strictly serializable',
+} as const satisfies Partial<Record<ClaimName | 'read-uncommitted', string>>;
+
+type DemandedClaim = keyof typeof brokenWords;
+
+/** The weakest first. Each implies those before it. */
+export const isolationLevels = [
+  'read-uncommitted',
+  'read-committed',
+  'snapshot-isolation',
+  'serializable',
+  'strict-serializable',
+] as const;
+
+export type IsolationLevel = (typeof isolationLevels)[number];
+
+function listImplied(name: DemandedClaim): readonly DemandedClaim[] {
+  if (name === 'linearizable') return ['read-your-writes', 'monotonic-reads', 'lost-updates', 'staleness'];
+  return isolationLevels.slice(0, Math.max(0, isolationLevels.indexOf(name as IsolationLevel)));
+}
+
+export function demandClaim(name: DemandedClaim): Demand {
+  const checker: Checker = checkers.find((one) => one.name === name) ?? readUncommitted;
+  return {
+    name,
+    broken: brokenWords[name],
+    implied: listImplied(name).map(demandClaim),
+    judge: ({ subject }: ChallengeRun, outOfTime: OutOfTime): Finding =>
+      // A witness may take as long as `outOfTime` allows, because a learner reads each of its operations.
+      judgeHistory(checker, subject!, outOfTime),
+  };
+}
+
+export const distinctIds: Demand = {
+  name: 'unique-ids',
+  broken: 'Two ids are equal',
+  judge({ operations }) {
+    const firsts = new Map<unknown, Operation>();
+    for (const one of operations.filter(({ outcome }) => outcome === 'ok')) {
+      const first = firsts.get(one.output);
+      if (first !== undefined)
+        return violated(
+          null,
+          [
+            `${first.node} gave ${one.output as string} to ${first.session}, and ${one.node} gave it to ${one.session}`,
+          ],
+          [first, one],
+        );
+      firsts.set(one.output, one);
+    }
+    return firsts.size < 2
+      ? unknown('the nodes gave fewer than two ids')
+      : { verdict: 'valid', seen: firsts.size };
+  },
+};
+
+/** Only final reads count, because a counter may be behind meanwhile. */
+export const finalSum: Demand = {
+  name: 'final-sum',
+  broken: 'The counter ends with a wrong sum',
+  judge({ operations }) {
+    const sums = [...listPossibleSums(operations)].toSorted((a, b) => a - b);
+    const finals = operations.filter(({ final, outcome }) => final && outcome === 'ok');
+    const wrong = finals.find(({ output }) => !sums.includes(output as number));
+    if (wrong === undefined)
+      return finals.length === 0
+        ? unknown('no node answered a final read')
+        : { verdict: 'valid', seen: finals.length };
+    const right =
+      sums.length === 1
+        ? `the acknowledged additions make ${sums[0]}`
+        : `the acknowledged additions, with any of the unknown ones, make ${sums[0]} to ${sums.at(-1)} and never this`;
+    return violated(null, [`${describeOperation(wrong)} is final, but ${right}`], [wrong]);
+  },
+};

@@ -1,0 +1,39 @@
+import type { Finding, OutOfTime } from '../checkers/checker.ts';
+import type { Subject } from '../checkers/subject.ts';
+import type { Operation } from '../history/operation.ts';
+
+/** A time during which a fault was in force, on the clock of the history. */
+export interface FaultTime {
+  /** The command that began it. */
+  readonly line: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The facts about a run that demands are judged by. */
+export interface ChallengeRun {
+  readonly nodes: readonly string[];
+  /** All operations, in order of invocation. */
+  readonly operations: readonly Operation[];
+  /** Those of the clients within the time limit. */
+  readonly timed: readonly Operation[];
+  /** Those that tested the nodes after the end of all faults, without the final reads. */
+  readonly afterHeal: readonly Operation[];
+  /** Null if the requests store nothing. */
+  readonly subject: Subject | null;
+  readonly faults: readonly FaultTime[];
+  /** The node has answered the operation, if only with an error. */
+  wasAnswered(operation: Operation): boolean;
+  /** The error of an operation that is not `ok`, as a clause: `n1 did not answer within 1s`. */
+  describeError(operation: Operation): string;
+}
+
+/** One promise that a program must keep to pass. */
+export interface Demand {
+  readonly name: string;
+  /** The beginning of the sentence about a failure, such as `A read missed a write`. */
+  readonly broken: string;
+  /** Weaker promises that follow from this one, the weakest first. If one of them is broken too, the verdict names it. */
+  readonly implied?: readonly Demand[];
+  judge(run: ChallengeRun, outOfTime: OutOfTime): Finding;
+}

@@ -1,0 +1,56 @@
+import type { Rng } from '../../lib/rng.ts';
+
+/** One fault of a challenge. Its commands have no word `replab`. */
+export interface PlannedFault {
+  readonly atMs: number;
+  readonly forMs: number;
+  readonly begin: string;
+  /** Absent if the fault ends by itself. */
+  readonly end?: string;
+}
+
+export interface FaultSetting {
+  readonly nodes: readonly string[];
+  /** All faults have ended by this time. */
+  readonly forMs: number;
+  readonly rng: Rng;
+}
+
+type Draw = (shuffled: readonly string[], forMs: number, rng: Rng) => Pick<PlannedFault, 'begin' | 'end'>;
+
+const nemeses = {
+  partition(nodes, forMs, rng) {
+    const size = rng.chance(0.5) ? 1 : Math.floor(nodes.length / 2);
+    return { begin: `partition ${nodes.slice(0, size).join()} --for ${forMs}ms` };
+  },
+  kill: ([node]) => ({ begin: `kill ${node}`, end: `start ${node}` }),
+  pause: ([node]) => ({ begin: `pause ${node}`, end: `resume ${node}` }),
+} as const satisfies Record<string, Draw>;
+
+export type NemesisName = keyof typeof nemeses;
+
+export const nemesisNames = Object.keys(nemeses) as readonly NemesisName[];
+
+export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {
+  const ranked = nodes.map((node) => ({ node, rank: rng.next() }));
+  return ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
+}
+
+/** Calm times and faults take turns, and each lasts about `intervalMs`. The first calm is short, so each kind occurs. */
+export function planNemeses(
+  names: readonly NemesisName[],
+  intervalMs: number,
+  { nodes, forMs, rng }: FaultSetting,
+): readonly PlannedFault[] {
+  const turnMs = Math.min(intervalMs, forMs / (2 * names.length + 1));
+  const drawMs = (low: number, high: number): number =>
+    Math.ceil((rng.between(low, high) * turnMs) / 10) * 10;
+  const faults: PlannedFault[] = [];
+  for (let atMs = drawMs(0.3, 0.6); names.length > 0 && atMs + turnMs / 4 < forMs; atMs += drawMs(0.5, 1)) {
+    const lastsMs = Math.min(drawMs(0.7, 1.3), forMs - atMs);
+    const draw: Draw = nemeses[names[faults.length % names.length]!];
+    faults.push({ atMs, forMs: lastsMs, ...draw(shuffleNodes(nodes, rng), lastsMs, rng) });
+    atMs += lastsMs;
+  }
+  return faults;
+}

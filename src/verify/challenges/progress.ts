@@ -1,0 +1,163 @@
+/** The demands that the nodes do any work. A history in which nothing happens breaks no claim. */
+import { formatDuration } from '../../lib/duration.ts';
+import { unknown, violated, type Finding } from '../checkers/checker.ts';
+import { valuesSeen } from '../checkers/provenance.ts';
+import type { Operation } from '../history/operation.ts';
+import { formatValue, isList } from '../history/value.ts';
+import type { ChallengeRun, Demand } from './demand.ts';
+
+/** With fewer tries than this, a lack of successes may be bad luck. */
+const leastTries = 10;
+const leastShare = 0.1;
+
+function isOk({ outcome }: Operation): boolean {
+  return outcome === 'ok';
+}
+
+export function isChange({ f, input }: Operation): boolean {
+  return f === 'txn' ? isList(input) && input.some((step) => isList(step) && step[0] !== 'r') : f !== 'read';
+}
+
+/** `failed` are operations that did not succeed. The last one stands for all. */
+function blame(run: ChallengeRun, why: string, failed: readonly Operation[]): Finding {
+  const last = failed.at(-1)!;
+  return violated(null, [`${why}; in the last such case, ${run.describeError(last)}`], [last]);
+}
+
+function requireShare(
+  run: ChallengeRun,
+  operations: readonly Operation[],
+  share: number,
+  of: string,
+): Finding {
+  const done = operations.filter(isOk).length;
+  if (done >= share * operations.length && done > 0) return { verdict: 'valid', seen: done };
+  const why = `${done} of ${operations.length} ${of} succeeded`;
+  if (operations.length === 0 || (share < 1 && operations.length < leastTries)) return unknown(`only ${why}`);
+  return blame(
+    run,
+    why,
+    operations.filter((one) => !isOk(one)),
+  );
+}
+
+function findWorst(findings: readonly Finding[]): Finding {
+  const find = (wanted: Finding['verdict']): Finding | undefined =>
+    findings.find(({ verdict }) => verdict === wanted);
+  return find('violated') ?? find('unknown') ?? findings[0]!;
+}
+
+/** A tenth of all requests must succeed, and at least one of each kind. */
+export const serves: Demand = {
+  name: 'serves',
+  broken: 'The nodes serve too few requests',
+  judge(run) {
+    const kinds = Map.groupBy(run.timed, (one) =>
+      one.f === 'txn' && !isChange(one) ? 'read-only txn' : one.f,
+    );
+    return findWorst([
+      requireShare(run, run.timed, leastShare, 'requests'),
+      ...[...kinds].map(([f, own]) => requireShare(run, own, 0, `requests of the kind \`${f}\``)),
+    ]);
+  },
+};
+
+/** `share` is from 0 to 1. */
+export function demandAvailability(share: number): Demand {
+  return {
+    name: 'availability',
+    broken: `The nodes must serve ${share === 1 ? 'every request' : `${share * 100}% of the requests`}`,
+    judge: (run) => requireShare(run, run.timed, share, 'requests'),
+  };
+}
+
+/** Some write that begins during a fault must also succeed during it. */
+export const servesDuringFaults: Demand = {
+  name: 'serves-during-faults',
+  broken: 'The other nodes do not go on during a fault',
+  judge(run) {
+    const findings = run.faults.map(({ line, fromMs, toMs }): Finding => {
+      const tried = run.timed.filter((one) => isChange(one) && one.startMs! >= fromMs && one.startMs! < toMs);
+      if (tried.some((one) => isOk(one) && one.endMs! < toMs))
+        return { verdict: 'valid', seen: tried.length };
+      const why = `no write succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
+      const failed = tried.filter((one) => !isOk(one));
+      if (tried.length === 0) return unknown(`no client began a write after \`${line}\``);
+      return failed.length === 0 ? violated(null, [why], tried.slice(0, 1)) : blame(run, why, failed);
+    });
+    return findings.length === 0 ? unknown('the run had no fault') : findWorst(findings);
+  },
+};
+
+/** A follower may send clients away, so each node must only answer. With `readsEverywhere`, it must also serve reads. */
+export function demandRecovery(readsEverywhere: boolean): Demand {
+  return {
+    name: 'recovers',
+    broken: 'The nodes do not serve after all faults have ended',
+    judge(run) {
+      const { afterHeal, operations, nodes } = run;
+      const changes = afterHeal.filter(isChange);
+      if (changes.length === 0) return unknown('no client tried a write after the faults');
+      if (!changes.some(isOk)) return blame(run, `none of ${changes.length} writes succeeded`, changes);
+      for (const node of nodes) {
+        const asked = afterHeal.filter((one) => one.node === node);
+        if (asked.length > 0 && !asked.some((one) => run.wasAnswered(one)))
+          return blame(run, `${node} answered no request`, asked);
+      }
+      const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
+      return unread === undefined
+        ? { verdict: 'valid', seen: afterHeal.length }
+        : violated(null, [`${unread.node} did not serve a final read`], [unread]);
+    },
+  };
+}
+
+/** Each node that serves reads must show some value that a client has given to another node. */
+export const replicates: Demand = {
+  name: 'replicates',
+  broken: 'The nodes do not replicate',
+  judge({ subject, nodes }) {
+    const { operations, steps, kind } = subject!;
+    const writers = new Map<string, Operation>();
+    for (const one of operations)
+      for (const step of steps[one.id]!)
+        if (step.kind !== 'read') writers.set(`${step.key} ${formatValue(step.value)}`, one);
+    const showsForeign = (read: Operation): boolean =>
+      steps[read.id]!.some((step) =>
+        valuesSeen(step, kind).some(
+          (value) => (writers.get(`${step.key} ${formatValue(value)}`)?.node ?? read.node) !== read.node,
+        ),
+      );
+    for (const node of nodes) {
+      const reads = operations.filter((one) => one.node === node && isOk(one));
+      if (reads.some(showsForeign)) continue;
+      const missed = listMissedWrites(
+        subject!,
+        reads,
+        [...writers.values()].filter((one) => isOk(one) && one.node !== node),
+      );
+      if (missed.length < leastTries) continue;
+      const why = `no read at ${node} showed a write that another node had taken, although ${missed.length} reads came after such a write`;
+      return violated(null, [why], missed.at(-1)!);
+    }
+    return { verdict: 'valid', seen: nodes.length };
+  },
+};
+
+/** For each read whose key had one of these writes before it: that write, and the read. */
+function listMissedWrites(
+  { steps }: NonNullable<ChallengeRun['subject']>,
+  reads: readonly Operation[],
+  writes: readonly Operation[],
+): readonly (readonly [write: Operation, read: Operation])[] {
+  const firsts = new Map<string, Operation>();
+  for (const write of writes.toSorted((a, b) => b.end - a.end))
+    for (const { kind, key } of steps[write.id]!) if (kind !== 'read') firsts.set(key, write);
+  return reads.flatMap((read) => {
+    const earlier = steps[read.id]!.flatMap(({ kind, key }) =>
+      kind === 'read' ? (firsts.get(key) ?? []) : [],
+    );
+    const write = earlier.find(({ end }) => end < read.start);
+    return write === undefined ? [] : [[write, read] as const];
+  });
+}
