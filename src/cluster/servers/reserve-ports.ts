@@ -16,6 +16,9 @@ export interface PortRange {
 /** Below the ports that Linux and macOS hand out by themselves, and beside the usual ones of databases. */
 const serverPorts: PortRange = { first: 20_000, count: 5000 };
 
+/** For hubs, whose ports the data of a kept cluster may contain. */
+const hubPorts: PortRange = { first: 28_100, count: 4600 };
+
 const host = '127.0.0.1';
 
 /** Finds free TCP ports, which no other call gets, in any process, until `signal` aborts or this process ends. */
@@ -32,6 +35,18 @@ export async function reservePorts(
   }
   if (ports.length === count) return ports;
   throw new PortShortage(`too few of the ports ${range.first} to ${range.first + range.count - 1} are free`);
+}
+
+/**
+ * The port for a hub, which stays reserved until this process ends. `former` is the one that it had before `down --keep`.
+ * The result is another one if a hub of another cluster has that now.
+ */
+export async function reserveHubPort(former: number | undefined): Promise<number> {
+  // Releases let the kernel choose the port.
+  if (former !== undefined && (former >= hubPorts.first + hubPorts.count || former < hubPorts.first))
+    return former;
+  if (former !== undefined && (await reserve(former, undefined))) return former;
+  return (await reservePorts(1, undefined, hubPorts))[0]!;
 }
 
 /** The UDP port with the same number is the lock: it does not hinder the server, and it ends with its process. */

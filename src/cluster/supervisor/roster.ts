@@ -19,6 +19,7 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { Engine } from '../servers/kind.ts';
 import type { ClusterRecord } from '../control/cluster-record.ts';
 import type { RunningCluster } from './cluster.ts';
+import { reserveHubPort } from '../servers/reserve-ports.ts';
 
 export interface RosterDependencies extends Pick<RunningCluster, 'record' | 'runner' | 'ports'> {
   readonly proxy: Pick<Proxy, 'open' | 'openHubs' | 'closeLinks'>;
@@ -70,10 +71,10 @@ export class Roster {
     const { proxy, runner, record } = this.#world;
     const { services = [], dialsFromOwnAddress } = runner;
     const first = record.now.hubs?.[node];
+    const wanted: Record<string, number> = {};
+    for (const service of services) wanted[service] = await reserveHubPort(first?.[service]);
     const ports =
-      services.length === 0
-        ? {}
-        : await proxy.openHubs(node, services, { wanted: first, dialsFromOwnAddress });
+      services.length === 0 ? {} : await proxy.openHubs(node, services, { wanted, dialsFromOwnAddress });
     this.hubs[node] = ports;
     if (first === undefined && services.length > 0)
       record.change({ hubs: { ...record.now.hubs, [node]: ports } });

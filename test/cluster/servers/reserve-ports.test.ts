@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { toReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
+import { reserveHubPort, reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
 
 /** Ports that are released when the test ends, or earlier. */
 function holder(): AbortController {
@@ -38,4 +38,11 @@ test('the ports differ, and the kernel hands out none of them by itself', async 
   const ports = await reservePorts(8, holder().signal);
   expect(new Set(ports).size).toBe(8);
   expect(Math.max(...ports)).toBeLessThan(32_768);
+});
+
+test('a hub gets a port that the kernel gives to no other program, and none that another hub has', async () => {
+  const port = await reserveHubPort(undefined);
+  expect(port).toBeLessThan(32_768);
+  expect(await reserveHubPort(port)).not.toBe(port);
+  expect(await reserveHubPort(41_443)).toBe(41_443);
 });
