@@ -29,6 +29,7 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
   'docs/traps.md': /^the client saw an error$[^]*^1$[^]*^f1 fired at n1: .*visits/m,
   'docs/own-database.md': /^ann$/m,
+  'docs/own-nodes.md': /^red$[^]*^blue$[^]*^red$/m,
   'docs/sql-tables.md': /^ann$/m,
   'docs/redis-clients.md': /^hello$/m,
   'docs/shards.md': /^2$[^]*^1$/m,
