@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { identify, isAlive } from '../../../../src/cluster/control/process-identity.ts';
-import type { Snapshot } from '../../../../src/model/snapshot.ts';
-import { tempDir, until } from '../../../support/until.ts';
-import { recordIn } from '../../remains.ts';
-import { cluster, reusedCluster, shell, type Shell } from '../../replab.ts';
+import { identify, isAlive } from '../../src/cluster/control/process-identity.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { tempDir, until } from '../support/until.ts';
+import { recordIn } from './remains.ts';
+import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
-const program = `node '${join(import.meta.dirname, 'node.mjs')}'`;
+const program = `node '${join(import.meta.dirname, 'fixtures/tricky-node.mjs')}'`;
 
 async function valueAt({ say }: Shell, node: string, key: string, ...more: string[]): Promise<string> {
   return (await say(['get', key, '--read', node, ...more])).stdout.trim();
@@ -120,7 +120,7 @@ describe('a mistake', () => {
     [answerInit, /only when its input ended; it must flush standard output/],
     ['printf "{}"; sleep 600', /within 10 s, and printed no line break after `\{\}`/],
   ] as const)('at the start is the error of up: %s', async ([command, sentence], { expect: check }) => {
-    const name = `c${command.length}`;
+    const name = `c${command.length}x`;
     const said = await starts.say(['up', '-c', name, '--nodes', '1', '--program', command]);
     check([said.exit, said.stderr]).toEqual([8, expect.stringMatching(sentence)]);
     check(await starts.ok('ls')).not.toContain(name);
@@ -144,7 +144,7 @@ test.for(['up --program', 'challenge echo --'])('a lab cannot use %s', async (li
   const [lab, trace] = [join(dir, 'lab.md'), join(dir, 'trace')];
   writeFileSync(
     lab,
-    `# A lab\n\n\`\`\`replab\nreplab ${line} 'touch ${trace}'\nreplab expect 'true'\n\`\`\`\n`,
+    `---\ntitle: A lab\nminutes: 1\n---\n\n\`\`\`replab\nreplab ${line} 'touch ${trace}'\nreplab expect 'true'\n\`\`\`\n`,
   );
   const said = await shell().say(['lab', 'run', lab, '--ci']);
   expect(said.stdout + said.stderr).toContain('because it starts a program');
