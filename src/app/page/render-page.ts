@@ -36,6 +36,11 @@ const staticSingleMax = { operations: 120, messages: 300, events: 100 };
 /** The longest strings that a page keeps. A value can have a megabyte, and occur in thousands of messages. */
 const lengthMax = { inTimeline: 500, elsewhere: 20_000 };
 
+const limits = new Map([
+  ['timelines', lengthMax.inTimeline],
+  ['result', lengthMax.elsewhere],
+]);
+
 const storyTitle = 'The lab with all its output';
 
 /** Returns one HTML document that needs no other file. */
@@ -104,7 +109,7 @@ function cleanStrings(value: unknown, limit: number): unknown {
   if (Array.isArray(value)) return value.map((item) => cleanStrings(item, limit));
   const clean: Record<string, unknown> = {};
   for (const [name, field] of Object.entries(value))
-    clean[name] = cleanStrings(field, name === 'timelines' ? lengthMax.inTimeline : limit);
+    clean[name] = cleanStrings(field, limits.get(name) ?? limit);
   return clean;
 }
 

@@ -1,4 +1,7 @@
+import type { Recording } from '../../cluster/recording/recording.ts';
 import type { JudgedDemand } from '../../verify/challenges/verdict.ts';
+import type { Operation } from '../../verify/history/operation.ts';
+import { isList } from '../../verify/history/value.ts';
 import type { PageRun } from '../page/page-data.ts';
 import { describeClusterRun } from './cluster-run.ts';
 import { buildTimeline, type TimelineRequest } from './timeline.ts';
@@ -24,10 +27,30 @@ export async function describeChallengeRun(
 ): Promise<PageRun> {
   const verdict = verdicts[decisive?.verdict ?? 'valid'];
   const text = (decisive?.sentence ?? 'The program kept every promise of the challenge.').replaceAll('`', '');
-  const lines = (decisive?.operations ?? []).map(({ line }) => line).toSorted((a, b) => a - b);
-  const check = lines.length === 0 ? [] : [{ claim: decisive!.name, standing: '', isPromised: true, why: [text], lines }];
+  const shown = decisive?.operations ?? [];
+  const lines = [...shown, ...findLackedAdd(request.recording, shown)]
+    .map(({ line }) => line)
+    .toSorted((a, b) => a - b);
+  const check =
+    lines.length === 0 ? [] : [{ claim: decisive!.name, standing: '', isPromised: true, why: [text], lines }];
   const result = { text, tone: verdict.tone };
   const whole = { ...(await buildTimeline({ ...request, check })), title: 'The whole run', result };
   const run = describeClusterRun(request, { commands: [], isComplete: true }, [whole]);
-  return { ...run, title: `Challenge ${name}`, verdict, again: [again], timelines: [...isolateWitness(whole), whole] };
+  return {
+    ...run,
+    title: `Challenge ${name}`,
+    verdict,
+    again: [again],
+    timelines: [...isolateWitness(whole), whole],
+  };
+}
+
+/** Two reads of a set that differ have no messages, but the `add` of the element that one of them lacks has. */
+function findLackedAdd({ histories }: Recording, shown: readonly Operation[]): readonly Operation[] {
+  const [a = null, b = null] = shown.map(({ output }) => output);
+  if (shown.length !== 2 || !isList(a) || !isList(b)) return [];
+  const lacked = a.find((one) => !b.includes(one)) ?? b.find((one) => !a.includes(one));
+  return histories.flatMap(
+    ({ history }) => history.operations.find(({ f, input }) => f === 'add' && input === lacked) ?? [],
+  );
 }

@@ -14,7 +14,7 @@ export interface Witnessed extends Omit<Contradiction, 'operations'> {
   readonly isPromised: boolean;
 }
 
-type Findings = Pick<JudgedHistory, 'claims' | 'byLine' | 'stale'>;
+type Findings = Pick<JudgedHistory, 'claims' | 'byLine' | 'stale' | 'given'>;
 
 /** The meaning of a violation of each claim. It follows the story of the operations. */
 const conclusions: Readonly<Record<ClaimName, string>> = {
@@ -59,6 +59,7 @@ const mostTold = 5;
 
 /** One stale read violates many claims. So claims that have the same story and standing become one entry. */
 export function listWitnessed(findings: Findings): readonly Witnessed[] {
+  if (findings.given !== undefined) return findings.given;
   const each = findings.claims.flatMap((claim) => {
     if (claim.witness === null) return [];
     const lines = [...new Set(claim.witness.operations.map(({ line }) => line))].toSorted((a, b) => a - b);

@@ -63,7 +63,11 @@ export function describeSetupLine(
   const lasting = first!.filter(
     (part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)),
   );
-  return [...(engine.database === null ? [] : [engine.title]), spec.mode, ...lasting].join(', ');
+  return [
+    ...(engine.database === null ? [] : [engine.title]),
+    spec.program?.command ?? spec.mode,
+    ...lasting,
+  ].join(', ');
 }
 
 /** The numbers of a timeline, as `report --json` has them. Only `finalReads` counts the final reads of loads. */
@@ -110,11 +114,14 @@ export function countRun(
   };
 }
 
-export function listTotals({ staleReads, messages, ...counts }: RunCounts): readonly PageFact[] {
+export function listTotals(
+  { staleReads, messages, ...counts }: RunCounts,
+  read = 'read',
+): readonly PageFact[] {
   const someStale = staleReads === 0 ? null : `at least ${staleReads}`;
   return listFacts({
     operations: counts.operations,
-    'answered reads': counts.answeredReads,
+    [`answered ${read}s`]: counts.answeredReads,
     'acknowledged writes': counts.acknowledgedWrites,
     refused: counts.refused,
     'outcome unknown': counts.unknown,

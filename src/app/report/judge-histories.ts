@@ -10,6 +10,7 @@ import { findStaleReadsOfLoadKeys } from './typed-after-load.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
 import { findLifeOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
+import type { Witnessed } from './contradictions.ts';
 
 /** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
 export type CheckRecorded = (history: RecordedHistory) => Promise<CheckReport | string>;
@@ -24,11 +25,26 @@ export interface JudgedHistory extends WriteLosses {
   /** True if all its keys were checked. */
   readonly isWhole: boolean;
   readonly notes: readonly string[];
+  /** The contradictions, if they come from a verdict and not from `claims`. */
+  readonly given?: readonly Witnessed[];
 }
 
 /** Without final reads or logs, the checkers of these claims would take a stale read for the final state. */
 const aboutTheEnd = new Set(['lost-writes', 'convergence']);
 const staleBudgetMs = 10_000;
+
+/** A history that already has its verdict gets no other finding, which could contradict that. */
+export function adoptVerdict({ history }: RecordedHistory, given: readonly Witnessed[]): JudgedHistory {
+  const byLine = new Map(history.operations.map((one) => [one.line, one]));
+  const nothing = {
+    losses: new Map(),
+    doubtful: new Set<number>(),
+    conflicts: new Map(),
+    claims: [],
+    notes: [],
+  };
+  return { ...nothing, knowsAllLosses: false, stale: null, isWhole: false, byLine, given };
+}
 
 export async function judgeRecorded(
   recorded: RecordedHistory,

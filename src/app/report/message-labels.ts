@@ -48,6 +48,11 @@ export function findTellingMessages(
   );
 }
 
+/** replab does not know the job of a message of the user's program, so each shows its type and fields. */
+export function labelOwnMessage({ class: name, text }: RecordedMessage): MessageLabel | null {
+  return name === 'custom' ? { text, tone: 'plain', at: 'start' } : null;
+}
+
 /** The answers of the replicas to a read, if one of them differs from what the client got. */
 function labelAnswers({ operation }: TimedOperation, own: readonly RecordedMessage[]): readonly Told[] {
   if (operation.outcome !== 'ok') return [];

@@ -5,12 +5,12 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import { stepsOf } from '../../verify/history/steps.ts';
+import { isClientAction } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
 import { finalReadsLane, type PageOperation, type PageResult, type TimeRange } from '../page/page-data.ts';
 import { clipText } from '../page/wording.ts';
 import { sayTimestamp, type ConflictPart } from './conflicts.ts';
-import { listDeletedKeys, sayValue } from './plain-words.ts';
+import { listDeletedKeys, listSteps, sayValue } from './plain-words.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 
@@ -91,7 +91,12 @@ export function findLostRequests(
 
 /** A transaction that failed has no steps for its reads, so its steps may be empty. */
 function isRead(operation: Operation): boolean {
-  return stepsOf(operation).every(({ kind }) => kind === 'read');
+  return listSteps(operation).every(({ kind }) => kind === 'read');
+}
+
+/** Requests such as `echo` count as reads, because they change nothing. A sentence must not call them so. */
+export function nameReads(operations: readonly TimedOperation[]): 'read' | 'request' {
+  return operations.every(({ operation }) => isClientAction(operation.f)) ? 'read' : 'request';
 }
 
 const mostClientLanes = 16;
@@ -149,6 +154,7 @@ function labelOperation(operation: Operation): string {
   const { f, key, input, output, outcome } = operation;
   if (key !== null && f === 'read')
     return outcome === 'ok' ? `read ${key} → ${sayValue(output)}` : `read ${key}`;
+  if (!isClientAction(f)) return outcome === 'ok' ? `${f} → ${sayValue(output)}` : f;
   const deleted = listDeletedKeys(operation);
   if (deleted.length > 0) return `delete ${deleted.join(', ')}`;
   if (key !== null && f === 'write') return `write ${key}=${sayValue(input)}`;

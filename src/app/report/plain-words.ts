@@ -1,7 +1,7 @@
 import { formatDuration } from '../../lib/duration.ts';
 import { joinWithAnd, beginSentence } from '../../lib/text.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import { stepsOf, type KeyStep } from '../../verify/history/steps.ts';
+import { isClientAction, onlyKey, stepsOf, type KeyStep } from '../../verify/history/steps.ts';
 import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
 import { clipText } from '../page/wording.ts';
 
@@ -26,8 +26,13 @@ export function sayValue(value: Value): string {
   return isList(value) ? `[${last.join(' ')}]` : last.join(' and ');
 }
 
+/** A request such as `echo` has no steps, because it touches no key. */
+export function listSteps(operation: Operation): readonly KeyStep[] {
+  return isClientAction(operation.f) ? stepsOf(operation) : [];
+}
+
 export function sayKey({ key }: { readonly key: string | null }): string {
-  return clipText(key ?? 'several keys', mostLetters);
+  return key === onlyKey ? 'the value' : clipText(key ?? 'several keys', mostLetters);
 }
 
 /** `740 ms`, `1.5 s` or `45 min`. */
@@ -44,7 +49,7 @@ export function sayPlace({ node }: Operation): string {
 /** `Bob's write seat-12 = Bob`, or `the deletion of seat-12`. */
 export function sayWrite(write: Operation): string {
   const person = namePerson(write);
-  const steps = stepsOf(write).filter(({ kind }) => kind !== 'read');
+  const steps = listSteps(write).filter(({ kind }) => kind !== 'read');
   const deleted = listDeletedKeys(write);
   const many = deleted.length > 0 ? `deletion of ${sayKey({ key: joinWithAnd(deleted) })}` : 'transaction';
   const what = steps.length === 1 ? nameChange(steps[0]!) : many;
@@ -53,7 +58,7 @@ export function sayWrite(write: Operation): string {
 
 /** Empty unless the operation only deletes, as `del x y` does. */
 export function listDeletedKeys(operation: Operation): readonly string[] {
-  const steps = stepsOf(operation);
+  const steps = listSteps(operation);
   return steps.every(({ kind, value }) => kind === 'write' && value === null)
     ? steps.map(({ key }) => key)
     : [];
@@ -75,7 +80,9 @@ export function sayRead(read: Operation, noun = 'read'): string {
 /** `Bob read x = 1 and wrote y = 2 at n1`. */
 export function sayDeed(operation: Operation): string {
   const who = namePerson(operation) ?? (operation.final ? 'the final check' : 'a client');
-  const steps = stepsOf(operation).map(sayStep).join(' and ') || 'tried to read';
+  const steps = isClientAction(operation.f)
+    ? stepsOf(operation).map(sayStep).join(' and ') || 'tried to read'
+    : `sent ${operation.f}`;
   const end = { ok: '', fail: ' (refused)', info: ' (outcome unknown)' }[operation.outcome];
   return `${who} ${steps}${sayPlace(operation)}${end}`;
 }

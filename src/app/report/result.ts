@@ -9,7 +9,7 @@ import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
 import { printAmount, printCount } from '../page/wording.ts';
 import { sayTimestamp } from './conflicts.ts';
 import type { TellingMessage } from './message-labels.ts';
-import { isDuring, type TimedOperation } from './operations.ts';
+import { isDuring, nameReads, type TimedOperation } from './operations.ts';
 import {
   namePerson,
   sayDeed,
@@ -396,7 +396,9 @@ function tellTraffic({ operations }: RunEvidence): News {
   const writes = operations.filter(isConfirmed).length;
   const done = [
     ...(writes > 0 ? [`confirmed ${printCount(writes, 'write')}`] : []),
-    ...(writes < operations.length ? [`answered ${printCount(operations.length - writes, 'read')}`] : []),
+    ...(writes < operations.length
+      ? [`answered ${printCount(operations.length - writes, nameReads(operations))}`]
+      : []),
   ];
   const last = operations.at(-1)!;
   const end = isTyped(last) ? `; in the end ${sayDeed(last.operation)}` : '';

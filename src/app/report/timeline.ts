@@ -4,17 +4,18 @@ import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { regionNames } from '../../model/regions.ts';
 import type { PageEvent, PageResult, TimeRange, Timeline } from '../page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
-import { describeUndecided, listWitnessed } from './contradictions.ts';
+import { describeUndecided, listWitnessed, type Witnessed } from './contradictions.ts';
 import { describePageEvent, listResetScenes } from './events.ts';
 import { gatherEvidence, type TimelineContents } from './evidence.ts';
 import { describeFault } from '../../faults/fault-words.ts';
 import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
-import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
+import { adoptVerdict, judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
 import {
   describeTimed,
   findLostRequests,
   findAnswerTime,
   listClientLanes,
+  nameReads,
   timeOperations,
   type TimedOperation,
 } from './operations.ts';
@@ -22,6 +23,7 @@ import { plotGauge, plotOperations } from './plots.ts';
 import { tellResult, type RunEvidence } from './result.ts';
 import { listFaultRanges, listNodeSpans } from './spans.ts';
 import { sortMessages } from './sort-messages.ts';
+import { labelOwnMessage } from './message-labels.ts';
 
 export interface TimelineRequest extends TimeRange {
   readonly recording: Recording;
@@ -29,7 +31,8 @@ export interface TimelineRequest extends TimeRange {
   readonly load: string | null;
   /** The diagram has at most this many operations, as many messages, and as many events. */
   readonly most: number;
-  readonly check: CheckRecorded;
+  /** The checkers, or the contradictions that a verdict has found in the only history. */
+  readonly check: CheckRecorded | readonly Witnessed[];
 }
 
 export interface CountedTimeline extends Timeline {
@@ -39,6 +42,9 @@ export interface CountedTimeline extends Timeline {
   readonly tell: (range: TimeRange) => { readonly result: PageResult; readonly setup: string };
 }
 
+export const programNote =
+  'The key k5 of a load is the key 5 in messages. Messages of a node to itself, or to a service such as lin-kv, are not drawn.';
+
 export async function buildTimeline(request: TimelineRequest): Promise<CountedTimeline> {
   const { recording, load, fromMs, toMs, check } = request;
   const { spec, histories, snapshots } = recording;
@@ -47,7 +53,12 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
   const judged = new Map<number, JudgedHistory>();
   for (const [index, history] of histories.entries()) {
     if (load === null || history.name === load)
-      judged.set(index, await judgeRecorded(history, recording, mode, check));
+      judged.set(
+        index,
+        typeof check === 'function'
+          ? await judgeRecorded(history, recording, mode, check)
+          : adoptVerdict(history, check),
+      );
   }
   const operations = [...judged]
     .flatMap(([index, findings]) => timeOperations(histories[index]!, index, findings))
@@ -75,10 +86,14 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     scenes: diagram.scenes.map((scene) => ({ ...scene, ...tell(scene) })),
     title: spec.name,
     settings: listSettings(recording, range),
-    totals: listTotals(counts),
-    notes: [...recording.gaps, ...notes, ...describeEnd(request), ...diagram.notes].map((note) =>
-      note.replaceAll('`', ''),
-    ),
+    totals: listTotals(counts, nameReads(operations)),
+    notes: [
+      ...recording.gaps,
+      ...notes,
+      ...describeEnd(request),
+      ...(spec.program === undefined ? [] : [programNote]),
+      ...diagram.notes,
+    ].map((note) => note.replaceAll('`', '')),
     plots: [
       ...mode.gauges.flatMap((gauge) => plotGauge(gauge, snapshots, range) ?? []),
       ...plotOperations(
@@ -159,7 +174,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       arrivedMs: one.arrivedMs,
       fate: one.fate,
       text: one.text,
-      label: telling.get(one)?.label ?? null,
+      label: telling.get(one)?.label ?? labelOwnMessage(one),
       from: findNodeLane(one.from)!,
       to: findNodeLane(one.to)!,
       class: classes.findClass(one),

@@ -6,13 +6,15 @@ import { programNote } from './timeline.ts';
 
 /** More messages leave no room for their labels. Those of no write would hide the others, so they get fewer places. */
 const mostMessages = { all: 32, ofNoWrite: 12 };
+/** An operation without an answer has no end. The messages of this time may show why. */
+const unansweredMs = 1000;
 
 /** The operations of a timeline's first contradiction alone, with the messages of their time. Empty if it has none. */
 export function isolateWitness(whole: Timeline): readonly Timeline[] {
   const [contradiction] = whole.contradictions;
   if (contradiction === undefined) return [];
   const operations = contradiction.operations.map((i) => whole.operations[i]!);
-  const moments = operations.flatMap(({ fromMs, toMs }) => [fromMs, toMs ?? fromMs]);
+  const moments = operations.flatMap(({ fromMs, toMs }) => [fromMs, toMs ?? fromMs + unansweredMs]);
   const [firstMs, lastMs] = [Math.min(...moments), Math.max(...moments)];
   const marginMs = Math.max(2, (lastMs - firstMs) / 20);
   const range = { fromMs: firstMs - marginMs, toMs: lastMs + marginMs };
@@ -21,11 +23,19 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
     .filter(({ sentMs, arrivedMs }) => sentMs <= range.toMs && (arrivedMs ?? sentMs) >= range.fromMs)
     .map((one) => ({ ...one, operations: operations.flatMap((own, i) => (mayCarry(one, own) ? i : [])) }));
   const linked = near.filter((one) => one.operations.length > 0).length;
-  const messages = chooseNearest(near, Math.min(mostMessages.all, linked + mostMessages.ofNoWrite), moments, (one) => ({
-    atMs: one.sentMs,
-    rank: (one.operations.length > 0 ? 0 : 3) + Number(!asked.has(one.from)) + Number(!asked.has(one.to)),
-  }));
-  const used = new Set([...operations.flatMap(({ lane, node }) => [lane, node]), ...messages.flatMap(({ from, to }) => [from, to])]);
+  const messages = chooseNearest(
+    near,
+    Math.min(mostMessages.all, linked + mostMessages.ofNoWrite),
+    moments,
+    (one) => ({
+      atMs: one.sentMs,
+      rank: (one.operations.length > 0 ? 0 : 3) + Number(!asked.has(one.from)) + Number(!asked.has(one.to)),
+    }),
+  );
+  const used = new Set([
+    ...operations.flatMap(({ lane, node }) => [lane, node]),
+    ...messages.flatMap(({ from, to }) => [from, to]),
+  ]);
   const kept = [...whole.lanes.keys()].filter((lane) => used.has(lane));
   const move = (lane: number): number => kept.indexOf(lane);
   const isInRange = ({ fromMs, toMs }: typeof range): boolean => toMs > range.fromMs && fromMs < range.toMs;
@@ -37,6 +47,7 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
     {
       ...whole,
       ...range,
+      messageClasses: messages.length === 0 ? [] : whole.messageClasses,
       title: 'The operations of the verdict',
       settings: [],
       totals: [],
@@ -48,12 +59,25 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
       ],
       lanes: kept.map((lane) => whole.lanes[lane]!),
       faults: whole.faults.filter(isInRange),
-      states: whole.states.flatMap((one) => (isInRange(one) && used.has(one.lane) ? { ...one, lane: move(one.lane) } : [])),
-      events: whole.events.flatMap(({ lane, ...one }) =>
-        lane !== null && used.has(lane) && isInRange({ fromMs: one.atMs, toMs: one.atMs }) ? { ...one, lane: move(lane) } : [],
+      states: whole.states.flatMap((one) =>
+        isInRange(one) && used.has(one.lane) ? { ...one, lane: move(one.lane) } : [],
       ),
-      operations: operations.map((one) => ({ ...one, lane: move(one.lane), node: one.node === null ? null : move(one.node) })),
-      messages: messages.map((one) => ({ ...one, from: move(one.from), to: move(one.to), label: one.label ? { ...one.label, at: one.sentMs < range.fromMs ? 'end' : 'start' } : null })),
+      events: whole.events.flatMap(({ lane, ...one }) =>
+        lane !== null && used.has(lane) && isInRange({ fromMs: one.atMs, toMs: one.atMs })
+          ? { ...one, lane: move(lane) }
+          : [],
+      ),
+      operations: operations.map((one) => ({
+        ...one,
+        lane: move(one.lane),
+        node: one.node === null ? null : move(one.node),
+      })),
+      messages: messages.map((one) => ({
+        ...one,
+        from: move(one.from),
+        to: move(one.to),
+        label: one.label ? { ...one.label, at: one.sentMs < range.fromMs ? 'end' : 'start' } : null,
+      })),
       contradictions: [{ ...contradiction, operations: [...operations.keys()] }],
     },
   ];

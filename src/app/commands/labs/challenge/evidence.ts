@@ -7,10 +7,13 @@ import { makePrivateDir, paths } from '../../../../cluster/control/state-dir.ts'
 import { copyRecording } from '../../../../cluster/recording/read-recording.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
+import type { ChallengeVerdict } from '../../../report/challenge-run.ts';
 import type { Context } from '../../command.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
+/** The learner waits for the page, so it has at most so many operations, and as many messages. */
+const mostDrawn = 20_000;
 
 /** A name with a dot at its start is no cluster. */
 export function findChallengesDir(root: string): string {
@@ -41,10 +44,16 @@ export function readLogTail(dir: string, node: NodeId): readonly string[] {
 }
 
 /** Writes the page of the run in `dir`. */
-export async function writePage(context: Context, dir: string, file: string): Promise<void> {
-  const { describeRecordedRun } = await import('../../status/report-page.ts');
+export async function writePage(
+  context: Context,
+  dir: string,
+  file: string,
+  verdict: ChallengeVerdict,
+): Promise<void> {
+  const { openRun } = await import('../../status/find-run.ts');
+  const { describeChallengeRun } = await import('../../../report/challenge-run.ts');
   const { writeReportFile } = await import('../../status/report-file.ts');
   context.progress('drawing the page');
-  const { run } = await describeRecordedRun({ ...context, progress() {} }, { dir, load: null });
+  const run = await describeChallengeRun({ ...openRun({ dir, load: null }), most: mostDrawn }, verdict);
   await writeReportFile('challenge', file, [run], null);
 }
