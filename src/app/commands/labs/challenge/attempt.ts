@@ -44,7 +44,7 @@ export async function attemptChallenge(context: Context, attempt: Attempt): Prom
 
 function playOn(
   context: Context,
-  { challenge, report }: Attempt,
+  { challenge, report, again }: Attempt,
   faults: readonly PlannedFault[],
 ): Promise<Outcome> {
   // The load records its end also after an interruption, so the connection must stay open.
@@ -58,7 +58,12 @@ function playOn(
     await cluster.freshSnapshot();
     const dir = result.verdict === 'passed' ? null : keepEvidence(context.root, challenge.name, cluster);
     const page = report === null ? dir && join(dir, 'run.html') : resolve(report);
-    if (page !== null) await writePage(context, dir ?? cluster.dir, page);
+    if (page !== null)
+      await writePage(context, dir ?? cluster.dir, page, {
+        name: challenge.name,
+        decisive: result.decisive,
+        again,
+      });
     return { ...result, output, dir, page };
   });
 }
