@@ -1,10 +1,10 @@
 import { connect, type Socket } from 'node:net';
-import type { MessageExchange, Messenger } from '../../cluster/client/engine-access.ts';
+import type { KnownValues, MessageExchange, Messenger } from '../../cluster/client/engine-access.ts';
 import { connectionEndings, type Unanswered } from '../../cluster/servers/unanswered.ts';
 import { parseExactJson } from '../../lib/exact-json.ts';
 import { definiteErrors, type Body } from '../../model/message-body.ts';
 import type { Outcome } from '../../replication/request.ts';
-import type { KnownValues, PortAnswer, PortLine } from './client-wire.ts';
+import type { PortAnswer, PortLine } from './client-wire.ts';
 import { readLines } from './lines.ts';
 import { programLimits } from './protocol.ts';
 import { quoteStart } from '../../lib/controls.ts';

@@ -14,6 +14,8 @@ export const programEngine: EngineRow = {
   sendsFrames: true,
   cutsDrop: true,
   faultMisfits: {
+    'link --lane': { ...engineMisfits['link --lane'], why: 'all its messages share one lane' },
+    'link --class': { ...engineMisfits['link --class'], why: 'all its messages are of one class' },
     skew: { ...engineMisfits.skew, why: 'your program reads the clock of the machine' },
     limit: { ...engineMisfits.limit, why: 'your program takes its requests at its own pace' },
     'disk slow': { ...engineMisfits['disk slow'], why: 'replab is not between your program and its disk' },
