@@ -20,6 +20,11 @@ export interface ObservationListener {
   failed(error: unknown): void;
 }
 
+/** Only the nodes of a user's program count their messages, and the picture shows each of those. */
+function stampSent({ nodes }: Snapshot): string {
+  return nodes.map((view) => ('sent' in view ? view.sent : 0)).join();
+}
+
 /** Looks at a cluster whenever its contents or its histories change. It does nothing while both stay the same. */
 export class LiveObserver {
   readonly #dir: string;
@@ -48,6 +53,7 @@ export class LiveObserver {
     if (
       before === null ||
       before.events !== snapshot.events ||
+      stampSent(before) !== stampSent(snapshot) ||
       stampContents(before) !== stampContents(snapshot)
     )
       this.#noteChange();

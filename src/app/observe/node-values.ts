@@ -1,4 +1,5 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import type { EngineAccess } from '../../cluster/client/engine-access.ts';
 import {
   isDone,
   siblingsIn,
@@ -54,6 +55,8 @@ export async function readNodeValues(
   { reason, searches, signal }: ValueSearch,
 ): Promise<readonly SeenKey[]> {
   const { kind, spec, attached } = cluster;
+  if (kind.access.readKnown !== undefined)
+    return await readKnownValues(snapshot, kind.access.readKnown, wanted, reason);
   const readers = listReadable(snapshot).map((view) => new ValueReader(cluster, view));
   const close = (): void => readers.forEach((reader) => reader.close());
   const findHomes = (key: string): readonly NodeId[] | undefined =>
@@ -92,6 +95,42 @@ export async function readNodeValues(
     signal?.removeEventListener('abort', close);
     close();
   }
+}
+
+/** Sends no read to any node. */
+async function readKnownValues(
+  snapshot: Snapshot,
+  readKnown: NonNullable<EngineAccess['readKnown']>,
+  wanted: readonly string[],
+  reason: SeenKey['reason'],
+): Promise<readonly SeenKey[]> {
+  const views = listReadable(snapshot);
+  const nodes = (await Promise.all(views.map(readKnown))).flatMap((known, i) =>
+    known === null
+      ? []
+      : { ...known, id: views[i]!.id, byKey: new Map(known.pairs.map((pair) => [pair[0], pair])) },
+  );
+  const printed = nodes.filter(({ source }) => source === 'printed');
+  const newest = nodes.flatMap(({ pairs }) => pairs.toReversed()).toSorted((a, b) => a[2] - b[2]);
+  const found = reason === 'chosen' ? [] : [...new Set(newest.map(([key]) => key))];
+  const differing = found.filter((key) => new Set(printed.map(({ byKey }) => byKey.get(key)?.[1])).size > 1);
+  return [...new Set([...wanted, ...differing, ...found])].slice(0, mostSeenKeys).map((key) => {
+    const copies = nodes.map(({ id, source, byKey }): readonly [NodeId, SeenCopy] => {
+      const [, value, ageMs] = byKey.get(key) ?? [];
+      const values = value == null ? [] : [value];
+      if (source === 'printed') return [id, { state: 'stored', values }];
+      return [
+        id,
+        { state: 'answered', values, ...(ageMs !== undefined && { answeredMs: snapshot.tMs - ageMs }) },
+      ];
+    });
+    return {
+      key,
+      shard: 0,
+      reason: wanted.includes(key) ? reason : 'found',
+      copies: Object.fromEntries(copies),
+    };
+  });
 }
 
 /** A chosen key is worth further reads: for its timestamps, or for the rows of the table that has its name. */

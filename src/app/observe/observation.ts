@@ -79,10 +79,11 @@ export interface SeenKey {
 /**
  * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
  * home of the key. `hint`: it holds the values for a home. `reached`: in slow motion, the values have arrived, and it
- * is not known what the node has made of them.
+ * is not known what the node has made of them. `answered`: the last answer to a client, which says nothing about what
+ * the node stores now.
  */
 export interface SeenCopy {
-  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached';
+  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached' | 'answered';
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */
@@ -91,6 +92,8 @@ export interface SeenCopy {
   readonly revisions?: readonly string[];
   /** The time that last-write-wins compares, in ms. */
   readonly timestamp?: number;
+  /** The time of the answer, on the axis of the snapshot. Absent if the node has given none about this key. */
+  readonly answeredMs?: number;
 }
 
 /** A store of documents outside the cluster. */

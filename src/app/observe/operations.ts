@@ -7,6 +7,7 @@ import { readFileEnd, readFilePart } from '../../cluster/control/file-part.ts';
 import type { Dot } from '../../replication/version-vector.ts';
 import { parseClock } from '../../replication/context.ts';
 import type { SeenAnswer, SeenOperation } from './observation.ts';
+import { customMode } from '../../replication/custom/mode.ts';
 
 type Fields = Readonly<Record<string, Value>>;
 
@@ -53,11 +54,14 @@ export function parseOperations(
 ): readonly SeenOperation[] {
   const header = parseFields(lines[0] ?? '');
   if (life !== undefined && (header['life'] ?? life) !== life) return [];
+  const { setup = null } = header;
   const beganMs = Number(header['beganMs']) || 0;
+  // The boxes and the messages of a user's program have the key k5 of a load as 5.
+  const numbersKeys = name !== manualHistory && isFields(setup) && setup['mode'] === customMode.name;
   const operations: SeenOperation[] = [];
   const open = new Map<number, number>();
   for (const line of lines) {
-    const fields = parseFields(line);
+    const fields = parseFields(numbersKeys ? line.replaceAll(/"k(\d+)"/g, '"$1"') : line);
     const { type, process, f, key, value = null, session, time, final } = fields;
     if (typeof process !== 'number' || typeof f !== 'string' || final === true) continue;
     const atMs = beganMs + (Number(time) || 0) / 1e6;

@@ -14,7 +14,7 @@ function pickWord(words: readonly string[], index: number): string {
 
 /** The name depends on the node's number, so it stays the same when other nodes come and go. */
 function nameClient(node: NodeId): string {
-  return pickWord(clients, Number(node.slice(1)) - 1);
+  return node === 'n0' ? 'zoe' : pickWord(clients, Number(node.slice(1)) - 1);
 }
 
 /** Quotes for `splitTypedWords`, which knows no backslash. */

@@ -1,3 +1,4 @@
+import { isFollowed } from '../../cluster/recording/traffic.ts';
 import { Film } from '../observe/motion/film.ts';
 import { listTravellers } from '../observe/motion/under-way.ts';
 import type { Observation } from '../observe/observation.ts';
@@ -60,9 +61,7 @@ export class LiveMotion {
 
   /** A rate on a link needs one more frame, in which it is gone. */
   showsRate({ observed, lookAgeMs = 0 }: SeenCluster): boolean {
-    return (
-      lookAgeMs < rateLastsMs && (observed?.now.traffic?.messages.some(({ count }) => count > 0) ?? false)
-    );
+    return lookAgeMs < rateLastsMs && (observed?.now.traffic?.messages.some(isFollowed) ?? false);
   }
 }
 

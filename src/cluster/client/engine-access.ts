@@ -22,6 +22,8 @@ export interface EngineAccess {
   readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
   /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
   readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
+  /** For nodes to which a look must send no read: the values that replab knows of one. Null: it does not answer. */
+  readonly readKnown?: (view: NodeView) => Promise<KnownValues | null>;
   readonly needsPassword: boolean;
   /** The round trips until a new connection has its first answer, with those of a login. */
   readonly roundTrips: number;
@@ -62,6 +64,13 @@ export interface EngineAccess {
   adviseOnHalt?(node: NodeId | null, snapshot: Snapshot): string | null;
   /** The URL for the user's own programs. A password in it no longer counts as secret. */
   revealUrl(cluster: ClusterConnection, target: ClientTarget, how?: { readonly isAdmin: boolean }): ClientUrl;
+}
+
+export interface KnownValues {
+  /** `printed`: all values that the program says it stores. `answered`: its last answers to clients. */
+  readonly source: 'printed' | 'answered';
+  /** The value of a missing key is null. */
+  readonly pairs: readonly (readonly [key: string, value: string | null, ageMs: number])[];
 }
 
 /** A connection that sends whole requests, where a `NodeConnection` sends operations on keys. */

@@ -13,7 +13,7 @@ import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { readRecord } from '../control/cluster-record.ts';
 import { readFileEnd } from '../control/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
-import { listTraffic, findEndMs, type NodeTraffic, type PassingMessage } from './traffic.ts';
+import { isFollowed, listTraffic, findEndMs, type NodeTraffic, type PassingMessage } from './traffic.ts';
 
 /** The traffic of a running cluster, as far as one look knows it. */
 export interface FollowedTraffic extends NodeTraffic {
@@ -94,7 +94,7 @@ export class TrafficFollower {
   #forgetBefore(fromMs: number, messages: readonly PassingMessage[]): void {
     const fromUs = fromMs * 1000;
     const waiting = messages.filter(
-      (one) => one.count > 0 && one.sentMs < fromMs && findEndMs(one) >= fromMs,
+      (one) => isFollowed(one) && one.sentMs < fromMs && findEndMs(one) >= fromMs,
     );
     const links = [...Map.groupBy(waiting, ({ from, to }) => `${from} ${to}`)];
     this.#fullLinks = new Set(

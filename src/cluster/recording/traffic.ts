@@ -157,3 +157,8 @@ export function isUnderWay(message: PassingMessage, atMs: number): boolean {
 export function findEndMs({ arrivedMs, goneMs }: PassingMessage): number {
   return arrivedMs ?? goneMs ?? Infinity;
 }
+
+/** Pictures follow the messages with writes, and all messages of a user's program, whose writes they cannot tell. */
+export function isFollowed({ count, class: name }: PassingMessage): boolean {
+  return count > 0 || name === 'custom';
+}

@@ -1,9 +1,16 @@
-import type { EngineAccess } from '../../cluster/client/engine-access.ts';
+import type { EngineAccess, KnownValues } from '../../cluster/client/engine-access.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import type { NodeView } from '../../model/snapshot.ts';
 import { ProgramConnection } from './connection.ts';
 import { ProgramMessenger } from './messenger.ts';
 
 const lookMs = 3000;
+
+async function readKnown({ address }: NodeView): Promise<KnownValues | null> {
+  const messenger = new ProgramMessenger(address.direct!);
+  const known = await messenger.look(lookMs).finally(() => messenger.close());
+  return 'type' in known ? null : known;
+}
 
 export const programAccess: EngineAccess = {
   connect: (_cluster, { address }) => new ProgramConnection(address),
@@ -13,14 +20,15 @@ export const programAccess: EngineAccess = {
     const detail = 'replab cannot read the replication log of your program';
     return Promise.reject(new ReplabError('unsupported', { cluster, detail, advice }));
   },
+  readKnown,
   needsPassword: false,
   roundTrips: 1,
   askLedEpoch: () => Promise.resolve(null),
-  async readKeys({ name: cluster }, _snapshot, { id: node, address }, prefix) {
-    if (address.direct === null) throw new ReplabError('node-down', { cluster, node });
-    const messenger = new ProgramMessenger(address.direct);
-    const known = await messenger.look(lookMs).finally(() => messenger.close());
-    if ('type' in known) throw new ReplabError('node-silent', { cluster, node });
+  async readKeys({ name: cluster }, _snapshot, view, prefix) {
+    const node = view.id;
+    if (view.address.direct === null) throw new ReplabError('node-down', { cluster, node });
+    const known = await readKnown(view);
+    if (known === null) throw new ReplabError('node-silent', { cluster, node });
     if (known.source === 'answered') {
       const advice = '`replab help own-nodes` shows the line with which a program tells them.';
       throw new ReplabError('unsupported', { cluster, detail: `${node} has not printed its values`, advice });

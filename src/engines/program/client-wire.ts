@@ -1,4 +1,5 @@
 /** The JSON lines between replab's clients and the client port of a program's node. */
+import type { KnownValues } from '../../cluster/client/engine-access.ts';
 import type { Body } from '../../model/message-body.ts';
 
 export type ClientLine = { readonly id: number } & (
@@ -14,10 +15,3 @@ export type PortAnswer =
   /** The program has crashed, or has answered wrongly. The clause begins with `it`. */
   | { readonly mistake: string }
   | { readonly known: KnownValues };
-
-export interface KnownValues {
-  /** `printed`: all values that the program says it stores. `answered`: its last answers to clients. */
-  readonly source: 'printed' | 'answered';
-  /** The value of a missing key is null. */
-  readonly pairs: readonly (readonly [key: string, value: string | null, ageMs: number])[];
-}

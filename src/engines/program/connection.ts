@@ -5,7 +5,6 @@ import type {
   NodeConnection,
   RequestParts,
 } from '../../cluster/client/node-connection.ts';
-import { compareText } from '../../lib/text.ts';
 import { decodeText, encodeText, errorCodes, type Body } from '../../model/message-body.ts';
 import { zeroPosition } from '../../replication/position.ts';
 import type { KeyWriteOp, Result } from '../../replication/request.ts';
@@ -20,11 +19,10 @@ export class ProgramConnection implements NodeConnection {
     this.#messenger = new ProgramMessenger(address);
   }
 
-  async ask(op: ClientOp, { client, local }: RequestParts, withinMs: number): Promise<Exchange> {
+  async ask(op: ClientOp, { client }: RequestParts, withinMs: number): Promise<Exchange> {
     const endMs = performance.now() + withinMs;
     const send = (body: Body): Promise<MessageExchange> =>
       this.#messenger.send(body, client, endMs - performance.now());
-    if (local === true) return await this.#look(op, withinMs);
     if (op.kind === 'get') return await read(op.key, send);
     if (op.kind === 'cas') return await compareAndSet(op, send);
     if (op.kind !== 'put') return refuse(`your program gets only read, write and cas, and no \`${op.kind}\``);
@@ -34,24 +32,6 @@ export class ProgramConnection implements NodeConnection {
 
   close(): void {
     this.#messenger.close();
-  }
-
-  /** Answers from what replab knows of the node. A read would be a message, which may change the node's state. */
-  async #look(op: ClientOp, withinMs: number): Promise<Exchange> {
-    const known = await this.#messenger.look(withinMs);
-    if ('type' in known) return known;
-    if (op.kind === 'get') {
-      const pair = known.pairs.find(([key]) => key === op.key);
-      return pair === undefined && known.source === 'answered'
-        ? refuse('the node has given no answer about this key')
-        : succeed({ kind: 'value', value: pair?.[1] ?? null });
-    }
-    if (op.kind !== 'scan') return refuse(`replab knows nothing of the node for \`${op.kind}\``);
-    const pairs = known.pairs
-      .flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]))
-      .filter(([key]) => op.after === null || compareText(key, op.after) > 0)
-      .toSorted(([a], [b]) => compareText(a, b));
-    return succeed({ kind: 'page', pairs: pairs.slice(0, op.limit), more: pairs.length > op.limit });
   }
 }
 

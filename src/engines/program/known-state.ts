@@ -1,9 +1,9 @@
+import type { KnownValues } from '../../cluster/client/engine-access.ts';
 import { formatCanonicalJson, isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
 import { hash48 } from '../../lib/hash.ts';
 import { decodeText, errorCodes, type Body } from '../../model/message-body.ts';
 import type { CustomStatus, Told } from '../../replication/custom/status.ts';
 import { isNodeName } from '../../replication/node-id.ts';
-import type { KnownValues } from './client-wire.ts';
 import { quoteStart } from '../../lib/controls.ts';
 
 /** A line on standard error that begins with this tells replab the state of the node. */

@@ -10,7 +10,7 @@ export const customMode: ModeFace<CustomStatus> & Pick<Mode, 'notes'> = {
   summary: 'each node runs your program, which replicates in its own way',
   options: [],
   presets: [],
-  accepted: { operations: ['get', 'put', 'cas'], parts: ['client', 'seq', 'local'] },
+  accepted: { operations: ['get', 'put', 'cas'], parts: ['client', 'seq'] },
   keepsOrder: false,
   hasShards: false,
   leaderPer: null,

@@ -87,6 +87,11 @@ const unknownCopy: SeenCopy = { state: 'reached', values: [] };
 export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvidence): SeenCopy {
   const { now, deliveries } = evidence;
   const final = key.copies[node];
+  // replab does not know which messages of a user's program change a value.
+  if (now.kind.access.readKnown !== undefined) {
+    const old = evidence.before.keys.find((one) => one.key === key.key)?.copies[node];
+    return old && final && identifyCopy(old) === identifyCopy(final) ? old : unknownCopy;
+  }
   const applying = findApplying(evidence, node);
   const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
   const touches = own.filter((one) => mayChange(one, key.key));

@@ -70,7 +70,7 @@ export class Film {
     this.#evidence = { before, now, happenings, isLoaded, deliveries: listDeliveries(happenings, now) };
     this.#phases = phases;
     this.#fromMs = fromMs;
-    const earlier = listUnderWay(before, connectivityOf(before.snapshot));
+    const earlier = listUnderWay(before, connectivityOf(before.snapshot)).filter(({ count }) => count > 0);
     const recorded = happenings.flatMap((one) =>
       one.kind === 'leave' && one.message.count > 0 ? [one.message] : [],
     );

@@ -1,4 +1,9 @@
-import { isUnderWay, type PassingMessage, type NodeTraffic } from '../../../cluster/recording/traffic.ts';
+import {
+  isFollowed,
+  isUnderWay,
+  type PassingMessage,
+  type NodeTraffic,
+} from '../../../cluster/recording/traffic.ts';
 import { findBoundary } from '../../../lib/sorted.ts';
 import { rateWindowMs, recordsLateMs, type SeenTraffic } from './seen-traffic.ts';
 
@@ -13,7 +18,7 @@ export class RecordedTraffic {
 
   constructor(traffic: NodeTraffic) {
     this.#traffic = traffic;
-    this.#messages = traffic.messages.filter(({ count }) => count > 0);
+    this.#messages = traffic.messages.filter(isFollowed);
     this.#slow = this.#messages.filter((one) => isUnderWay(one, one.sentMs + windowMs));
   }
 

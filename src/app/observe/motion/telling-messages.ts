@@ -11,10 +11,11 @@ import type { ClusterPhase } from './phases.ts';
  * - `awaited`: it confirms a write, and a client waits meanwhile.
  * - `once`: nodes repeat it until it has an effect, so only the first one on each link counts.
  * - `before-vote`: the last one on each link before an election.
+ * - `after-request`: its job is not known, so it counts from a command on, unless it repeats one on its link.
  * - `news`: it is the first word of a new leader to a node.
  */
 const showing: Readonly<
-  Record<MessageClass, 'always' | 'awaited' | 'once' | 'before-vote' | 'news' | 'never'>
+  Record<MessageClass, 'always' | 'awaited' | 'once' | 'before-vote' | 'after-request' | 'news' | 'never'>
 > = {
   hello: 'never',
   heartbeat: 'news',
@@ -44,7 +45,7 @@ const showing: Readonly<
   state: 'once',
   prepare: 'always',
   prepared: 'always',
-  custom: 'always',
+  custom: 'after-request',
 };
 
 interface TellingTime {
@@ -75,7 +76,13 @@ export function chooseTelling(
   const repeated = [...firsts.values()].map(([first]) => first!);
   const electionMs = repeated.findLast((one) => one.class === 'ask-vote')?.sentMs ?? 0;
   const polls = having('before-vote').filter(({ sentMs }) => sentMs < electionMs);
+  const asked = others.filter(
+    (one) => showing[one.class] === 'after-request' && time.waits.some(({ fromMs }) => fromMs < one.sentMs),
+  );
   const chosen = new Set([
+    ...Map.groupBy(asked, (one) => nameLink(one) + one.text)
+      .values()
+      .map(([first]) => first!),
     ...others.filter((one) => !time.isLoaded && showing[one.class] === 'always'),
     ...repeated,
     ...new Map(polls.map((one) => [nameLink(one), one])).values(),

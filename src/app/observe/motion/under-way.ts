@@ -1,4 +1,4 @@
-import { isUnderWay, listRuns, type PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { isFollowed, isUnderWay, listRuns, type PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
@@ -28,7 +28,7 @@ export function listTravellers(seen: Observation, wires: Connectivity, atMs: num
 /** The recorded messages with writes that have not arrived, and the writes of commands that a fault keeps from a node. */
 export function listUnderWay(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { messages = [], atMs = 0 } = seen.traffic ?? {};
-  const sent = messages.filter((one) => one.count > 0 && isUnderWay(one, atMs));
+  const sent = messages.filter((one) => isFollowed(one) && isUnderWay(one, atMs));
   return [...sent.map((one) => completeWrites(one, seen.operations)), ...listUncopied(seen, wires)];
 }
 

@@ -1,4 +1,4 @@
-import { shortDuration } from '../../../lib/duration.ts';
+import { shortDuration, wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
@@ -37,6 +37,7 @@ export function describeCopy(
   }
   if (copy.state === 'reached')
     return [['dim', copy.values.length === 0 ? '?' : `(${showSiblings(copy.values, width - 2, story)})`]];
+  if (copy.state === 'answered') return describeLastAnswer(copy, width, story);
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
   const label = (key.labels[node.id] ?? []).join(' ');
@@ -56,6 +57,18 @@ export function describeCopy(
     width - widthOfLine(tail);
   const hasAuthor = (key.odd.length > 0 || isSibling) && listHomeCopies(key).every(fits);
   return hasAuthor ? [value, ['dim', nameAuthor(copy.values)], ...tail] : [value, ...tail];
+}
+
+function describeLastAnswer({ values, answeredMs }: SeenCopy, width: number, story: PictureStory): Line {
+  if (answeredMs === undefined) return [['dim', '-']];
+  const age = wholeUnits(Math.max(1000, story.snapshot.tMs - answeredMs));
+  const show = (room: number): string => showSiblings(values, Math.max(7, room), story);
+  return firstFitting(
+    width,
+    [['dim', 'said '], show(width - age.length - 12), ['dim', ` (${age} ago)`]],
+    [show(width - age.length - 7), ['dim', ` (${age} ago)`]],
+    [show(width - age.length - 3), ['dim', ` (${age})`]],
+  );
 }
 
 function paintCopy(text: string, key: StoryKey, { id }: StoryNode, isSibling: boolean): Span {

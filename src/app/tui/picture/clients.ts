@@ -152,7 +152,7 @@ function describeOperation(
   const { f, key, input, answer, isLost, stale } = operation;
   const { glyphs } = story;
   const inputs =
-    key === null
+    f === 'txn'
       ? listKeysOf(operation).map((one) => [one])
       : isList(input)
         ? input.map((one) => listTexts(one))
@@ -160,7 +160,7 @@ function describeOperation(
           ? []
           : [listTexts(input)];
   const words = [
-    commandNames.get(f) ?? showText(f, 8, story),
+    (f === 'txn' && operation.load !== null ? f : commandNames.get(f)) ?? showText(f, 8, story),
     ...(key === null ? [] : [showText(key, width, story)]),
     ...inputs.slice(0, 3).map((texts) => showSiblings(texts, width, story).replace(/^[^"[{].* .*/, '"$&"')),
     ...(namesNode && answer?.node != null ? [`at ${showText(answer.node, 6, story)}`] : []),

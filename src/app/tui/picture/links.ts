@@ -114,7 +114,8 @@ function describeLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: Li
   if (cut.length > 0) {
     const isWalled = !wires.groups.some((ids) => ids.includes(a.id) && ids.includes(b.id));
     if (isWalled && !hasFlow && !(a.leads && b.leads && story.kind.rules.leader !== null)) return null;
-    const labels = [...cut.map((text) => `${glyphs.cut} ${text}`), glyphs.cut];
+    const dropped = loads.labelDropped([a.id, b.id], [b.id, a.id]).map((types) => `drops ${types}`);
+    const labels = [...[...dropped, ...cut].map((text) => `${glyphs.cut} ${text}`), glyphs.cut];
     return { ...broken, paint: 'bad', labels, rank: !hasFlow || (isWalled && waiting === '') ? 3 : 1 };
   }
   if (!hasFlow) return null;

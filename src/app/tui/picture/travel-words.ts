@@ -56,11 +56,17 @@ export function labelMessage(message: PassingMessage, story: PictureStory): read
   if (gist?.kind === 'answer' && gist.isDeleted) return ['deleted'];
   if (gist?.kind === 'answer') return [20, 8].map((width) => showSiblings(gist.values, width, story));
   if (serves !== undefined && name === 'fetch') return [`${showText(serves.key, 16, story)}?`, 'read'];
+  if (name === 'custom') return [showText(text, 40, story), nameType(message, story)];
   if (message.count === 0) return [jobs[name]?.[0] ?? showText(text || name, 16, story)];
   const forms = labelWrites(writes, message.count, story);
   return gist === undefined
     ? forms
     : [...forms.map((form) => `${gist.kind === 'read repair' ? 'repair' : gist.kind}: ${form}`), ...forms];
+}
+
+/** The `type` of a message of the user's program. */
+export function nameType({ text }: PassingMessage, story: PictureStory): string {
+  return showText(text.split(' ', 1)[0]!, 24, story);
 }
 
 /** The values of a few writes, with their keys if the picture has several. Otherwise their number. */

@@ -1,4 +1,4 @@
-import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
+import { findEndMs, isFollowed, type PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -14,7 +14,7 @@ import type { Observation } from '../../observe/observation.ts';
 import { shortBytes } from '../node-words.ts';
 import type { PictureMoment } from '../slow-motion.ts';
 import type { PictureStory, StoryNode } from './story.ts';
-import { labelMessage, labelWrites } from './travel-words.ts';
+import { labelMessage, labelWrites, nameType } from './travel-words.ts';
 
 /** A message, or a number of them, at its place on a link. `forms` has its words, the longest first. */
 export interface LinkToken {
@@ -66,8 +66,10 @@ export class LinkLoads {
     if (ageMs !== undefined) this.#spanMs = toMs - fromMs;
     else this.#isCountWhole = fromMs === wantedMs;
     const carried = messages.filter(
-      ({ count: writes, arrivedMs }) =>
-        writes > 0 && arrivedMs !== null && arrivedMs > fromMs && arrivedMs <= toMs,
+      (one) =>
+        (one.arrivedMs === null ? one.class === 'custom' && one.isDropped : isFollowed(one)) &&
+        findEndMs(one) > fromMs &&
+        findEndMs(one) <= toMs,
     );
     this.#carried = Map.groupBy((ageMs ?? 0) < rateLastsMs ? carried : [], ({ from, to }) => `${from} ${to}`);
   }
@@ -84,7 +86,7 @@ export class LinkLoads {
     if (together.length > mostTokens) return [{ forms: this.#labelAll(own), place: 0.5, isLost: false }];
     return together.map((all) => ({
       forms:
-        all.length === 1 || all[0]!.message.count === 0
+        all.length === 1 || !isFollowed(all[0]!.message)
           ? labelMessage(all[0]!.message, this.#story)
           : this.#labelAll(all),
       place: all[0]!.place,
@@ -117,6 +119,7 @@ export class LinkLoads {
   /** The number or rate of the writes that have passed in these directions, in a long and a short form. Empty if they were few. */
   labelCarried(...directions: readonly (readonly [from: NodeId, to: NodeId])[]): readonly string[] {
     const own = directions.flatMap(([from, to]) => this.#carried.get(`${from} ${to}`) ?? []);
+    if (own[0]?.class === 'custom') return this.#labelTypes(own.filter(({ isDropped }) => !isDropped));
     const times = own.reduce((sum, one) => sum + one.count, 0);
     const writes = countDistinctWrites(own);
     if (writes === 1 && times >= leastCounted) return [`1 write, ${times} times`, `${times} times`];
@@ -126,6 +129,21 @@ export class LinkLoads {
     const amount = `${number}${isWhole ? '' : '+'}`;
     const unit = this.#spanMs === null ? '' : '/s';
     return [`${amount} writes${unit}`, `${amount}${unit}`];
+  }
+
+  /** The types of the user's messages that a fault has just dropped on a link. */
+  labelDropped(...directions: readonly (readonly [from: NodeId, to: NodeId])[]): readonly string[] {
+    const own = directions.flatMap(([from, to]) => this.#carried.get(`${from} ${to}`) ?? []);
+    return this.#labelTypes(own.filter(({ isDropped }) => isDropped));
+  }
+
+  /** Forms of `2 copy, 1 ack`, with the most frequent type first. Empty without messages. */
+  #labelTypes(messages: readonly PassingMessage[]): readonly string[] {
+    const types = [...Map.groupBy(messages, (one) => nameType(one, this.#story))]
+      .toSorted(([, a], [, b]) => b.length - a.length)
+      .map(([type, { length }]) => (length === 1 ? type : `${length} ${type}`));
+    const short = types.length > 1 ? [`${types[0]}, ${this.#story.glyphs.more}`] : [];
+    return types.length === 0 ? [] : [types.join(', '), ...short, count(messages.length, 'message')];
   }
 
   /** The newest message that has brought a write of this step along the link. */
@@ -164,6 +182,7 @@ export class LinkLoads {
   /** `isWhole`: the number is known by other means. */
   #labelAll(all: readonly Traveller[], isWhole = false): readonly string[] {
     const messages = all.map(({ message }) => message);
+    if (messages[0]!.class === 'custom') return this.#labelTypes(messages);
     const [total, { from, to }] = [countDistinctWrites(messages), messages[0]!];
     if (total > mostTokens && !isWhole && !this.#knowsAllWaiting(from, to))
       return [`${total}+ writes`, `${total}+`];

@@ -13,6 +13,7 @@ import { conflictLines } from './conflicts.ts';
 import { formatSiblings, listEqualKeys } from './equal-keys.ts';
 import { placedLines } from './placed-keys.ts';
 import { rule } from './rule.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 /** A key that differs between nodes: its value on the reference node, and the nodes with another value. */
 interface Row {
@@ -35,7 +36,15 @@ const differencesView: View = (scene, { columns, rows }) => {
   if (diff.kind === 'none') return body([[['dim', 'reading the data of the nodes …']]]);
   if (diff.kind === 'failed') return body([[['bad', `the nodes could not be read: ${diff.reason}`]]]);
   const { reference, nodes, placed } = diff.diff;
-  if (reference === null) return body([[['bad', 'no node can be read, so there is nothing to compare']]]);
+  if (reference === null)
+    return body([
+      [
+        [
+          'bad',
+          `${runsUserProgram(scene.snapshot) ? 'no node has printed its values' : 'no node can be read'}, so there is nothing to compare`,
+        ],
+      ],
+    ]);
   const head: Line[] = [
     [['dim', `compared with ${reference.about}: ${describeReference(reference)}`]],
     ...statesOf(nodes.filter(({ node }) => node !== reference.node)),

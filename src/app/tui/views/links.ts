@@ -98,12 +98,12 @@ function cellOf(
   return ['caution', glyphs.busy, ...late, link.faults[0] ?? ''];
 }
 
-function legend({ glyphs }: Scene): Line {
+function legend({ glyphs, kind }: Scene): Line {
   return [
     ['dim', `from row to column: ${glyphs.dot} ok  `],
     ['caution', `${glyphs.busy} slow`],
     ['dim', '  '],
     ['bad', `${glyphs.cut} cut`],
-    ['dim', ' (its fault, bytes held back)  - down'],
+    ['dim', ` (its fault${kind.engine.cutsDrop ? '' : ', bytes held back'})  - down`],
   ];
 }

@@ -14,10 +14,7 @@ const leastEventRows = 4;
 export const mapView: View = (scene, { columns, rows }) => {
   const { ascii, wires, state, observed, replay } = scene;
   const seen = joinObserved(scene);
-  const legend: readonly Line[] =
-    replay === undefined || seen.keys.length === 0
-      ? []
-      : [[['dim', ' A replay shows in (brackets) the last recorded write that reached a node.']]];
+  const legend = explainBoxes(seen, replay !== undefined).map((text): Line => [['dim', ` ${text}`]]);
   const picture = drawPicture(seen, {
     size: { columns, rows: rows - legend.length },
     ascii,
@@ -44,6 +41,15 @@ export const mapView: View = (scene, { columns, rows }) => {
         : '',
   );
 };
+
+/** Empty if the boxes show what the nodes store. */
+function explainBoxes({ keys }: Observation, isReplay: boolean): readonly string[] {
+  if (keys.some(({ copies }) => Object.values(copies).some(({ state }) => state === 'answered')))
+    return ["The boxes show each node's last answers to clients, not what it stores."];
+  return isReplay && keys.length > 0
+    ? ['A replay shows in (brackets) the last recorded write that reached a node.']
+    : [];
+}
 
 /** Snapshots come more often than looks at the values, so the newest of both are joined. The filter chooses keys. */
 function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Observation {

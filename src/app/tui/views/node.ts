@@ -13,6 +13,7 @@ import { body, scrolled, type View } from '../view.ts';
 import { eventLines, isNamedIn } from './events.ts';
 import { faultLines } from './faults.ts';
 import { rule } from './rule.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The page of the selected node. */
 export const nodeView: View = (scene, { columns, rows }) => {
@@ -61,13 +62,16 @@ function meets({ links }: Snapshot, fault: string, id: string): boolean {
   return links.some(({ from, to, faults }) => (from === id || to === id) && faults.includes(fault));
 }
 
+/** A user's program tells none of these, and only replab's own clients can use its ports. */
+const notOfPrograms = ['waiting', 'suspects', 'clients', 'direct'];
+
 function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Span[]])[] {
   const plain = (value: number | string | null): Span => (value === null ? ['dim', '?'] : String(value));
   const last = scene.history.seen.get(node.id);
   const seen =
     node.role === null && last !== undefined ? [['dim', `  last seen ${sinceUp(last.tMs)}`] as const] : [];
   const facts = shownReplicaOf(scene.kind.face);
-  return [
+  const all: ReturnType<typeof fields> = [
     [
       'node',
       ['bold', node.id],
@@ -99,4 +103,5 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
       ? [['silent', ['caution', formatDuration(Math.floor(node.busyMs / 1000) * 1000)]] as const]
       : []),
   ];
+  return runsUserProgram(scene.snapshot) ? all.filter(([name]) => !notOfPrograms.includes(name)) : all;
 }

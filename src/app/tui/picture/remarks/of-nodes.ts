@@ -105,6 +105,11 @@ export function tellCalm({ shards, snapshot, nodes, keys, kind }: PictureStory):
   if (nodes.length === 1) return { level: 'good', text: `${nodes[0]!.id} is the only node.` };
   if (shards.some(({ contents }) => contents !== 'equal' && contents !== 'unknown'))
     return { level: 'caution', text: 'Some nodes lack writes that others have.' };
+  if (
+    kind.access.readKnown !== undefined &&
+    nodes.some(({ view }) => view.role !== null && view.keys === null)
+  )
+    return { level: 'caution', text: 'replab can compare only nodes that print their values.' };
   if (shards.some(({ contents }) => contents === 'unknown'))
     return shards.length === 1 && nodes.every(({ view }) => view.behind === 0)
       ? { level: 'good', text: 'No node is behind.' }

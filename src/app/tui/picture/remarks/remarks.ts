@@ -1,3 +1,4 @@
+import { runsUserProgram } from '../../../../model/spec.ts';
 import type { PictureStory } from '../story.ts';
 import {
   tellCalm,
@@ -32,6 +33,8 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellStores,
   tellSplitBrain,
   tellDivergence,
+  // The crash of a user's program explains the commands that have failed since.
+  (story) => (runsUserProgram(story.snapshot) ? tellFinding(story, 'bad') : null),
   tellHeldBack,
   tellOverwrite,
   tellRepair,
