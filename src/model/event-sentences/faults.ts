@@ -4,6 +4,7 @@ import { isFaultStart } from '../event.ts';
 import type { TrapEffect } from '../commit.ts';
 import { shortenStatement } from '../trap-words.ts';
 import { sayCount, sayIf, sayNames, sayTime, type EventSentences, type EventWords } from './sentence.ts';
+import { customMode } from '../../replication/custom/mode.ts';
 
 interface FaultWords {
   readonly noun: string;
@@ -82,13 +83,14 @@ function sayEnd(verb: string): EventWords<EventFields['healed']>['sentence'] {
     const kind = start === undefined ? 'fault' : faultWords[start.name].noun;
     const [noun, it] = ids.includes(' ') ? ['faults', 'they'] : [kind, 'it'];
     if (noun === 'trap') return `The trap ${ids} ${verb}${sayIf(unhit, '; it had not fired')}`;
+    const isProgram = log.some(({ name, fields }) => name === 'up' && fields.mode === customMode.name);
     // The field also counts messages that a fault delayed or dropped.
-    const holds = kind !== 'fault' && start?.fields.text.includes('--reset') === false;
+    const holds = !isProgram && kind !== 'fault' && start?.fields.text.includes('--reset') === false;
     return [
       `The ${noun} ${sayNames(ids)} ${verb}`,
       sayIf(
         heldFrames,
-        `; ${it} had ${holds ? 'held back' : 'affected'} ${sayCount(heldFrames, 'data message')}`,
+        `; ${it} had ${holds ? 'held back' : 'affected'} ${sayCount(heldFrames, isProgram ? 'message' : 'data message')}`,
       ),
       sayIf(unhit, `; ${unhit === ids ? it : sayNames(unhit)} had affected no data`),
     ].join('');

@@ -1,5 +1,6 @@
 import type { ClientRules } from '../../cluster/client/client-rules.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { customConditions } from './conditions.ts';
 
 /** Nodes that run the user's program. A client may ask any of them, and knows only their answers. */
 export const customClient: ClientRules = {
@@ -8,6 +9,7 @@ export const customClient: ClientRules = {
   namesUsers: true,
   casNeedsKey: true,
   leader: null,
+  conditions: customConditions,
   losses: null,
   back: 'running',
   chaosCommands: [],

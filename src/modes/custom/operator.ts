@@ -10,6 +10,11 @@ export function createCustomOperator(dependencies: OperatorDependencies): Cluste
     setUp: () => Promise.resolve([]),
     set: () => refuse('replab has no settings for your program', 'Give it arguments in `up --program`.'),
     promote: () => refuse('Only your program can choose its leader', 'Kill the leader, or cut it off.'),
+    repair: () =>
+      refuse(
+        'Only your program can repair its copies',
+        `\`replab diff -c ${dependencies.spec.name}\` compares the values that it has printed.`,
+      ),
     members: refuseMembers(dependencies),
   };
 }

@@ -25,7 +25,7 @@ interface Answered extends CustomStatus {
 }
 
 /** The role of a program that has named none. */
-const unnamedRole = 'node';
+export const unnamedRole = 'node';
 
 /** Judges programs by what they print about themselves. Where they print nothing, it knows nothing. */
 export class CustomObserver implements Observer<CustomStatus> {
@@ -85,7 +85,11 @@ export class CustomObserver implements Observer<CustomStatus> {
       next: encodeAdvice('logs', [node]),
     });
     return [
-      ...[...this.#ends].map(([id, reason]) => toFinding(id, `has ended: ${reason}`, 'bad')),
+      // The supervisor replaces each finding about a node that is down with the state of its process.
+      ...[...this.#ends].map(([id, reason]) => ({
+        ...toFinding(id, `${id} has ended: ${reason}`, 'bad'),
+        node: null,
+      })),
       ...answered.flatMap(({ id, mistake }) =>
         mistake === null ? [] : toFinding(id, `made a mistake: ${mistake}`, 'caution'),
       ),
@@ -137,8 +141,10 @@ function compareValues(
     const clause = `${count(answered.length, 'node')} of your program ${answered.length === 1 ? 'runs' : 'run'}; none has printed its values`;
     return { contents: 'unknown', difference: null, clause };
   }
-  if (mute.length > 0)
-    return { contents: 'unknown', difference: null, clause: `${someOf(idsOf(mute))} printed no values` };
+  if (mute.length > 0) {
+    const found = differAt(mute[0]!.id, 'has printed no values');
+    return { contents: 'unknown', ...found, clause: `${someOf(idsOf(mute))} printed no values` };
+  }
   return isAll
     ? { contents: 'equal', ...noDifference, clause: 'all nodes print the same values' }
     : { contents: 'unknown', ...noDifference, clause: 'the nodes that run print the same values' };
@@ -170,7 +176,8 @@ function listRoles(
   const followers = idsOf(answered.filter(({ role }) => role === 'follower'));
   const minority = Math.floor((members.length - 1) / 2);
   return {
-    leader: idsOf(leaders.slice(0, 1)),
+    // Without this role, `lag` delays the messages from all nodes.
+    ...(answered.some(({ role }) => role !== null) && { leader: idsOf(leaders.slice(0, 1)) }),
     followers,
     follower: followers,
     minority: members.slice(0, minority),
@@ -179,7 +186,7 @@ function listRoles(
 }
 
 function reportProgram(one: Answered, furthest: number | null): CustomReplicaReport {
-  const { role, leader, epoch, position, digest, keys, sent, suspects, stopped, pending } = one;
+  const { role, leader, epoch, position, digest, keys, sent, suspects, stopped } = one;
   return {
     role: role ?? unnamedRole,
     behind: position === null ? null : furthest! - position,
@@ -187,7 +194,8 @@ function reportProgram(one: Answered, furthest: number | null): CustomReplicaRep
     keys: digest === null ? null : keys,
     suspects,
     stopped,
-    pending,
+    // A request that waits for the program need not be a write, nor wait for other nodes.
+    pending: 0,
     leader,
     epoch,
     position,

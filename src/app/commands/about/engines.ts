@@ -243,6 +243,8 @@ function findMisfit({ engine, installation }: FoundEngine, face: ModeFace): stri
   return installation === null ? null : (mode?.findMisfit?.(installation, defaults) ?? null);
 }
 
+const ownNodes = "Nodes can also run a program of your own: `replab up --program 'python3 node.py'`.";
+
 function listEngines(all: readonly FoundEngine[], style: Style): string {
   const rows = all.flatMap((found) => [
     [
@@ -259,7 +261,7 @@ function listEngines(all: readonly FoundEngine[], style: Style): string {
       ? [adviseInstall(listInstallFacts(database, choice, process.env))]
       : [],
   );
-  return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing].join('\n');
+  return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing, ownNodes].join('\n');
 }
 
 /** With REPLAB_ENGINE_PATH, an engine may be installed in a folder where replab does not look. */

@@ -2,6 +2,8 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { keyArg } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 export const ringCommand = defineCommand({
   name: 'ring',
@@ -15,6 +17,14 @@ export const ringCommand = defineCommand({
   examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
   run: (context, { args: { key } }) =>
     withCluster(context, async ({ name: cluster, spec, kind, freshSnapshot }) => {
+      if (runsUserProgram(spec)) {
+        const advice = `Ask a node: \`replab get -c ${cluster} KEY --read ${spec.nodes[0]}\`.`;
+        throw new ReplabError('unsupported', {
+          cluster,
+          detail: 'Only your program knows which nodes keep a key',
+          advice,
+        });
+      }
       const located = kind.rules.locateKey?.(await freshSnapshot(), key);
       const { partition = null, homes = spec.nodes, others = [] } = located ?? {};
       const list = (nodes: readonly string[]): string =>

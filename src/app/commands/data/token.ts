@@ -28,6 +28,7 @@ import { identityWords } from '../shared/completes.ts';
 import { readText } from '../shared/input.ts';
 import { withCompletion, optional, required, requiredChoice } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 const actions = ['show', 'clear', 'export', 'import'] as const;
 type Action = (typeof actions)[number];
@@ -60,6 +61,11 @@ export const tokenCommand = defineCommand({
   ],
   run: (context, { args: { action, name, source } }) =>
     withCluster(context, async (cluster) => {
+      if (runsUserProgram(cluster.spec)) {
+        const detail = 'Only your program knows what a user has seen';
+        const advice = '`replab help own-nodes` shows how your program gives a user a `token`.';
+        throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
+      }
       if ((source !== null) !== (action === 'import')) throw misplaced(action);
       switch (action) {
         case 'clear':

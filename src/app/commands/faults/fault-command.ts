@@ -27,6 +27,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { maxDelayMs } from '../../../faults/link.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;
@@ -71,7 +72,8 @@ export function faultCommand(spec: FaultCommand): Command {
           : args.target;
         const fault = understandFault(kind, [target, ...wordsOf(words, given)], args.target, cluster);
         const forMs = given['for'] as number | null;
-        return injectFault(cluster, { fault, forMs, add: given['add'] === true, does: doneText });
+        const does: AskedFault['does'] = (...done) => doneText(cluster.kind.engine, ...done);
+        return injectFault(cluster, { fault, forMs, add: given['add'] === true, does });
       }),
   });
 }
@@ -151,7 +153,7 @@ export function understandFault(
   throw new ReplabError('bad-fault', { text: given.join(' '), fault: given, detail, cluster: cluster.name });
 }
 
-function doneText(fault: FaultParams, answer: Methods['fault']['result']): string {
+function doneText({ cutsDrop }: Engine, fault: FaultParams, answer: Methods['fault']['result']): string {
   if (answer.links + answer.connections === 0 && answer.nodes.length > 0) {
     return `it affects ${answer.nodes.join(', ')}`;
   }
@@ -159,7 +161,10 @@ function doneText(fault: FaultParams, answer: Methods['fault']['result']): strin
   const connections = count(answer.connections, 'connection');
   if ('reset' in fault) return `it resets ${connections}, and refuses new ones`;
   if (fault.kind === 'link') return `it ${linkVerb(fault)} ${links}`;
-  return `it holds back all messages on ${links}`;
+  if (cutsDrop === undefined) return `it holds back all messages on ${links}`;
+  return answer.text.includes('client')
+    ? `on ${links}, it holds back the messages of clients, and drops those between nodes`
+    : `it drops all messages on ${links}`;
 }
 
 /** A fault that only loses, copies or reorders messages does not make the link slower. */

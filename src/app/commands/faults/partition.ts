@@ -12,7 +12,7 @@ export const partitionCommand = faultCommand({
   replaces: true,
   notes: [
     'Nodes that you do not name form one more group. Clients reach all groups, unless you put them into one: `client` for all clients, `client@eu` for those in a region.',
-    'Messages are held back, not lost: they arrive after `heal`, because TCP sends them again on a real network too. A new partition replaces the earlier one.',
+    'Messages are held back, not lost: they arrive after `heal`, because TCP sends them again on a real network too. Only between the nodes of `up --program` does a cut drop them. A new partition replaces the earlier one.',
     '`ring`: each node reaches only its two neighbours; the last node is a neighbour of n1. `bridge:n3`: two halves that cannot reach each other, while n3 reaches both.',
   ],
   examples: [

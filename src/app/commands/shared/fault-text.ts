@@ -26,9 +26,10 @@ function listHits(hit: HitView): readonly string[] {
   ];
 }
 
-/** The proxy does not know the protocol of a real engine, so it cannot tell data from heartbeats there. */
+/** The proxy does not know the protocol of a real engine or of a user's program, so it cannot tell data from heartbeats there. */
 function describeTraffic({ byClass, bytes, payload }: HitView, frames: number): string {
   if ('chunk' in byClass) return `${count(bytes, 'byte')} in ${count(frames, 'chunk')}`;
+  if ('custom' in byClass) return count(frames, 'message');
   return `${frames > 0 ? count(frames, 'message') : count(bytes, 'byte')}, ${payload || 'none'} with data`;
 }
 
@@ -67,7 +68,8 @@ export function effectText(hit: HitView, text: string, trap?: TrapView): string 
     ...(closedPorts > 0 ? [`closed ${count(closedPorts, 'port')} to clients`] : []),
   ];
   if (endings.length > 0) return `it ${endings.join(' and ')}`;
-  return `it ${holding.includes(outlineFault(text).kind) ? 'held back' : 'affected'} ${hitText(hit)}`;
+  const isHeld = holding.includes(outlineFault(text).kind) && !('custom' in hit.byClass);
+  return `it ${isHeld ? 'held back' : 'affected'} ${hitText(hit)}`;
 }
 
 /** True for a fault on a node: it has no effects on links. */

@@ -40,6 +40,7 @@ import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { asAppOption, writeAmongTraps } from './as-app.ts';
 import { explainPosition } from './position-words.ts';
+import { builtInEngine, runsUserProgram } from '../../../model/spec.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = withCompletion(
@@ -174,7 +175,8 @@ export interface Written {
     readonly node: NodeId;
     readonly shard: number;
     readonly at: PositionView | null;
-    readonly copies: number;
+    /** Null: the nodes run the user's program, which does not tell. */
+    readonly copies: number | null;
     readonly of: number;
     readonly as: string | null;
     /** The number of the write in its session, which is its idempotency key. Real engines have none. */
@@ -224,7 +226,9 @@ export async function writeKeys(
     // This comes first, because a failed question must not turn an acknowledged write into an error.
     const outage =
       region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
-    const awaited = at ?? (rules.leader === null ? 'the replicas' : 'the leader');
+    const awaited =
+      at ??
+      (rules.leader !== null ? 'the leader' : runsUserProgram(cluster.spec) ? 'a node' : 'the replicas');
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
     const write = () =>
@@ -247,8 +251,11 @@ export async function writeKeys(
       op.kind === 'del' &&
       !rules.hasCommonLog &&
       (position === null ? copies === 0 : samePosition(answered.at, zeroPosition));
-    const spread = `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
-    const isSimple = !hasLeader && of > 1 && !holders.standIns?.length && where + why === '';
+    const isCounted = !runsUserProgram(cluster.spec);
+    const spread = !isCounted
+      ? 'copies not known'
+      : `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
+    const isSimple = isCounted && !hasLeader && of > 1 && !holders.standIns?.length && where + why === '';
     const names = isSimple ? describeHoldersBriefly(holders) : null;
     return {
       answered,
@@ -257,7 +264,7 @@ export async function writeKeys(
         node,
         shard,
         at: position,
-        copies,
+        copies: isCounted ? copies : null,
         of,
         as: session.as,
         seq,
@@ -312,7 +319,7 @@ function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection
   const able = replicationModes
     .filter(({ accepted }) => accepted.operations.includes(op.kind))
     .map(({ name }) => name);
-  const nodes = kind.engine.database === null ? '' : ' on the built-in nodes';
+  const nodes = kind.engine.name === builtInEngine ? '' : ' on the built-in nodes';
   const why = kind.face.accepted.without?.[op.kind];
   const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.face.name}, ${why}`}`;
   return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });

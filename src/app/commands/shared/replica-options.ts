@@ -54,7 +54,7 @@ export function refuseReplicaOptions(
   const hasSync = kind.face.options.some(({ name }) => name === 'sync');
   const instead =
     option === 'w'
-      ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`
+      ? `${hasSync ? 'the setting `sync`' : spec.program ? 'your program' : 'the mode'} says how many nodes a write waits for`
       : 'one node answers a read, and `--read` says which one';
   const detail = `The mode ${spec.mode} has no option \`--${option}\`: ${instead}`;
   throw new ReplabError('unsupported', { cluster, detail, advice: `Leave out \`--${option}\`.` });

@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { ModeFace } from '../../../replication/mode.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The role of a node that works normally, or else its problem. */
 export interface ShownState {
@@ -26,7 +27,8 @@ export function judgeState(
   if (node.probeError != null) return { text: 'error', paint: 'caution', sign: 'unknown' };
   if (role === null) return { text: `silent ${formatMs(busyMs)}`, paint: 'caution', sign: 'unknown' };
   const { writers } = shard.health.shards[0]!;
-  if (leaderPer !== null && writers.includes(id)) return { text: role, paint: 'good', sign: 'leader' };
+  if (leaderPer === null ? runsUserProgram(shard) && role === 'leader' : writers.includes(id))
+    return { text: role, paint: 'good', sign: 'leader' };
   if (leaderPer === 'shard' && shard.nodes.some((one) => writers.includes(one.id) && one.role === role))
     return { text: role, paint: 'bad', sign: 'leader', isReplaced: true };
   const [trouble] = troubles ?? [];

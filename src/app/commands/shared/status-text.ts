@@ -12,6 +12,7 @@ import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
 import { parseAddressBehaviour } from '../../../model/address.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {
@@ -19,7 +20,7 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
   const about = [
     aboutLine(kind, snapshot, style),
     ...distanceLine(snapshot),
-    ...(isBrief(style) ? [] : addressLine(snapshot)),
+    ...(showsPorts(snapshot, style) ? addressLine(snapshot) : []),
     ...behaviourLine(snapshot),
     ...readersLine(snapshot),
   ];
@@ -136,9 +137,13 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
   const replicas = snapshot.nodes.flatMap((_, i) =>
     shards.map((shard) => ({ shard, node: shard.nodes[i]! })),
   );
-  const columns = columnsOf(face);
+  // A user's program has only the columns that it has printed.
+  const isFilled = (cell: (node: NodeView) => unknown): boolean =>
+    !runsUserProgram(snapshot) || snapshot.nodes.some((node) => node.role !== null && cell(node) !== '-');
+  const columns = columnsOf(face).filter(({ cell }) => isFilled(cell));
+  const [hasKeys, hasPorts] = [isFilled(({ keys }) => keys ?? '-'), showsPorts(snapshot, style)];
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
-  const numbers = isBrief(style) ? ['KEYS'] : ['KEYS', 'PORT'];
+  const numbers = [...(hasKeys ? ['KEYS'] : []), ...(hasPorts ? ['PORT'] : [])];
   const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), ...numbers];
   const rows = replicas.map(({ shard, node }, i): TableCell[] => [
     { text: node.id, paint: 'bold' },
@@ -146,8 +151,8 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
     ...(sharded ? [String(i % shards.length)] : []),
     stateCell(judgeState(node, shard, face)),
     ...columns.map(({ cell }) => cell(node)),
-    node.keys === null ? '?' : String(node.keys),
-    ...(isBrief(style) ? [] : [portOf(node)]),
+    ...(hasKeys ? [String(node.keys ?? '?')] : []),
+    ...(hasPorts ? [portOf(node)] : []),
   ]);
   return table(
     titles,
@@ -155,6 +160,11 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
     style,
     numbers.map((title) => titles.indexOf(title)),
   );
+}
+
+/** Only replab's own clients can use the ports of a user's program. */
+function showsPorts(snapshot: Snapshot, style: Style): boolean {
+  return !isBrief(style) && !runsUserProgram(snapshot);
 }
 
 /** The port of the node for Redis clients. */
