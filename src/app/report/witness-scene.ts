@@ -17,7 +17,7 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
   const moments = operations.flatMap(({ fromMs, toMs }) => [fromMs, toMs ?? fromMs + unansweredMs]);
   const [firstMs, lastMs] = [Math.min(...moments), Math.max(...moments)];
   const marginMs = Math.max(2, (lastMs - firstMs) / 20);
-  const range = { fromMs: firstMs - marginMs, toMs: lastMs + marginMs };
+  const range = { fromMs: Math.max(0, firstMs - marginMs), toMs: Math.min(whole.toMs, lastMs + marginMs) };
   const asked = new Set(operations.map(({ node }) => node));
   const near = whole.messages
     .filter(({ sentMs, arrivedMs }) => sentMs <= range.toMs && (arrivedMs ?? sentMs) >= range.fromMs)
@@ -39,10 +39,6 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
   const kept = [...whole.lanes.keys()].filter((lane) => used.has(lane));
   const move = (lane: number): number => kept.indexOf(lane);
   const isInRange = ({ fromMs, toMs }: typeof range): boolean => toMs > range.fromMs && fromMs < range.toMs;
-  const share =
-    messages.length === near.length
-      ? 'all messages of their time'
-      : `${messages.length} of the ${printAmount(near.length)} messages of their time: first those of a write, then the nearest ones at their nodes`;
   return [
     {
       ...whole,
@@ -53,10 +49,7 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
       totals: [],
       plots: [],
       scenes: [],
-      notes: [
-        `The diagram has only the operations of the verdict, and ${share}. A message counts as one of a write if its label has the value that was written, and the key if there is one.`,
-        programNote,
-      ],
+      notes: [describeChoice(messages.length, near.length), programNote],
       lanes: kept.map((lane) => whole.lanes[lane]!),
       faults: whole.faults.filter(isInRange),
       states: whole.states.flatMap((one) =>
@@ -81,6 +74,14 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
       contradictions: [{ ...contradiction, operations: [...operations.keys()] }],
     },
   ];
+}
+
+function describeChoice(drawn: number, all: number): string {
+  const share =
+    drawn === all
+      ? 'all messages of their time'
+      : `${drawn} of the ${printAmount(all)} messages of their time: first those of a write, then the nearest ones at their nodes`;
+  return `The diagram has only the operations of the verdict, and ${share}. A message counts as one of a write if its label has the value that was written, and the key if there is one.`;
 }
 
 /** A load writes each value once. These are the fields in which Maelstrom's requests have it. */

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { until } from '../../../support/until.ts';
 import { cluster } from '../../replab.ts';
 
-const quote = (file: string): string => `node '${join(import.meta.dirname, file)}'`;
+const program = `node '${join(import.meta.dirname, '../../fixtures/telling-node.js')}'`;
 
 test('of nodes that print no state, commands say only what their answers show', async () => {
-  const { ok, say, json, run } = await cluster('--program', quote('node.mjs'));
+  const { ok, say, json, run } = await cluster('--program', `${program} quiet`);
   expect(await json('put', 'x', 'old', '--at', 'n0')).toMatchObject({ copies: null });
   await until('n2 has x', async () => (await say(['get', 'x', '--read', 'n2'])).stdout.includes('old'));
   expect(await ok('isolate', 'n2')).toContain('drops all messages');
@@ -27,7 +27,7 @@ test('of nodes that print no state, commands say only what their answers show', 
 });
 
 test('nodes that print their state have a leader, a lag and different copies', async () => {
-  const { ok, say, run } = await cluster('--program', quote('telling-node.mjs'));
+  const { ok, say, run } = await cluster('--program', program);
   expect(await ok('wait', 'leader')).toContain('n0 says that it leads');
   await ok('isolate', 'n2');
   await ok('put', 'x', '1', '--at', '@leader');
