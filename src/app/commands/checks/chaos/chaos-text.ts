@@ -79,7 +79,9 @@ function describeLoad(
   const paints = { broken: 'bad', held: 'good', allowed: 'dim', undecided: 'caution' } as const;
   const lines = Object.entries(paints).flatMap(([standing, paint]) => {
     const whyOf = ({ promise, reason }: CheckedClaim): string =>
-      standing === 'held' ? '' : ` (${standing === 'broken' ? 'promised: ' : ''}${reason ?? promise?.why})`;
+      standing === 'held' || (reason ?? promise?.why) === undefined
+        ? ''
+        : ` (${standing === 'broken' ? 'promised: ' : ''}${reason ?? promise?.why})`;
     const byWhy = Map.groupBy(
       claims.filter((claim) => classifyClaim(claim) === standing),
       whyOf,
