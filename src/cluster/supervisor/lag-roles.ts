@@ -19,10 +19,16 @@ interface LogReplica extends ReplicaReport {
   readonly established?: boolean;
 }
 
-export function readLagRole(id: NodeId, members: readonly NodeId[], shards: readonly ShardReport[]): LagRole {
+/** `knowsLeaders`: false if a leader is only the word of a node, so that writes may come from any node. */
+export function readLagRole(
+  id: NodeId,
+  members: readonly NodeId[],
+  shards: readonly ShardReport[],
+  knowsLeaders: boolean,
+): LagRole {
   const isBehind = shards.some(({ replicas }) => (replicas[id]?.behind ?? 0) > 0);
   const { roles, replicas } = shards[0]!;
-  if (!('leader' in roles))
+  if (!knowsLeaders || !('leader' in roles))
     return {
       follows: roles['followers']?.includes(id) ?? false,
       sources: members.filter((other) => other !== id),

@@ -164,7 +164,7 @@ export class Pacer {
     const rejoinsSources = 'leader' in kind.face.roles || delaysHeartbeats(this.lagging);
     for (const { id, state } of nodes) {
       const before = this.#lags.get(id);
-      const read = readLagRole(id, ids, shards);
+      const read = readLagRole(id, ids, shards, kind.face.leaderPer !== null);
       // A node that misses a probe keeps its role.
       const follows = read.follows || (read.isConnected === null && before?.seen.follows === true);
       const fault = read.sources.length === 0 ? null : findLag(this.#faults, id, follows);

@@ -176,8 +176,7 @@ function listRoles(
   const followers = idsOf(answered.filter(({ role }) => role === 'follower'));
   const minority = Math.floor((members.length - 1) / 2);
   return {
-    // Without this role, `lag` delays the messages from all nodes.
-    ...(answered.some(({ role }) => role !== null) && { leader: idsOf(leaders.slice(0, 1)) }),
+    leader: idsOf(leaders.slice(0, 1)),
     followers,
     follower: followers,
     minority: members.slice(0, minority),

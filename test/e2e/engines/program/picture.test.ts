@@ -29,7 +29,7 @@ test('of nodes that print no state, commands say only what their answers show', 
 test('nodes that print their state have a leader, a lag and different copies', async () => {
   const { ok, say, run } = await cluster('--program', program);
   expect(await ok('wait', 'leader')).toContain('n0 says that it leads');
-  await ok('isolate', 'n2');
+  expect(await ok('lag', 'n2', '--pause')).toContain('n2 receives no writes');
   await ok('put', 'x', '1', '--at', '@leader');
   await until(
     'n2 is behind',
