@@ -3,23 +3,23 @@ import { Ancestry } from './ancestry.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { judgeReads } from './staleness.ts';
 import type { OutOfTime } from './checker.ts';
-import type { Subject } from './subject.ts';
+import { byKey, elementsOf, type Subject, type TakenStep } from './subject.ts';
 import { shownBy, valueVersionsOf } from './versions.ts';
 
 /**
- * For each acknowledged write of a register that was followed by a read: the time in ms from its acknowledgement to
- * the last read that missed it; 0 if none did. These are lower bounds, because only a read can show that a write is
- * missing. Null: out of time, or the keys are not registers.
+ * For each acknowledged write of a register or a set that was followed by a read: the time in ms from its
+ * acknowledgement to the last read that missed it; 0 if none did. These are lower bounds, because only a read can show
+ * that a write is missing. Null: out of time, or the keys are of another kind.
  */
 export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonly number[] | null {
+  if (subject.kind === 'set') return [...byKey(subject).values()].flatMap(timeElements);
   if (!subject.kind.endsWith('register')) return null;
   const looks = judgeReads(subject, outOfTime);
   if (looks === null) return null;
   const versions = valueVersionsOf(subject);
   const ancestry = new Ancestry(subject, versions);
-  const byKey = Map.groupBy(looks, ({ step }) => step.key);
   const times: number[] = [];
-  for (const [key, seen] of byKey) {
+  for (const [key, seen] of Map.groupBy(looks, ({ step }) => step.key)) {
     const lastRead = seen.reduce((last, { read }) => Math.max(last, read.start), -1);
     const writes = versions
       .acknowledged(key)
@@ -38,6 +38,25 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
     }
   }
   return times;
+}
+
+/** The stable latency of Jepsen's set-full, for one set. Elements are compared as numbers and texts. */
+function timeElements(taken: readonly TakenStep[]): readonly number[] {
+  const done = taken.filter(({ operation }) => operation.outcome === 'ok');
+  const reads = done.filter(({ step }) => step.kind === 'read').toReversed();
+  const lastStart = reads[0]?.operation.start ?? -1;
+  let adds = done.filter(({ operation, step }) => step.kind !== 'read' && operation.end < lastStart);
+  const times = new Map(adds.map((add) => [add, 0]));
+  for (const { operation: read, step } of reads) {
+    const shown = new Set(elementsOf(step.value));
+    adds = adds.filter((add) => {
+      if (add.operation.end > read.start) return false;
+      if (shown.has(add.step.value)) return true;
+      times.set(add, read.startMs! - add.operation.endMs!);
+      return false;
+    });
+  }
+  return [...times.values()];
 }
 
 /** `writes`: those of one chain, in the order in which they began. `stale`: the latest read first. */

@@ -76,8 +76,20 @@ test('reads that went backwards are counted one by one', () => {
   expect(monotonicReads.check(subjectOf(history), never).figures).toEqual({ rereads: 3, backwards: 2 });
 });
 
-test('how long sets were stale is not told by write', () => {
+test('an element of a set is visible after the last read that missed it', () => {
   const history = lanes`
-    1: |- add 1 -|  |- read → [1] -|`;
+    1: |- add 1 -| |- add 2 -| |- add 3 -x                               |- add 4 -|
+    2:          |- read → [] -|          |- read → [1] -|
+    3:                                     |- read → [2] -| |- read → [1 2] -|`;
+  const [first, , second, , missesSecond, missesFirst] = history.operations;
+  expect(visibilityTimes(subjectOf(history), never)).toEqual([
+    missesFirst!.startMs! - first!.endMs!,
+    missesSecond!.startMs! - second!.endMs!,
+  ]);
+});
+
+test('how long lists were stale is not told by write', () => {
+  const history = lanes`
+    1: |- append x 1 -|  |- read x → [1] -|`;
   expect(visibilityTimes(subjectOf(history), never)).toBeNull();
 });
