@@ -44,7 +44,7 @@ export function planNemeses(
 ): readonly PlannedFault[] {
   const turnMs = Math.min(intervalMs, forMs / (2 * names.length + 1));
   const drawMs = (low: number, high: number): number =>
-    Math.ceil((rng.between(low, high) * turnMs) / 10) * 10;
+    Math.ceil(((low + rng.next() * (high - low)) * turnMs) / 10) * 10;
   const faults: PlannedFault[] = [];
   for (let atMs = drawMs(0.3, 0.6); names.length > 0 && atMs + turnMs / 4 < forMs; atMs += drawMs(0.5, 1)) {
     const lastsMs = Math.min(drawMs(0.7, 1.3), forMs - atMs);
