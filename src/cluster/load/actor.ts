@@ -26,7 +26,7 @@ export interface Actor {
   close(): void;
 }
 
-interface CallResult {
+export interface CallResult {
   readonly node: NodeId;
   /** The role in which the node answered a read. The latest snapshot may not show a new role yet. */
   readonly role?: string;
@@ -34,6 +34,8 @@ interface CallResult {
   readonly answer: Value;
   /** The position of a write in the replication log. */
   readonly at: string | null;
+  /** A `cas` found another value, and changed nothing. */
+  readonly isMismatch?: true;
 }
 
 export interface ActorOptions {

@@ -21,7 +21,7 @@ export interface AskedFinalsOptions extends Omit<FinalsOptions, 'workload' | 'pl
 /** As in Maelstrom: nodes that still differ after so much quiet have not converged. */
 export const quietMs = 10_000;
 const pauseMs = 300;
-/** If the nodes need not agree, only the newest keys are read. */
+/** If the nodes need not agree, only so many keys are read. */
 const mostKeys = 20;
 
 export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals> {
@@ -30,7 +30,7 @@ export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals
   const actors = cluster.spec.nodes.map((_, client) =>
     createMessageActor(cluster, snapshot, { client, plan }),
   );
-  const keys = workload.converges ? generator.keys() : generator.keys().slice(-mostKeys);
+  const keys = workload.converges ? generator.keys() : sampleKeys(generator.keys());
   const reads = keys.map((key) => workload.planFinalRead(key));
   const none = { isRepaired: false, logs: [], nodes: [], operations: [] };
   try {
@@ -44,6 +44,12 @@ export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals
   } finally {
     for (const actor of actors) actor.close();
   }
+}
+
+/** Takes keys of every age, because only old keys show that a crash has lost data. */
+function sampleKeys(keys: readonly string[]): readonly string[] {
+  const stride = Math.ceil(keys.length / mostKeys);
+  return keys.filter((_, i) => (keys.length - 1 - i) % stride === 0);
 }
 
 /** Null if the nodes have had their chance to agree. */

@@ -1,6 +1,6 @@
 import { createLiveAnomalies } from './live-anomalies.ts';
 import { quantilesOf } from './quantiles.ts';
-import type { Recorded } from './report.ts';
+import { casMismatch, type Recorded } from './report.ts';
 
 /** Prints a progress line about the operations since the line before. */
 export interface Live {
@@ -20,7 +20,7 @@ export function createLive(id: () => string, registers: boolean, say: (line: str
       since.push(recorded);
       anomalies?.done(recorded.operation, recorded.isRead);
       totals.ops += 1;
-      if (recorded.operation.outcome === 'fail') totals.refused += 1;
+      if (recorded.operation.outcome === 'fail' && recorded.code !== casMismatch) totals.refused += 1;
       if (recorded.operation.outcome === 'info') totals.unknown += 1;
       if (atMs - sinceMs < everyMs) return;
       const ok = since.filter(({ operation }) => operation.outcome === 'ok');

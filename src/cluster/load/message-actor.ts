@@ -2,7 +2,6 @@ import { assert } from '../../lib/assert.ts';
 import { quoteStart } from '../../lib/controls.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Value } from '../../verify/history/value.ts';
 import type { MessageCall } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { placeIn, targetIn } from '../client/cluster-view.ts';
@@ -12,7 +11,7 @@ import { firstState } from '../client/session/state.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { errorCodes } from '../../model/message-body.ts';
-import type { Actor } from './actor.ts';
+import type { Actor, CallResult } from './actor.ts';
 
 export interface MessageActorOptions {
   /** The user, whom the nodes see as one client. Without it, each connection is a client. */
@@ -30,16 +29,23 @@ export function createMessageActor(
 ): Actor {
   const { name, spec, kind } = cluster;
   const messengers = new Map<NodeId, Messenger>();
-  const send = async (node: NodeId, { body, take, expected, mayMissKey }: MessageCall): Promise<Value> => {
+  const send = async (
+    node: NodeId,
+    { body, take, expected, mayMissKey }: MessageCall,
+  ): Promise<CallResult> => {
+    const empty = { node, answer: null, at: null };
     if (!messengers.has(node))
       messengers.set(node, kind.access.openMessenger!(targetIn(snapshot, node, placeIn(cluster, region))!));
     const exchange = await messengers.get(node)!.send(body, as, withinMs);
     if (exchange.type !== 'reply') {
-      if (mayMissKey === true && exchange.code === errorCodes.noSuchKey) return null;
+      const missesKey = exchange.code === errorCodes.noSuchKey;
+      if (mayMissKey === true && missesKey) return empty;
+      if (body.type === 'cas' && (missesKey || exchange.code === errorCodes.wrongOldValue))
+        return { ...empty, isMismatch: true };
       throw errorOfExchange(exchange, { cluster: name, node }, withinMs);
     }
-    const value = take(exchange.body);
-    if (value !== undefined) return value;
+    const answer = take(exchange.body);
+    if (answer !== undefined) return { ...empty, answer };
     const detail = `it answered \`${body.type}\` with ${quoteStart(JSON.stringify(exchange.body))}, but ${expected}`;
     throw new ReplabError('program-mistake', { cluster: name, node, detail });
   };
@@ -47,7 +53,7 @@ export function createMessageActor(
     async call(call) {
       assert(call.kind === 'message', 'a workload of messages has no other calls');
       const node = spec.nodes[(call.node ?? client) % spec.nodes.length]!;
-      return { node, answer: await send(node, call), at: null };
+      return await send(node, call);
     },
     counts: firstState(null).counts,
     close() {

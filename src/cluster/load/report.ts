@@ -21,6 +21,14 @@ export interface Recorded {
   readonly role: string | null;
 }
 
+/** The code of a `cas` that found another value than it expected. It has not happened, but the node has served it. */
+export const casMismatch = 'cas-mismatch';
+
+/** `refused` includes these. */
+export function countMismatches({ errors }: Pick<LoadReport, 'errors'>): number {
+  return errors.find(({ code }) => code === casMismatch)?.count ?? 0;
+}
+
 export interface LoadTally {
   readonly ops: number;
   readonly ok: number;

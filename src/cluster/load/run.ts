@@ -12,7 +12,14 @@ import { driveWorkload, type DrivenWorkload } from './driven.ts';
 import { HistoryFile } from './history-file.ts';
 import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
-import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } from './report.ts';
+import {
+  type LoadReport,
+  type Recorded,
+  type SessionCosts,
+  casMismatch,
+  costsOf,
+  reportOf,
+} from './report.ts';
 import { happenedSince, setupOf } from './setup.ts';
 import type { WriteWatch } from '../client/load-rules.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
@@ -231,7 +238,7 @@ async function runSlot(
     if (dueMs === null) return;
     const recorded = await runOperation(dependencies, slot, dueMs);
     onDone(recorded);
-    if (recorded.code !== null) await dependencies.pace.rest();
+    if (recorded.code !== null && recorded.code !== casMismatch) await dependencies.pace.rest();
   }
 }
 
@@ -248,7 +255,8 @@ async function runOperation(
     return { operation, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
   };
   try {
-    const { node, role, answer, at } = await actor.call(call);
+    const { node, role, answer, at, isMismatch } = await actor.call(call);
+    if (isMismatch) return over(begun.ended('fail', node, value), casMismatch, null);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
     const seenRole = live.roleOf(node, key ?? '');
     return over(begun.ended('ok', node, output, at), null, seenRole === null ? null : (role ?? seenRole));

@@ -22,8 +22,10 @@ export interface ChallengeRun {
   /** Null if the requests store nothing. */
   readonly subject: Subject | null;
   readonly faults: readonly FaultTime[];
-  /** The node has answered the operation, if only with an error. */
+  /** The operation has succeeded, or the node has refused it for certain. */
   wasAnswered(operation: Operation): boolean;
+  /** The operation has succeeded, or it is a `cas` that found another value. */
+  wasServed(operation: Operation): boolean;
   /** The error of an operation that is not `ok`, as a clause: `n1 did not answer within 1s`. */
   describeError(operation: Operation): string;
 }

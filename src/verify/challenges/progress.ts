@@ -1,5 +1,6 @@
 /** The demands that the nodes do any work. A history in which nothing happens breaks no claim. */
 import { formatDuration } from '../../lib/duration.ts';
+import { count } from '../../lib/text.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
 import { valuesSeen } from '../checkers/provenance.ts';
 import type { Operation } from '../history/operation.ts';
@@ -29,15 +30,16 @@ function requireShare(
   operations: readonly Operation[],
   share: number,
   of: string,
+  isDone: (operation: Operation) => boolean = isOk,
 ): Finding {
-  const done = operations.filter(isOk).length;
+  const done = operations.filter(isDone).length;
   if (done >= share * operations.length && done > 0) return { verdict: 'valid', seen: done };
   const why = `${done} of ${operations.length} ${of} succeeded`;
   if (operations.length === 0 || (share < 1 && operations.length < leastTries)) return unknown(`only ${why}`);
   return blame(
     run,
     why,
-    operations.filter((one) => !isOk(one)),
+    operations.filter((one) => !isDone(one)),
   );
 }
 
@@ -66,8 +68,8 @@ export const serves: Demand = {
 export function demandAvailability(share: number): Demand {
   return {
     name: 'availability',
-    broken: `The nodes must serve ${share === 1 ? 'every request' : `${share * 100}% of the requests`}`,
-    judge: (run) => requireShare(run, run.timed, share, 'requests'),
+    broken: `The nodes must serve ${share === 1 ? 'every request' : `${Number((share * 100).toFixed(6))}% of the requests`}`,
+    judge: (run) => requireShare(run, run.timed, share, 'requests', (one) => run.wasServed(one)),
   };
 }
 
@@ -102,7 +104,7 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
       for (const node of nodes) {
         const asked = afterHeal.filter((one) => one.node === node);
         if (asked.length > 0 && !asked.some((one) => run.wasAnswered(one)))
-          return blame(run, `${node} answered no request`, asked);
+          return blame(run, `${node} neither served nor refused a request`, asked);
       }
       const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
       return unread === undefined
@@ -128,19 +130,23 @@ export const replicates: Demand = {
           (value) => (writers.get(`${step.key} ${formatValue(value)}`)?.node ?? read.node) !== read.node,
         ),
       );
-    for (const node of nodes) {
+    const findings = nodes.map((node): Finding => {
       const reads = operations.filter((one) => one.node === node && isOk(one));
-      if (reads.some(showsForeign)) continue;
+      if (reads.some(showsForeign)) return { verdict: 'valid', seen: reads.length };
       const missed = listMissedWrites(
         subject!,
         reads,
         [...writers.values()].filter((one) => isOk(one) && one.node !== node),
       );
-      if (missed.length < leastTries) continue;
-      const why = `no read at ${node} showed a write that another node had taken, although ${missed.length} reads came after such a write`;
-      return violated(null, [why], missed.at(-1)!);
-    }
-    return { verdict: 'valid', seen: nodes.length };
+      // The node may be the only one that takes writes, or it may send all readers away.
+      if (missed.length === 0) return { verdict: 'valid', seen: 0 };
+      const why = `no read at ${node} showed a write that another node had taken`;
+      const after = `${count(missed.length, 'read')} came after such a write`;
+      return missed.length < leastTries
+        ? unknown(`${why}, but only ${after}`)
+        : violated(null, [`${why}, although ${after}`], missed.at(-1)!);
+    });
+    return findWorst(findings);
   },
 };
 

@@ -1,4 +1,4 @@
-import { deadline, type Finding } from '../checkers/checker.ts';
+import { deadline, timeIsUp, type Finding } from '../checkers/checker.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ChallengeRun, Demand } from './demand.ts';
 
@@ -14,6 +14,7 @@ export interface JudgedDemand {
 /** The time for the verdict on one demand, and then for the search of the fewest operations. */
 const budgetMs = 10_000;
 const impliedMs = 1000;
+const tookLong = 'the search for an order took too long; a run with fewer requests may decide it';
 
 /** Judges the demands in their order, which is that of their strength, up to the first that is broken. */
 export function judgeDemands(
@@ -40,13 +41,11 @@ function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean
   const finding = demand.judge(run, outOfTime);
   const { verdict } = finding;
   if (verdict === 'valid') return { name, verdict, sentence: null, operations: [] };
-  if (verdict === 'unknown')
-    return {
-      name,
-      verdict,
-      sentence: `The promise ${name} is not decided: ${finding.reason}.`,
-      operations: [],
-    };
+  if (verdict === 'unknown') {
+    // The usual reason names an option of `check`.
+    const reason = finding.reason === timeIsUp ? tookLong : finding.reason;
+    return { name, verdict, sentence: `The promise ${name} is not decided: ${reason}.`, operations: [] };
+  }
   const { why, operations } = finding.witness;
   return { name, verdict, sentence: `${broken}: ${why.join('; ')}.`, operations };
 }

@@ -2,7 +2,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { describeReadRoles } from '../../../cluster/client/mode-rules.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
-import type { LoadReport, Side } from '../../../cluster/load/report.ts';
+import { casMismatch, countMismatches, type LoadReport, type Side } from '../../../cluster/load/report.ts';
 import { count } from '../../../lib/text.ts';
 import type { Style } from '../../../lib/style.ts';
 import { listVisibility } from './visibility-text.ts';
@@ -16,8 +16,12 @@ const limitTexts = {
 
 /** `isBound`: the cluster ends with this process, and its history with it. So the path would be of no use. */
 export function loadText({ rules }: ClientKind, report: LoadReport, style: Style, isBound: boolean): string {
-  const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
-  const bad = [
+  const { id, workload, plan, mode, tookMs, ok, unknown, okPerS, readsAt, thin } = report;
+  const mismatched = countMismatches(report);
+  const refused = report.refused - mismatched;
+  const errors = report.errors.filter(({ code }) => code !== casMismatch);
+  const others = [
+    ...(mismatched > 0 ? [`${mismatched} cas found another value`] : []),
     ...(refused > 0 ? [style.caution(`${refused} refused`)] : []),
     ...(unknown > 0 ? [style.caution(`${unknown} unknown`)] : []),
   ];
@@ -25,7 +29,7 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
     ? ''
     : `; ${describeReadRoles(mode, readsAt)}`;
   return [
-    `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...bad].join(', ')}; ${Math.round(okPerS)}/s`,
+    `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...others].join(', ')}; ${Math.round(okPerS)}/s`,
     sideLine('reads', report.reads, at),
     sideLine('writes', report.writes, ''),
     ...explainQueue(report).map((line) => style.dim(line)),
@@ -112,10 +116,11 @@ function anomalyLines(report: LoadReport, style: Style): readonly string[] {
   const line = `  ${said.join(', ')}`;
   if (visibleMs.p99 === null || report.reads.ok === 0) return [line];
   const quantiles = `p50 ${msText(visibleMs.p50)}  p99 ${msText(visibleMs.p99)}  max ${msText(visibleMs.max)}`;
-  return [
-    line,
-    `  time until all reads see a write: ${quantiles}; the oldest value read was ${count(versionsBehindMax ?? 0, 'write')} behind`,
-  ];
+  const oldest =
+    versionsBehindMax === null
+      ? ''
+      : `; the oldest value read was ${count(versionsBehindMax, 'write')} behind`;
+  return [line, `  time until all reads see a write: ${quantiles}${oldest}`];
 }
 
 function stalenessLines(

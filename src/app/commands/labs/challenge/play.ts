@@ -5,7 +5,7 @@ import { describeError, type ReplabError } from '../../../../cluster/control/err
 import type { LoadPlan } from '../../../../cluster/control/load-plan.ts';
 import { runAnnounced, type LoadDocument } from '../../../../cluster/load/announced.ts';
 import { quietMs } from '../../../../cluster/load/asked-finals.ts';
-import type { Recorded } from '../../../../cluster/load/report.ts';
+import { casMismatch, type Recorded } from '../../../../cluster/load/report.ts';
 import type { LoadRunOptions, RunningLoad } from '../../../../cluster/load/run.ts';
 import { readEvent } from '../../../../model/event.ts';
 import type { CustomReplicaReport } from '../../../../replication/custom/observer.ts';
@@ -34,8 +34,8 @@ export interface Played {
   readonly mistake: Mistake | null;
   /** The first command of a fault that failed, with its error. */
   readonly faultError: string | null;
-  /** The messages that nodes sent to nodes and services. */
-  readonly messages: number;
+  /** The messages that nodes sent to nodes and services; null if a program has ended, which takes its count along. */
+  readonly messages: number | null;
 }
 
 /** The pause between two rounds of requests after the faults. */
@@ -89,8 +89,9 @@ export class Play {
       if (network !== null) await this.#invoke(`link ${nodes.join()}:${nodes.join()} ${network}`);
       const { document: load } = await runAnnounced(this.#cluster, this.#planLoad(), hooks);
       this.#context.signal.throwIfAborted();
-      const views = (await this.#cluster.freshSnapshot()).nodes as unknown as readonly CustomReplicaReport[];
-      const messages = views.reduce((sum, { sent }) => sum + sent, 0);
+      const views = (await this.#cluster.freshSnapshot()).nodes as readonly Partial<CustomReplicaReport>[];
+      const counts = views.flatMap(({ sent }) => sent ?? []);
+      const messages = counts.length < views.length ? null : counts.reduce((sum, sent) => sum + sent, 0);
       const [timed, afterHeal, faults] = [this.#timed, this.#afterHeal, this.#faults];
       return {
         load,
@@ -194,12 +195,17 @@ export class Play {
   }
 }
 
-export function wasAnswered({ code }: Recorded): boolean {
-  return code === null || code === 'program-refused';
+export function wasServed({ code }: Recorded): boolean {
+  return code === null || code === casMismatch;
+}
+
+export function wasAnswered(recorded: Recorded): boolean {
+  return wasServed(recorded) || recorded.code === 'program-refused';
 }
 
 /** The error of an operation, as a clause. */
-export function describeFailure({ error }: Recorded): string {
+export function describeFailure({ error, code, operation }: Recorded): string {
+  if (code === casMismatch) return `${operation.node} answered that the key did not have the old value`;
   return error === undefined
     ? 'it succeeded'
     : describeError(error)

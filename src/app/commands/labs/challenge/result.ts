@@ -1,15 +1,19 @@
 import { quantilesOf, type Quantiles } from '../../../../cluster/load/quantiles.ts';
+import { countMismatches } from '../../../../cluster/load/report.ts';
 import type { Challenge } from '../../../../verify/challenges/challenge.ts';
 import type { ChallengeRun } from '../../../../verify/challenges/demand.ts';
 import { judgeDemands, type JudgedDemand } from '../../../../verify/challenges/verdict.ts';
 import { subjectOf, type SubjectKind } from '../../../../verify/checkers/subject.ts';
 import type { Operation } from '../../../../verify/history/operation.ts';
-import { describeFailure, wasAnswered, type Mistake, type Played } from './play.ts';
+import { describeFailure, wasAnswered, wasServed, type Mistake, type Played } from './play.ts';
 
 export interface ChallengeFigures {
-  readonly operations: Readonly<Record<'all' | 'ok' | 'refused' | 'unknown', number>>;
-  /** Messages that nodes sent to nodes and services, up to the final reads. */
-  readonly messages: number;
+  /** `mismatched`: each `cas` that found another value. It is no refusal. */
+  readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'refused' | 'unknown', number>>;
+  /** Requests that the rate asked for, but that never began, because all clients were waiting for answers. */
+  readonly notBegun: number;
+  /** Messages that nodes sent to nodes and services, up to the final reads; null if a program has crashed. */
+  readonly messages: number | null;
   readonly messagesPerOperation: number | null;
   /** From a request to its successful reply. */
   readonly latencyMs: Quantiles;
@@ -77,19 +81,22 @@ function describeRun({ history, timed, afterHeal, faults }: Played): ChallengeRu
       model === undefined ? null : subjectOf({ ...history, operations }, { kind: model as SubjectKind }),
     faults,
     wasAnswered: ({ line }) => wasAnswered(records.get(line)!),
+    wasServed: ({ line }) => wasServed(records.get(line)!),
     describeError: ({ line }) => describeFailure(records.get(line)!),
   };
 }
 
 function measure({ workload }: Challenge, { load, timed, messages }: Played): ChallengeFigures {
   const { ops: all, ok, refused, unknown, visibleMs } = load;
+  const mismatched = countMismatches(load);
   const latencies = timed.flatMap(({ operation: { outcome, startMs, endMs } }) =>
     outcome === 'ok' ? endMs! - startMs! : [],
   );
   return {
-    operations: { all, ok, refused, unknown },
+    operations: { all, ok, mismatched, refused: refused - mismatched, unknown },
+    notBegun: load.notBegun,
     messages,
-    messagesPerOperation: all === 0 ? null : Math.round((messages / all) * 10) / 10,
+    messagesPerOperation: all === 0 || messages === null ? null : Math.round((messages / all) * 10) / 10,
     latencyMs: quantilesOf(latencies),
     visibleMs: workload.model === 'set' ? visibleMs : null,
   };

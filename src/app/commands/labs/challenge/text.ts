@@ -71,7 +71,8 @@ export function describeChallenge(finished: FinishedChallenge, style: Style): st
 
 function describeFigures(figures: ChallengeFigures): readonly (readonly string[])[] {
   const {
-    operations: { all, ok, refused, unknown },
+    operations: { all, ok, mismatched, refused, unknown },
+    notBegun,
     messages,
     messagesPerOperation,
     latencyMs,
@@ -90,12 +91,12 @@ function describeFigures(figures: ChallengeFigures): readonly (readonly string[]
             `median ${formatDuration(p50)}, 99% ${formatDuration(p99!)}, worst ${formatDuration(max!)} ${of}`,
           ],
         ];
+  const cas = mismatched === 0 ? '' : `, ${mismatched} cas found another value`;
+  const each = messagesPerOperation === null ? '' : `, or ${messagesPerOperation} for each request`;
   return [
-    ['requests', `${all}: ${ok} ok, ${refused} refused, ${unknown} unknown`],
-    [
-      'messages',
-      `${messages}${messagesPerOperation === null ? '' : `, or ${messagesPerOperation} for each request`}`,
-    ],
+    ['requests', `${all}: ${ok} ok${cas}, ${refused} refused, ${unknown} unknown`],
+    ...(notBegun === 0 ? [] : [['', `${notBegun} more did not start: all clients were busy`]]),
+    ...(messages === null ? [] : [['messages', `${messages}${each}`]]),
     ...describeTimes('latency', latencyMs, 'until the reply'),
     ...(visibleMs === null ? [] : describeTimes('spread', visibleMs, 'until all reads show an element')),
   ];
