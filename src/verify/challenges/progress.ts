@@ -33,7 +33,7 @@ function requireShare(
   isDone: (operation: Operation) => boolean = isOk,
 ): Finding {
   const done = operations.filter(isDone).length;
-  if (done >= share * operations.length && done > 0) return { verdict: 'valid', seen: done };
+  if (done > 0 && done / operations.length >= share) return { verdict: 'valid', seen: done };
   const why = `${done} of ${operations.length} ${of} succeeded`;
   if (operations.length === 0 || (share < 1 && operations.length < leastTries)) return unknown(`only ${why}`);
   return blame(

@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.ts';
-import { formatValue, type Value } from '../history/value.ts';
+import { formatValue, printValue, type Value } from '../history/value.ts';
 import { unknown, violated, type Checker } from './checker.ts';
 import { elementsOf, type Subject } from './subject.ts';
 import { entry } from './walk.ts';
@@ -26,13 +26,9 @@ export const convergence: Checker = {
       const [first, ...others] = byNode.values();
       const other = others.find(({ text }) => text !== first!.text);
       if (other !== undefined) {
-        return violated(
-          null,
-          [
-            `${describeOperation(first!.read)} and ${describeOperation(other.read)} differ, and both are final`,
-          ],
-          [first!.read, other.read],
-        );
+        const why = `${describeOperation(first!.read)} and ${describeOperation(other.read)} differ, and both are final`;
+        const element = subject.kind === 'set' ? (nameLack(first!, other) ?? nameLack(other, first!)) : null;
+        return violated(null, [element === null ? why : `${why}: ${element}`], [first!.read, other.read]);
       }
       if (others.length > 0) seen += 1;
       const silent = byNode.size === 0 ? 'no node' : subject.nodes.find((node) => !byNode.has(node));
@@ -46,6 +42,14 @@ export const convergence: Checker = {
 interface Answer {
   readonly read: Operation;
   readonly text: string;
+  readonly value: Value;
+}
+
+/** A label shows only the end of a long set, where two sets may be equal. Null: `lacking` has all elements. */
+function nameLack(having: Answer, lacking: Answer): string | null {
+  const known = new Set(elementsOf(lacking.value).map(formatValue));
+  const element = elementsOf(having.value).find((one) => !known.has(formatValue(one)));
+  return element === undefined ? null : `${lacking.read.node} lacks ${printValue(element)}`;
 }
 
 /** The last answer of each node, by key. A key that was written is included even if it has no answer. */
@@ -69,6 +73,7 @@ function collectAnswers(
       entry(byKey, step.key, () => new Map<string, Answer>()).set(read.node!, {
         read,
         text: textIn(step.value),
+        value: step.value,
       });
     }
   }

@@ -57,7 +57,8 @@ function shortenValue(value: Value): string {
 export function describeOperation(operation: Operation): string {
   const { process, session, line, isDrawn = false } = operation;
   const [label, isNamed] = [`"${labelOf(operation)}"`, session !== String(process)];
-  if (isDrawn) return isNamed ? `${label} of ${session}` : label;
+  // The label of a final read names its node already.
+  if (isDrawn) return isNamed && !operation.final ? `${label} of ${session}` : label;
   return `${label} of ${isNamed ? session : `process ${process}`} (line ${line})`;
 }
 

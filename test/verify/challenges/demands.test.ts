@@ -1,0 +1,170 @@
+import { describe, expect, test } from 'vitest';
+import { listDemands } from '../../../src/verify/challenges/challenge.ts';
+import { demandClaim, distinctIds, finalSum } from '../../../src/verify/challenges/claims.ts';
+import type { ChallengeRun, Demand } from '../../../src/verify/challenges/demand.ts';
+import {
+  demandAvailability,
+  demandRecovery,
+  replicates,
+  serves,
+  servesDuringFaults,
+} from '../../../src/verify/challenges/progress.ts';
+import { judgeDemands } from '../../../src/verify/challenges/verdict.ts';
+import { timeIsUp, unknown } from '../../../src/verify/checkers/checker.ts';
+import { subjectOf, type SubjectKind } from '../../../src/verify/checkers/subject.ts';
+import { findMessageWorkload } from '../../../src/verify/workloads/messages/message-workloads.ts';
+import { lanes } from '../checkers/lanes.ts';
+
+/** The operations follow each other, and the i-th begins at 2i ms. Each is a bar of `lanes`, with `x` or `?` after it unless it is ok. */
+function runOf(
+  kind: SubjectKind | null,
+  labels: readonly string[],
+  more: Partial<ChallengeRun> = {},
+): ChallengeRun {
+  const bars = labels.map((label) =>
+    / [x?]$/.test(label) ? `|- ${label.slice(0, -1)}-${label.at(-1)}` : `|- ${label} -|`,
+  );
+  const rows = bars.map((bar, i) => `${i}:`.padEnd(5 + bars.slice(0, i).join(' ').length + i) + bar);
+  const history = lanes([rows.join('\n')] as unknown as TemplateStringsArray);
+  const { operations } = history;
+  const timed = operations.filter(({ final }) => !final);
+  return {
+    nodes: ['n0', 'n1'],
+    operations,
+    timed,
+    afterHeal: timed,
+    subject: kind && subjectOf(history, { kind }),
+    faults: [],
+    wasAnswered: ({ outcome }) => outcome !== 'info',
+    wasServed: ({ outcome, f }) => outcome === 'ok' || (outcome === 'fail' && f === 'cas'),
+    describeError: ({ node }) => `${node} said no`,
+    ...more,
+  };
+}
+
+const times = (length: number, label: string) => Array.from({ length }, () => label);
+const judgeAll = (demands: readonly Demand[], run: ChallengeRun) => judgeDemands(demands, run, () => 0);
+const judge = (demand: Demand, run: ChallengeRun) => judgeAll([demand], run)[0]!;
+const [write, read] = ['write k=1 @n0', 'read k → 1 @n1'];
+
+describe('progress', () => {
+  test.for([
+    ['a tenth of the requests', 'valid', serves, [write, ...times(9, `${write} x`)]],
+    ['less than a tenth', 'violated', serves, [write, ...times(10, `${write} ?`)]],
+    ['reads, but no write', 'violated', serves, [read, read, ...times(10, `${write} x`)]],
+    ['writes, but no cas', 'violated', serves, [write, write, ...times(10, 'cas k 1=>2 @n0 x')]],
+    ['few tries', 'unknown', serves, [read, `${write} x`]],
+    ['no request', 'unknown', serves, []],
+    ['one refusal', 'violated', demandAvailability(1), [write, `${read} x`]],
+    ['a cas that found another value', 'valid', demandAvailability(1), [write, 'cas k 2=>3 @n0 x']],
+    [
+      'exactly the share',
+      'valid',
+      demandAvailability(0.28),
+      [...times(7, write), ...times(18, `${write} x`)],
+    ],
+    ['a follower that refuses', 'valid', demandRecovery(false), [write, `${read} x`]],
+    ['a silent node', 'violated', demandRecovery(false), [write, `${read} ?`]],
+    ['only reads after the heal', 'violated', demandRecovery(false), [`${write} x`, read]],
+    ['a refused final read', 'violated', demandRecovery(true), [write, `${read} final x`]],
+    ['no write after the heal', 'unknown', demandRecovery(false), [read]],
+    ['a value from another node', 'valid', replicates, [write, ...times(10, 'read k → nil @n1'), read]],
+    ['no value from another node', 'violated', replicates, [write, ...times(10, 'read k → nil @n1')]],
+    ['few reads that miss a write', 'unknown', replicates, [write, 'read k → nil @n1']],
+  ] as const)('%s: %s', ([, verdict, demand, labels]) => {
+    expect(judge(demand, runOf('cas-register', labels)).verdict).toBe(verdict);
+  });
+
+  test('a failure is one sentence with the last error, and shows that operation', () => {
+    const run = runOf(null, [write, ...times(10, `${read} x`)]);
+    expect(judge(demandAvailability(0.55), run)).toMatchObject({
+      sentence:
+        'The nodes must serve 55% of the requests: 1 of 11 requests succeeded; in the last such case, n1 said no.',
+      operations: [run.operations.at(-1)],
+    });
+  });
+
+  test('a write must begin and succeed during each fault', () => {
+    const during = (fromMs: number, toMs: number) =>
+      judge(
+        servesDuringFaults,
+        runOf(null, [write, `${write} x`, write], { faults: [{ line: 'kill n0', fromMs, toMs }] }),
+      );
+    const verdicts = [during(1, 6), during(1, 5), during(1, 4), during(6, 9)].map(({ verdict }) => verdict);
+    expect(verdicts).toEqual(['valid', 'violated', 'violated', 'unknown']);
+  });
+});
+
+describe('claims', () => {
+  test.for([
+    [['generate a @n0', 'generate b @n1', 'generate a @n1 ?'], 'valid'],
+    [['generate a @n0', 'generate b @n1', 'generate a @n1'], 'violated'],
+    [['generate a @n0'], 'unknown'],
+  ] as const)('ids %j: %s', ([labels, verdict]) => {
+    expect(judge(distinctIds, runOf(null, labels)).verdict).toBe(verdict);
+  });
+
+  test('a counter may be behind, and must end with the acknowledged additions and any unknown ones', () => {
+    const before = ['incr 3 @n0', 'incr -5 @n0 ?', 'incr 2 @n0 ?', 'incr 1 @n0 x', 'read → 0 @n1'];
+    const judgeEnd = (sum: number) =>
+      judge(finalSum, runOf('counter', [...before, `read → ${sum} @n1 final`]));
+    const sums = [-3, -2, -1, 0, 1, 2, 3, 4, 5, 6];
+    expect(sums.filter((sum) => judgeEnd(sum).verdict !== 'violated')).toEqual([-2, 0, 3, 5]);
+    expect(judge(finalSum, runOf('counter', before)).verdict).toBe('unknown');
+  });
+
+  test.for([
+    ['a read of an aborted write', 'read-committed', ['write x=1, write y=1 x', 'read x → 1, read y → nil']],
+    [
+      'a read of an overwritten write',
+      'read-committed',
+      ['write x=1, write x=2', 'read x → 1, read y → nil'],
+    ],
+    ['a value from nowhere', 'read-uncommitted', ['read x → 0, read y → nil']],
+    ['half of a transaction', 'snapshot-isolation', ['write x=1, write y=1', 'read x → 1, read y → nil']],
+    ['write skew', 'serializable', ['read x → nil, write y=1', 'read y → nil, write x=1']],
+    ['a stale read', 'strict-serializable', ['write x=1, write y=1', 'read x → nil, read y → nil']],
+  ] as const)('%s breaks %s, and nothing weaker', ([, name, labels]) => {
+    const judged = judge(demandClaim('strict-serializable'), runOf('register', labels));
+    expect(judged).toMatchObject({ name, verdict: 'violated' });
+  });
+
+  test('a cycle of writes breaks read-uncommitted', () => {
+    const labels = ['append x 1, append y 1', 'append x 2, append y 2', 'read x → [1 2], read y → [2 1]'];
+    expect(judge(demandClaim('read-uncommitted'), runOf('list', labels)).verdict).toBe('violated');
+  });
+});
+
+describe('the verdict', () => {
+  const demandsOf = (name: string) =>
+    listDemands(findMessageWorkload(name)!, { isolation: 'serializable', availability: null });
+  const listVerdicts = (name: string, run: ChallengeRun) =>
+    judgeAll(demandsOf(name), run).map((one) => `${one.name} ${one.verdict}`);
+
+  test('names the weakest promise, and ends there', () => {
+    const run = runOf('cas-register', [write, read, 'read k → nil @n1']);
+    expect(listVerdicts('lin-kv', run)).toEqual([
+      'serves valid',
+      'replicates valid',
+      'recovers valid',
+      'staleness violated',
+    ]);
+  });
+
+  test('fails a set whose nodes each keep their own elements, although none is lost', () => {
+    const labels = ['add 1 @n0', 'add 2 @n1', 'read → [1] @n0 final', 'read → [2] @n1 final'];
+    expect(listVerdicts('g-set', runOf('set', labels)).slice(-2)).toEqual([
+      'lost-writes valid',
+      'convergence violated',
+    ]);
+    expect(judge(demandClaim('convergence'), runOf('set', labels)).sentence).toMatch(/: n1 lacks 1\.$/);
+  });
+
+  test('takes a weaker violation if the search for the stronger claim finds no end', () => {
+    const endless = { ...demandClaim('linearizable'), judge: () => unknown(timeIsUp) };
+    expect(judge(endless, runOf('cas-register', [write, 'read k → nil @n1'])).name).toBe('staleness');
+    const { verdict, sentence } = judge(endless, runOf('cas-register', [write, read]));
+    expect(verdict).toBe('unknown');
+    expect(sentence).not.toContain('--budget');
+  });
+});
