@@ -1,3 +1,4 @@
+import { challengeCost } from './challenge.ts';
 import { checkCost } from './check.ts';
 import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
@@ -54,6 +55,7 @@ export const parts = {
   'recording-idle': idleRecordingCost,
   check: checkCost,
   checkers,
+  challenge: challengeCost,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,
   topologies: topologyCost,
