@@ -49,11 +49,15 @@ function findWorst(findings: readonly Finding[]): Finding {
   return find('violated') ?? find('unknown') ?? findings[0]!;
 }
 
-/** A tenth of all requests must succeed, and at least one of each kind. */
+/** A tenth of all requests must succeed, and at least one of each kind. A very short run proves nothing. */
 export const serves: Demand = {
   name: 'serves',
   broken: 'The nodes serve too few requests',
   judge(run) {
+    if (run.timed.length < leastTries)
+      return unknown(
+        `the clients made ${count(run.timed.length, 'request')}, and a verdict needs ${leastTries}`,
+      );
     const kinds = Map.groupBy(run.timed, (one) =>
       one.f === 'txn' && !isChange(one) ? 'read-only txn' : one.f,
     );

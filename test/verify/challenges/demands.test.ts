@@ -53,8 +53,8 @@ describe('progress', () => {
     ['less than a tenth', 'violated', serves, [write, ...times(10, `${write} ?`)]],
     ['reads, but no write', 'violated', serves, [read, read, ...times(10, `${write} x`)]],
     ['writes, but no cas', 'violated', serves, [write, write, ...times(10, 'cas k 1=>2 @n0 x')]],
-    ['few tries', 'unknown', serves, [read, `${write} x`]],
-    ['no request', 'unknown', serves, []],
+    ['few tries of a kind', 'unknown', serves, [...times(10, read), `${write} x`]],
+    ['few requests', 'unknown', serves, times(9, write)],
     ['one refusal', 'violated', demandAvailability(1), [write, `${read} x`]],
     ['a cas that found another value', 'valid', demandAvailability(1), [write, 'cas k 2=>3 @n0 x']],
     [
