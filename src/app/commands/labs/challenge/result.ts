@@ -49,7 +49,7 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   if (played.mistake !== null) return failForMistake(played.mistake, figures);
   const demands: JudgedDemand[] = [
     { name: protocol, verdict: 'valid', sentence: null, operations: [] },
-    ...judgeDemands(challenge.demands, describeRun(played), () => performance.now()),
+    ...judgeDemands(challenge.demands, describeRun(played), readProcessorMs),
   ];
   const doubt =
     played.faultError ?? (played.load.limit && 'the history reached its largest size before the time limit.');
@@ -64,6 +64,12 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   const decisive = broken ?? demands.find(({ verdict }) => verdict === 'unknown') ?? null;
   const verdict = decisive === null ? 'passed' : broken === undefined ? 'not-decided' : 'failed';
   return { verdict, decisive, demands, culprit: null, figures };
+}
+
+/** The searches get processor time, so that a busy machine does not change the verdict. */
+function readProcessorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }
 
 function describeRun({ history, timed, afterHeal, faults }: Played): ChallengeRun {
