@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import type { ChallengeFigures } from '../../../src/app/commands/labs/challenge/result.ts';
 import { markOf } from '../../../src/cluster/control/cluster-record.ts';
 import { listMarked } from '../../../src/cluster/control/process-identity.ts';
 import { root } from '../../support/root.ts';
@@ -18,10 +19,19 @@ function challenge(workload: string, flags: string, flaw = 'none'): Promise<Ran>
   return own.run(words, { env: { XDG_STATE_HOME: mkdtempSync(join(dir, 's')) } });
 }
 
-async function judge(workload: string, flags: string, flaw?: string) {
+interface Judged extends Pick<Ran, 'exit'> {
+  readonly promise: string;
+  readonly sentence: string;
+  readonly lanes: readonly string[];
+  readonly page: string;
+  readonly promises: readonly unknown[];
+  readonly figures: ChallengeFigures;
+}
+
+async function judge(workload: string, flags: string, flaw?: string): Promise<Judged> {
   const { exit, stdout, stderr } = await challenge(workload, `${flags} --json`, flaw);
   expect(stdout, stderr).toContain('replab.challenge/1');
-  return { exit, ...JSON.parse(stdout) };
+  return { exit, ...(JSON.parse(stdout) as Omit<Judged, 'exit'>) };
 }
 
 const two = '--node-count 2 --time-limit 2 --seed 1';
@@ -49,7 +59,8 @@ describe.concurrent('challenge', () => {
     ],
   ] as const)('%s fails with a node that %s', async ([workload, flaw, flags, promise, sentence]) => {
     const result = await judge(workload, flags, flaw);
-    expect(result).toMatchObject({ exit: 1, verdict: 'failed', promise: expect.stringMatching(promise) });
+    expect(result).toMatchObject({ exit: 1, verdict: 'failed' });
+    expect(result.promise).toMatch(promise);
     expect(result.sentence).toMatch(sentence);
     expect(result.sentence).toMatch(/^[^.\n]+\.$/);
     expect(result.lanes.length).toBeGreaterThan(0);
@@ -78,7 +89,7 @@ describe.concurrent('challenge', () => {
     const { exit, figures } = await judge('broadcast', flags);
     expect(exit).toBe(0);
     expect(figures.messagesPerOperation).toBeGreaterThan(0);
-    expect(figures.visibleMs.max).toBeGreaterThan(0);
+    expect(figures.visibleMs!.max).toBeGreaterThan(0);
     expect(readFileSync(page, 'utf8')).toMatch(/^<!doctype html>/i);
     expect(readFileSync(junit, 'utf8')).toMatch(/failures="0"[^]*name="convergence"/);
   });

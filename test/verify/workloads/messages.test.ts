@@ -52,7 +52,9 @@ describe('requests', () => {
     expect(listBodies(name)).not.toEqual(listBodies(name, 2));
     const written = listBodies(name)
       .flatMap(({ txn, message, element, to, value }) =>
-        Array.isArray(txn) ? txn.map((step) => step[2]) : (message ?? element ?? to ?? value),
+        Array.isArray(txn)
+          ? (txn as unknown[][]).map((step) => step[2])
+          : (message ?? element ?? to ?? value),
       )
       .filter((value) => typeof value === 'number');
     expect(written.length).toBeGreaterThan(200);
