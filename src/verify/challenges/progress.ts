@@ -107,7 +107,9 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
       if (!changes.some(isOk)) return blame(run, `none of ${changes.length} writes succeeded`, changes);
       for (const node of nodes) {
         const asked = afterHeal.filter((one) => one.node === node);
-        if (asked.length > 0 && !asked.some((one) => run.wasAnswered(one)))
+        // Two requests that get no answer use up the time of the test, so a final read counts too.
+        const hasRead = operations.some((one) => one.final && one.node === node && isOk(one));
+        if (asked.length > 0 && !hasRead && !asked.some((one) => run.wasAnswered(one)))
           return blame(run, `${node} neither served nor refused a request`, asked);
       }
       const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));

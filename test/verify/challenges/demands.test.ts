@@ -65,6 +65,12 @@ describe('progress', () => {
     ],
     ['a follower that refuses', 'valid', demandRecovery(false), [write, `${read} x`]],
     ['a silent node', 'violated', demandRecovery(false), [write, `${read} ?`]],
+    [
+      'a node that answers its final read',
+      'valid',
+      demandRecovery(true),
+      [write, `${read} ?`, `${read} final`],
+    ],
     ['only reads after the heal', 'violated', demandRecovery(false), [`${write} x`, read]],
     ['a refused final read', 'violated', demandRecovery(true), [write, `${read} final x`]],
     ['no write after the heal', 'unknown', demandRecovery(false), [read]],
