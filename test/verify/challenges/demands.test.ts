@@ -148,7 +148,7 @@ describe('the verdict', () => {
     judgeAll(demandsOf(name), run).map((one) => `${one.name} ${one.verdict}`);
 
   test('names the weakest promise, and ends there', () => {
-    const run = runOf('cas-register', [write, read, 'read k → nil @n1']);
+    const run = runOf('cas-register', [write, ...times(8, read), 'read k → nil @n1']);
     expect(listVerdicts('lin-kv', run)).toEqual([
       'serves valid',
       'replicates valid',
