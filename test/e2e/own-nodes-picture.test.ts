@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { until } from '../../../support/until.ts';
-import { cluster } from '../../replab.ts';
+import { until } from '../support/until.ts';
+import { cluster } from './replab.ts';
 
-const program = `node '${join(import.meta.dirname, '../../fixtures/telling-node.js')}'`;
+const program = `node '${join(import.meta.dirname, 'fixtures/telling-node.js')}'`;
 
 test('of nodes that print no state, commands say only what their answers show', async () => {
   const { ok, say, json, run } = await cluster('--program', `${program} quiet`);
