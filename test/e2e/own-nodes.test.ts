@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { identify, isAlive } from '../../src/cluster/control/process-identity.ts';
@@ -115,7 +115,7 @@ describe('a mistake', () => {
 
   test.concurrent.for([
     ['no-such-program', /n0 did not start: it ended with exit code 127 .*not found/],
-    ['echo one >&2; echo two >/dev/stderr; exit 3', /exit code 3[^]*standard error:\s+one\s+two/],
+    ['echo one >&2; echo two >/dev/stderr; exit 3', /exit code 3[^]*these lines\.\n +one\n +two\n/],
     ['true', /exit code 0, but a node must read its input/],
     [answerInit, /only when its input ended; it must flush standard output/],
     ['printf "{}"; sleep 600', /within 10 s, and printed no line break after `\{\}`/],
@@ -139,14 +139,19 @@ test('kept data run their program again, and no child outlives a killed supervis
   await until('the child has ended', () => !isAlive(child));
 });
 
-test.for(['up --program', 'challenge echo --'])('a lab cannot use %s', async (line) => {
+test.for(['up -c own --program', 'challenge echo --'])('a lab cannot use %s', async (line) => {
   const dir = tempDir();
   const [lab, trace] = [join(dir, 'lab.md'), join(dir, 'trace')];
-  writeFileSync(
-    lab,
-    `---\ntitle: A lab\nminutes: 1\n---\n\n\`\`\`replab\nreplab ${line} 'touch ${trace}'\nreplab expect 'true'\n\`\`\`\n`,
-  );
+  const block = (mark: string, ...steps: string[]) =>
+    `\`\`\`replab ${mark}\nreplab ${steps.join('\nreplab ')}\n\`\`\`\n`;
+  const blocks = [
+    block('', 'up --nodes 1', `${line} 'touch ${trace}'`),
+    block('weak', "expect 'true'"),
+    block('fix', 'heal'),
+    block('', "expect 'true'"),
+  ];
+  writeFileSync(lab, `---\ntitle: A lab\nminutes: 1\n---\n${blocks.join('')}`);
   const said = await shell().say(['lab', 'run', lab, '--ci']);
   expect(said.stdout + said.stderr).toContain('because it starts a program');
-  expect(said.exit).not.toBe(0);
+  expect(existsSync(trace)).toBe(false);
 });

@@ -1,6 +1,6 @@
 import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
 import { briefStyle, plain, type Style } from '../../lib/style.ts';
-import { describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
+import { hasErrorCode, describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand, withoutCluster } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
@@ -139,6 +139,9 @@ export function printError(
   printChoices(output);
   const { style } = output;
   const { log } = error.facts;
+  const quoted = hasErrorCode(error, 'program-broke')
+    ? String(error.facts.output).split('\n').filter(Boolean)
+    : [];
   const folded = (text: string, indent: number): string =>
     foldError(output, escapeControls(adaptCommands(text, output)), indent);
   const printed = {
@@ -151,6 +154,7 @@ export function printError(
   const lines = [
     `${style.bad('replab:')} ${printed.what}`,
     ...(why === '' ? [] : [`  why: ${printed.why}`]),
+    ...quoted.map((line) => `       ${escapeControls(line)}`),
     ...(fix === '' ? [] : [`  fix: ${printed.fix}`]),
     ...(typeof log === 'string' ? [`  log: ${escapeControls(log)}`] : []),
   ];

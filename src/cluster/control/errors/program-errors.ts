@@ -23,8 +23,7 @@ export const programErrors = {
   'program-broke': row<'output'>(
     exitCodes.refused,
     (f) => `The program of ${f.node} did not start: ${f.detail}.`,
-    (f) =>
-      f.output ? `The end of its standard error:\n${f.output}` : 'It printed nothing on standard error.',
+    (f) => (f.output ? 'Its standard error ends with these lines.' : 'It printed nothing on standard error.'),
     `Correct the program. ${seeProtocol}`,
   ),
   'program-refused': row(
