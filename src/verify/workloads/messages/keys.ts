@@ -1,4 +1,5 @@
 /** Workloads of `read`, `write` and `cas`. Each value is written once, so a read shows which write it saw. */
+import type { Rng } from '../../../lib/rng.ts';
 import { createRotation } from '../rotation.ts';
 import { createNumbers } from '../unique.ts';
 import type { Generator } from '../workload.ts';
@@ -69,10 +70,10 @@ export const linKv: MessageWorkload = {
   planFinalRead: planRead,
 };
 
-/** `writeAt`: the index of the node that gets all writes; undefined: that of each client. */
+/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng }: MessageSetup,
-  writeAt?: number,
+  writeAt?: (chance: Rng) => number | undefined,
 ): Generator {
   const number = createNumbers(clients);
   const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
@@ -81,7 +82,7 @@ function createReadsAndWrites(
     next(client) {
       const chance = own[client]!;
       const key = chance.pick(names);
-      return chance.chance(reads) ? planRead(key) : planWrite(key, number(client), writeAt);
+      return chance.chance(reads) ? planRead(key) : planWrite(key, number(client), writeAt?.(chance));
     },
     keys: () => names,
   };
@@ -102,7 +103,17 @@ export const leaderKv: MessageWorkload = {
   name: 'leader-kv',
   summary: 'clients write a few keys at the first node, and read them at every node',
   claims: ['consistent-prefix', 'lost-writes', 'convergence'],
-  create: (setup) => createReadsAndWrites(setup, 0),
+  create: (setup) => createReadsAndWrites(setup, () => 0),
+};
+
+/** If the first node's links are slow, many writes are then unfinished while other nodes serve reads. */
+export const quorumKv: MessageWorkload = {
+  ...converging,
+  name: 'quorum-kv',
+  summary: 'clients read and write a few keys at every node, and send half of their writes to the first',
+  claims: ['linearizable', 'convergence'],
+  reads: 0.6,
+  create: (setup) => createReadsAndWrites(setup, (chance) => (chance.chance(0.5) ? 0 : undefined)),
 };
 
 export const sessionKv: MessageWorkload = {

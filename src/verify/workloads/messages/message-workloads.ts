@@ -1,4 +1,4 @@
-import { anyNodeKv, leaderKv, linKv, sessionKv } from './keys.ts';
+import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from './keys.ts';
 import type { MessageWorkload } from './message-workload.ts';
 import { broadcast, gCounter, gSet, pnCounter } from './objects.ts';
 import { echo, uniqueIds } from './stateless.ts';
@@ -18,7 +18,7 @@ export const maelstromWorkloads: readonly MessageWorkload[] = [
 ];
 
 /** Only the challenges of the chapter use these. */
-const chapterWorkloads: readonly MessageWorkload[] = [anyNodeKv, leaderKv, sessionKv];
+const chapterWorkloads: readonly MessageWorkload[] = [anyNodeKv, leaderKv, sessionKv, quorumKv];
 
 export function findMessageWorkload(name: string): MessageWorkload | null {
   return [...maelstromWorkloads, ...chapterWorkloads].find((one) => one.name === name) ?? null;
