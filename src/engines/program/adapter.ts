@@ -108,7 +108,8 @@ export class ProgramAdapter {
         brief: abridgeBody(body),
       };
       this.#transport.send(dest, 'log', message, 0);
-    } else if (!this.#network.askService(envelope)) {
+    } else if (this.#network.askService(envelope)) this.#totals.sentToServices += 1;
+    else {
       const nodes = members.length > 3 ? `${members[0]} to ${members.at(-1)}` : members.join(', ');
       const known = joinWithAnd([nodes, 'clients', ...this.#network.serviceNames]);
       return `it sent a message to the unknown destination ${quoteStart(dest)} (there are ${known}): ${quoteStart(line)}`;
@@ -122,7 +123,8 @@ export class ProgramAdapter {
 
   report(): { readonly status: CustomStatus; readonly dropped: Readonly<Record<string, number>> } {
     this.#recorder?.noteAlive();
-    const own = { sent: this.#totals.sent, mistake: this.#mistake, pending: this.#port.pending };
+    const { sent, sentToServices } = this.#totals;
+    const own = { sent, sentToServices, mistake: this.#mistake, pending: this.#port.pending };
     const status = { ...this.#known.report(), ...own, suspects: [], stopped: null };
     return { status, dropped: this.#counters.all() };
   }

@@ -17,6 +17,7 @@ export interface Member {
 export interface NodeTotals {
   boots: number;
   sent: number;
+  sentToServices: number;
   /** The last `topology` of a client, which a new process needs again. */
   topology?: Body;
 }
@@ -44,7 +45,7 @@ export class ProgramNetwork {
   }
 
   totalsOf(node: NodeId): NodeTotals {
-    if (!this.#totals.has(node)) this.#totals.set(node, { boots: 0, sent: 0 });
+    if (!this.#totals.has(node)) this.#totals.set(node, { boots: 0, sent: 0, sentToServices: 0 });
     return this.#totals.get(node)!;
   }
 

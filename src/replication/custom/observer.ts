@@ -18,6 +18,7 @@ import type { CustomStatus, Told } from './status.ts';
 /** The facts about a program, as snapshots contain them. */
 export interface CustomReplicaReport extends ReplicaReport, Pick<Told, 'leader' | 'epoch' | 'position'> {
   readonly sent: number;
+  readonly sentToServices: number;
 }
 
 interface Answered extends CustomStatus {
@@ -199,5 +200,6 @@ function reportProgram(one: Answered, furthest: number | null): CustomReplicaRep
     epoch,
     position,
     sent,
+    sentToServices: one.sentToServices,
   };
 }

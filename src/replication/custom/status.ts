@@ -16,6 +16,7 @@ export interface CustomStatus extends ReplicaStatus, Told {
   readonly digest: number | null;
   /** The number of messages that the node has sent to nodes and services, in all its processes. */
   readonly sent: number;
+  readonly sentToServices: number;
   /** The latest mistake after which the program runs on, as a clause that begins with `it`. */
   readonly mistake: string | null;
 }

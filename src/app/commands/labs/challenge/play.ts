@@ -36,6 +36,7 @@ export interface Played {
   readonly faultError: string | null;
   /** The messages that nodes sent to nodes and services; null if a program has ended, which takes its count along. */
   readonly messages: number | null;
+  readonly serviceRequests: number;
 }
 
 /** The pause between two rounds of requests after the faults. */
@@ -100,6 +101,7 @@ export class Play {
         afterHeal,
         faults,
         messages,
+        serviceRequests: views.reduce((sum, { sentToServices }) => sum + (sentToServices ?? 0), 0),
         mistake: this.#mistake,
         faultError: this.#faultError,
       };

@@ -72,7 +72,7 @@ function readProcessorMs(): number {
   return (user + system) / 1000;
 }
 
-function describeRun({ history, timed, afterHeal, faults }: Played): ChallengeRun {
+function describeRun({ history, timed, afterHeal, faults, serviceRequests }: Played): ChallengeRun {
   // The verdict draws the operations, so its sentence names no lines of a file.
   const operations = history.operations.map((one): Operation => ({ ...one, isDrawn: true }));
   const byLine = new Map(operations.map((one) => [one.line, one]));
@@ -86,6 +86,7 @@ function describeRun({ history, timed, afterHeal, faults }: Played): ChallengeRu
     subject:
       model === undefined ? null : subjectOf({ ...history, operations }, { kind: model as SubjectKind }),
     faults,
+    serviceRequests,
     wasAnswered: ({ line }) => wasAnswered(records.get(line)!),
     wasServed: ({ line }) => wasServed(records.get(line)!),
     describeError: ({ line }) => describeFailure(records.get(line)!),
