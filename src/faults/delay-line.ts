@@ -72,7 +72,7 @@ export class DelayLine<T> {
   next(shape: FlowShape, now: number, between: boolean): T | null {
     const time = this.#time(now) + roundingMs;
     this.#rescheduleStrays(shape);
-    const stray = this.#strays.peek();
+    const stray = this.#firstStray();
     if (between && stray !== undefined && stray.due <= time) return this.#strays.pop()!.item;
     const first = this.#firstInOrder();
     if (first === null || dueOf(first, shape) > time) return null;
@@ -86,7 +86,7 @@ export class DelayLine<T> {
     if (this.#frozenAt !== null) return null;
     this.#rescheduleStrays(shape);
     const first = this.#firstInOrder();
-    const stray = this.#strays.peek();
+    const stray = this.#firstStray();
     const due = Math.min(
       first === null ? Infinity : dueOf(first, shape),
       stray === undefined || !between ? Infinity : stray.due,
@@ -132,6 +132,11 @@ export class DelayLine<T> {
   /** The item that leaves next, apart from strays. */
   #firstInOrder(): Entry<T> | null {
     return this.#entries[this.#first] ?? (this.#strays.size === 0 ? this.#last : null);
+  }
+
+  /** No stray overtakes a `hello`, because the receiver would close the connection and lose its messages. */
+  #firstStray(): StrayEntry<T> | undefined {
+    return this.#entries[this.#first]?.class === 'hello' ? undefined : this.#strays.peek();
   }
 
   #rescheduleStrays(shape: FlowShape): void {

@@ -163,3 +163,11 @@ describe('a delay line', () => {
     expect(line.empty).toBe(true);
   });
 });
+
+test('no reordered frame overtakes the hello of its connection', () => {
+  const [line, under] = [new DelayLine<number>(), shapeOf({ delayMs: 50, jitterMs: 50 })];
+  line.enter(1, 'hello', { line: { jitter: 1, extraMs: 0 }, strays: [] }, under, 0);
+  const stray = { jitter: -1, extraMs: 0, by: 'f1', why: 'reorder' } as const;
+  line.enter(2, 'custom', { line: null, strays: [stray] }, under, 0);
+  expect(drainUntil(line, under, 0, 1000).map(({ item }) => item)).toEqual([1, 2]);
+});
