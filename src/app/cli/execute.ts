@@ -117,10 +117,13 @@ class Line {
   }
 
   async topic({ text }: Topic): Promise<number> {
-    const { pageTypedAs, readable } = await import('./readable.ts');
-    const page = pageTypedAs(text, this.called());
-    this.host.out(`${readable(page, textWidth(this.host.columns?.()), this.host.colour)}\n`);
+    this.host.out(`${await this.formatPage(text)}\n`);
     return exitCodes.ok;
+  }
+
+  private async formatPage(markdown: string): Promise<string> {
+    const { pageTypedAs, readable } = await import('./readable.ts');
+    return readable(pageTypedAs(markdown, this.called()), textWidth(this.host.columns?.()), this.host.colour);
   }
 
   private async helpLayout(): Promise<HelpLayout> {
@@ -266,7 +269,8 @@ class Line {
       return exit;
     }
     this.keepResult(documentOf(result));
-    printDocument(result, this.output);
+    const page = result.isMarkdown && (await this.formatPage(result.text(this.output.style)));
+    printDocument(page === undefined ? result : { ...result, text: () => page }, this.output);
     printNote(notePasted(this.words, false), this.output);
     return result.programExit ?? result.exit ?? exitCodes.ok;
   }

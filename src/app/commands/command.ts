@@ -207,6 +207,8 @@ export interface DocumentResult {
    * this user can type them.
    */
   readonly suggests?: true;
+  /** The text is Markdown, which is printed as a topic of the help is. */
+  readonly isMarkdown?: true;
   /** The text is a user's value. Its control characters are escaped only on a terminal. */
   readonly exact?: true;
   readonly exit?: ExitCode;
