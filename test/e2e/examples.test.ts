@@ -17,6 +17,7 @@ const alone = [
   'sweep',
   'down',
   'lab',
+  'challenge',
   'sim',
   'modes',
   'engines',

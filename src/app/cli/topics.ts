@@ -32,6 +32,8 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['multi-leader', 'a leader in each region, and conflicts'],
     ['leaderless', 'no leader: quorums, siblings, repair and hints', 'quorums'],
     ['reports', 'a run as an HTML page, a slide or a replay', 'pages'],
+    ['challenges', 'write your own node, and test it under faults'],
+    ['own-nodes', 'the messages of your own node, and a cluster of it'],
     ['exercises', 'solve, write and grade tasks'],
     ['writing-labs', 'write a lab of your own', 'labs'],
   ],

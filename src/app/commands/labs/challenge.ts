@@ -5,12 +5,14 @@ import { replaceUserFile } from '../../../cluster/control/user-file.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
+import { courseChallenges } from '../../../verify/challenges/course.ts';
 import { maelstromWorkloads } from '../../../verify/workloads/messages/message-workloads.ts';
 import { verdictExits } from '../checks/check.ts';
 import { refuseProgramInLab } from '../clusters/setup-command.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { optional, several, text, withCompletion } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
+import { listCourse, recordPass, showPage } from './challenge/course.ts';
 import { buildChallenge, maelstromOptions, type MaelstromValues } from './challenge/options.ts';
 import {
   describeChallenge,
@@ -20,18 +22,26 @@ import {
 } from './challenge/text.ts';
 
 const workloadNames = maelstromWorkloads.map(({ name }) => name);
+const courseNames = courseChallenges.map(({ name }) => name);
 
 export const challengeCommand = defineCommand({
   name: 'challenge',
   summary: 'test your own node under load and faults: exit 0 passed, 1 failed, 2 not decided',
   notes: [
     'Each node runs your program, which reads and prints the JSON lines of Maelstrom. `replab help own-nodes` describes the messages.',
+    `The course has seven challenges: ${courseNames.join(', ')}. \`replab challenge\` lists them with your progress. A name without a program prints the page of that challenge. \`new FILE\` writes a starter in TypeScript (.ts) or Python (.py). \`replab help challenges\` says more.`,
     `Workloads:\n${maelstromWorkloads.map(({ name, summary }) => `  ${name}\n      ${summary}`).join('\n')}`,
-    'The options have the names and units of `maelstrom test`. The same --seed gives the same faults; the timing of real processes differs from run to run.',
+    'The options of a workload have the names and units of `maelstrom test`; the course takes none of them. The same --seed gives the same faults; the timing of real processes differs from run to run.',
   ],
   args: {
-    what: withCompletion(fixed(...workloadNames), optional('WHAT', 'a workload')),
-    command: withCompletion(files, several('COMMAND', 'your program and its arguments, after --', false)),
+    what: withCompletion(
+      fixed('new', ...courseNames, ...workloadNames),
+      optional('WHAT', 'a challenge of the course, a workload, or `new`'),
+    ),
+    command: withCompletion(
+      files,
+      several('COMMAND', 'your program and its arguments, after --; new: the file', false),
+    ),
   },
   options: {
     workload: {
@@ -46,7 +56,15 @@ export const challengeCommand = defineCommand({
       text('FILE', 'write the page of the run to this file, also if it has passed'),
     ),
   },
-  examples: [],
+  examples: [
+    { run: 'replab challenge', does: 'list the challenges, with your progress' },
+    { run: 'replab challenge new node.py', does: 'write a starter in Python' },
+    { run: 'replab challenge one-node', does: 'read the goal and the hints of the first challenge' },
+    {
+      run: 'replab challenge echo --node-count 1 --time-limit 2 -- python3 node.py',
+      does: 'test the starter with the simplest workload',
+    },
+  ],
   endless: () => true,
   removesCluster: () => true,
   unwindMs: 10_000,
@@ -55,8 +73,23 @@ export const challengeCommand = defineCommand({
     const words = [args.what ?? [], args.command].flat();
     const [name, ...command] =
       options.workload === null ? words : [options.workload, ...words.slice(words[0] === 'test' ? 1 : 0)];
-    if (name === undefined) throw usageError('challenge', `Name a workload: ${workloadNames.join(', ')}.`);
-    const challenge = chooseChallenge(name, options);
+    const ofCourse = courseChallenges.find((one) => one.name === name);
+    const refuseOptions = (names: readonly string[], why: string): void => {
+      const given = Object.entries(options).find(([one, value]) => value !== null && names.includes(one));
+      if (given !== undefined) throw usageError('challenge', `--${given[0]} does not fit: ${why}.`);
+    };
+    if (ofCourse !== undefined)
+      refuseOptions(
+        Object.keys(maelstromOptions),
+        `${name} always has the same setting, so that a pass means one thing`,
+      );
+    const isPage = ofCourse !== undefined && command.length === 0 && options.bin === null;
+    if (name === undefined || name === 'new' || isPage) {
+      refuseOptions(Object.keys(options), 'it is for a run, which needs a challenge and your program');
+      if (name === 'new') return (await import('./challenge/starter.ts')).writeStarter(command);
+      return ofCourse === undefined ? listCourse(context.root) : showPage(ofCourse);
+    }
+    const challenge = ofCourse ?? chooseWorkload(name, options);
     refuseProgramInLab(context, 'challenge', '`challenge`');
     const program = chooseCommand(name, command, options.bin);
     const { report, junit } = options;
@@ -65,19 +98,24 @@ export const challengeCommand = defineCommand({
     const { attemptChallenge } = await import('./challenge/attempt.ts');
     const again = formatRepeat(context, name, command);
     const finished = await attemptChallenge(context, { challenge, program, report, again });
+    const isPass = ofCourse !== undefined && finished.verdict === 'passed';
+    const recorded = isPass && recordPass(context, name, program);
     if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
-    return toDocument(finished);
+    return { ...toDocument(finished), ...recorded };
   },
 });
 
-function chooseChallenge(name: string, options: MaelstromValues): Challenge {
+function chooseWorkload(name: string, options: MaelstromValues): Challenge {
   const workload = maelstromWorkloads.find((one) => one.name === name);
   if (workload !== undefined) return buildChallenge(workload, options);
   const known = `the workloads are: ${workloadNames.join(', ')}.`;
   if (name === 'kafka')
     throw usageError('challenge', `replab has no checker for the offsets of the workload kafka; ${known}`);
-  const guess = didYouMean(closestWord(name, workloadNames));
-  throw usageError('challenge', `There is no challenge ${JSON.stringify(name)}; ${known}${guess}`);
+  const guess = didYouMean(closestWord(name, ['new', ...courseNames, ...workloadNames]));
+  throw usageError(
+    'challenge',
+    `There is no challenge ${JSON.stringify(name)}; the course has ${courseNames.join(', ')}; ${known}${guess}`,
+  );
 }
 
 /** Returns a line of the shell. One word that names no file is such a line already, as in `up --program`. */

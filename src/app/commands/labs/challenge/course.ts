@@ -1,0 +1,71 @@
+/** The list of the course, the page of a challenge, and the step after a pass. */
+import { readFileSync } from 'node:fs';
+import { ownFile } from '../../../../cluster/control/own-files.ts';
+import { advise, type Advice } from '../../../../lib/advice.ts';
+import { fold, textWidth } from '../../../../lib/fold.ts';
+import { courseChallenges, type CourseChallenge } from '../../../../verify/challenges/course.ts';
+import { maelstromWorkloads } from '../../../../verify/workloads/messages/message-workloads.ts';
+import type { Context, DocumentResult } from '../../command.ts';
+import { table, type TableCell } from '../../shared/table.ts';
+import { readPasses, savePass } from './passes.ts';
+
+export function listCourse(root: string): DocumentResult {
+  const passes = readPasses(root);
+  const challenges = courseChallenges.map(({ name, summary, lab }, i) => ({
+    number: i + 1,
+    name,
+    summary,
+    lab,
+    passed: passes[name] ?? null,
+  }));
+  const done = challenges.filter(({ passed }) => passed !== null).length;
+  const workloads = maelstromWorkloads.map(({ name, summary }) => ({ name, summary }));
+  const rows = challenges.map(({ number, name, summary, passed }): readonly TableCell[] => [
+    String(number),
+    name,
+    passed === null ? 'open' : { text: 'passed', paint: 'good' },
+    summary,
+  ]);
+  const json = { schema: 'replab.challenges/1', challenges, next: findOpen(root), workloads };
+  const others = `These workloads take the options of \`maelstrom test\`: ${workloads.map(({ name }) => name).join(', ')}.`;
+  return {
+    kind: 'document',
+    json,
+    text: (style, columns) =>
+      [
+        `Write your own node: you have passed ${done} of ${challenges.length} challenges.`,
+        table(['', 'CHALLENGE', 'STATE', 'YOU BUILD'], rows, style),
+        fold(others, textWidth(columns)).join('\n'),
+      ].join('\n\n'),
+    next: [...(done === 0 ? [advise('challenge', null, ['new'])] : []), ...adviseOpen(root)],
+  };
+}
+
+export function showPage({ name, lab }: CourseChallenge): DocumentResult {
+  const markdown = readFileSync(ownFile(`challenges/${name}.md`), 'utf8');
+  const json = { schema: 'replab.challenge-page/1', challenge: name, lab, markdown };
+  return { kind: 'document', json, text: () => markdown, isMarkdown: true };
+}
+
+/** Returns the additions to the result of the run. */
+export function recordPass(
+  { root, chance: { seed } }: Context,
+  name: string,
+  program: string,
+): Pick<DocumentResult, 'note' | 'next'> {
+  const problem = savePass(root, name, { program, seed, at: new Date().toISOString() });
+  const next = adviseOpen(root, name);
+  const ending = next.length === 0 ? 'You have passed all challenges of the course.' : '';
+  return { note: () => problem ?? ending, next };
+}
+
+/** The first challenge without a pass. `passed` has one, even if it could not be stored. */
+function findOpen(root: string, passed?: string): string | null {
+  const passes = readPasses(root);
+  return courseChallenges.find(({ name }) => name !== passed && passes[name] === undefined)?.name ?? null;
+}
+
+function adviseOpen(root: string, passed?: string): readonly Advice[] {
+  const open = findOpen(root, passed);
+  return open === null ? [] : [advise('challenge', null, [open])];
+}

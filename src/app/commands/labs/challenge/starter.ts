@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { extname } from 'node:path';
+import { usageError, userFileError } from '../../../../cluster/control/errors/errors.ts';
+import { ownFile } from '../../../../cluster/control/own-files.ts';
+import { advise } from '../../../../lib/advice.ts';
+import { quoteLiterally } from '../../../../lib/shell-words.ts';
+import { courseChallenges } from '../../../../verify/challenges/course.ts';
+import type { DocumentResult } from '../../command.ts';
+
+const languages = new Map([
+  ['.ts', { language: 'TypeScript', findRunner: findNode }],
+  ['.py', { language: 'Python', findRunner: (): string => 'python3' }],
+]);
+
+/** The Node.js on the PATH may be too old for TypeScript. The one that runs replab never is. */
+function findNode(): string {
+  const { stdout } = spawnSync('node', ['-p', 'process.features.typescript'], {
+    encoding: 'utf8',
+    timeout: 10_000,
+  });
+  return /^(?:strip|transform)/.test(stdout ?? '') ? 'node' : process.execPath;
+}
+
+export function writeStarter(files: readonly string[]): DocumentResult {
+  const [path = 'node.ts', ...more] = files;
+  const found = languages.get(extname(path));
+  if (found === undefined || more.length > 0)
+    throw usageError(
+      'challenge',
+      '`challenge new` takes one file: node.ts for TypeScript, or node.py for Python.',
+    );
+  const starter = readFileSync(ownFile(`challenges/starter${extname(path)}`));
+  try {
+    writeFileSync(path, starter, { flag: 'wx' });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw userFileError('challenge', path, error);
+    throw usageError('challenge', `${path} exists already, and stays as it is. Name another file.`);
+  }
+  const { language, findRunner } = found;
+  const program = [findRunner(), path.replace(/^-/, './-')].map(quoteLiterally).join(' ');
+  const first = courseChallenges[0]!.name;
+  const json = { schema: 'replab.challenge-new/1', path, language, program };
+  return {
+    kind: 'document',
+    json,
+    text: () => `${path} is a node in ${language}. It passes echo; make it pass ${first}.`,
+    next: [['echo', '--node-count 1 --time-limit 2 --', program], [first], [first, '--', program]].map(
+      (words) => advise('challenge', null, words),
+    ),
+  };
+}

@@ -1,0 +1,188 @@
+/** The chapter on replication as seven challenges. Each has a page in the folder `challenges/` of the package. */
+import type { Rng } from '../../lib/rng.ts';
+import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
+import type { Challenge } from './challenge.ts';
+import { demandClaim } from './claims.ts';
+import {
+  demandEachNode,
+  leaderKeepsWrites,
+  limitToFaults,
+  noServices,
+  overwrites,
+} from './course-demands.ts';
+import { shuffleNodes, type PlannedFault } from './nemesis.ts';
+import { demandRecovery, replicates, serves, servesDuringFaults } from './progress.ts';
+
+export interface CourseChallenge extends Challenge {
+  readonly summary: string;
+  /** The lab that shows the idea on the built-in nodes. */
+  readonly lab: string;
+}
+
+/** With a negative calm time, the fault begins before the previous one ends. */
+type Turn = readonly [calmMs: number, command: string, forMs: number];
+
+/**
+ * Each fault follows a calm time, which the seed makes up to 200 ms longer. A fault of the network ends by `heal`, and
+ * not by `--for`, because the demands count on it until its recorded end. The challenge's `network` is the fault f1.
+ */
+function takeTurns(rng: Rng, turns: readonly Turn[]): readonly PlannedFault[] {
+  let [endMs, lastId] = [0, 1];
+  return turns.map(([calmMs, begin, forMs]) => {
+    const atMs = endMs + calmMs + 10 * rng.between(0, 20);
+    endMs = atMs + forMs;
+    const [command, nodes] = begin.split(' ');
+    return { atMs, forMs, begin, end: command === 'kill' ? `start ${nodes}` : `heal f${(lastId += 1)}` };
+  });
+}
+
+/** The messages arrive when the fault ends, so none is lost. */
+function holdBack(follower: string): string {
+  return `link n0:${follower} --both --delay 5s --add`;
+}
+
+const usual = { nodes: 3, clients: 9, ratePerS: 60, keys: 5, withinMs: 1000 } as const;
+const reordering = '--delay 60ms --jitter 60ms --reorder 50%';
+const quick = '--delay 10ms --jitter 10ms --reorder 50%';
+const basics = [noServices, serves, replicates, demandRecovery(true)];
+const ofLog = [demandClaim('consistent-prefix'), leaderKeepsWrites, demandClaim('convergence')];
+
+export const courseChallenges: readonly CourseChallenge[] = [
+  {
+    ...usual,
+    name: 'one-node',
+    summary: 'one node that keeps its data through a crash',
+    lab: 'why-availability',
+    workload: linKv,
+    nodes: 1,
+    clients: 3,
+    keys: 10,
+    forMs: 3000,
+    network: null,
+    planFaults: ({ rng }) => takeTurns(rng, [[1500, 'kill n0', 300]]),
+    demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable')],
+  },
+  {
+    ...usual,
+    name: 'followers',
+    summary: 'followers that copy the log of a leader',
+    lab: 'leader-follower',
+    workload: leaderKv,
+    ratePerS: 100,
+    keys: 3,
+    forMs: 4500,
+    network: reordering,
+    planFaults: ({ nodes, rng }) => takeTurns(rng, [[2300, holdBack(rng.pick(nodes.slice(1))), 1800]]),
+    demands: [...basics, servesDuringFaults, demandEachNode('read'), ...ofLog],
+  },
+  {
+    ...usual,
+    name: 'catch-up',
+    summary: 'a follower that catches up after a crash',
+    lab: 'follower-catch-up',
+    workload: leaderKv,
+    forMs: 6500,
+    network: reordering,
+    // No demand during a fault needs a node that has started again, because a start may take any time.
+    planFaults({ nodes, rng }) {
+      const [cutOff, killed] = shuffleNodes(nodes.slice(1), rng);
+      return takeTurns(rng, [
+        [1000, `isolate ${cutOff}`, 1500],
+        [200, `kill ${killed}`, 1500],
+        [1200, 'kill n0', 300],
+      ]);
+    },
+    demands: [
+      ...basics,
+      limitToFaults(/n[12]/, servesDuringFaults),
+      limitToFaults(/^isolate/, demandEachNode('read')),
+      ...ofLog,
+    ],
+  },
+  {
+    ...usual,
+    name: 'read-your-writes',
+    summary: 'clients that read their own writes at any node',
+    lab: 'read-your-writes',
+    workload: sessionKv,
+    forMs: 6000,
+    network: reordering,
+    planFaults: ({ nodes, rng }) =>
+      takeTurns(rng, [
+        [1000, holdBack(rng.pick(nodes.slice(1))), 1500],
+        [1000, 'kill n0 --process', 1800],
+      ]),
+    demands: [
+      ...basics,
+      limitToFaults(/^link/, servesDuringFaults),
+      limitToFaults(/^kill/, demandEachNode('read')),
+      demandClaim('read-your-writes'),
+      demandClaim('monotonic-reads'),
+      leaderKeepsWrites,
+      demandClaim('convergence'),
+    ],
+  },
+  {
+    ...usual,
+    name: 'failover',
+    summary: 'a failover without a lost write',
+    lab: 'failover-lost-writes',
+    workload: linKv,
+    ratePerS: 45,
+    keys: 10,
+    forMs: 11_000,
+    network: quick,
+    // replab guesses no leader, so each node has its turn.
+    planFaults: ({ nodes, rng }) =>
+      takeTurns(rng, [
+        ...shuffleNodes(nodes, rng).map((node, i): Turn => [i === 0 ? 1200 : 400, `isolate ${node}`, 2500]),
+        [400, `kill ${nodes.join()}`, 200],
+      ]),
+    demands: [
+      noServices,
+      serves,
+      demandRecovery(false),
+      limitToFaults(/^isolate/, servesDuringFaults),
+      demandClaim('linearizable'),
+    ],
+  },
+  {
+    ...usual,
+    name: 'many-leaders',
+    summary: 'several leaders that converge',
+    lab: 'convergence-lww',
+    workload: anyNodeKv,
+    keys: 8,
+    forMs: 4000,
+    network: reordering,
+    // The fault ends with the clients, so that few later writes can hide a difference.
+    planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
+    demands: [...basics, demandEachNode('write'), overwrites, demandClaim('convergence')],
+  },
+  {
+    ...usual,
+    name: 'quorums',
+    summary: 'quorums with read repair',
+    lab: 'read-repair',
+    workload: quorumKv,
+    nodes: 5,
+    clients: 30,
+    ratePerS: 80,
+    keys: 3,
+    forMs: 10_000,
+    network: quick,
+    planFaults({ nodes, rng }) {
+      const others = shuffleNodes(nodes.slice(1), rng);
+      const rest = others.slice(1).join();
+      return takeTurns(rng, [
+        // A write at n0 reaches one other node at once, and the rest much later. They form a quorum without that node.
+        [0, `link ${others[0]}:${rest} --delay 80ms --add`, 3700],
+        [-3400, `link n0:${rest} --delay 400ms --add`, 3400],
+        [200, `partition ${others.slice(0, 2).join()} --add`, 1500],
+        [400, `partition ${others.slice(2).join()} --add`, 1500],
+        [400, 'kill n0', 1500],
+      ]);
+    },
+    demands: [...basics, servesDuringFaults, demandClaim('linearizable'), demandClaim('convergence')],
+  },
+];

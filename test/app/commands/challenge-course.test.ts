@@ -1,0 +1,61 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readPasses, savePass } from '../../../src/app/commands/labs/challenge/passes.ts';
+import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
+import { createRng } from '../../../src/lib/rng.ts';
+import { nodesUpTo } from '../../../src/model/regions.ts';
+import { courseChallenges } from '../../../src/verify/challenges/course.ts';
+import { shell } from '../../e2e/replab.ts';
+import { read } from '../../house/sources.ts';
+import { tempDir } from '../../support/until.ts';
+
+test.for(courseChallenges)('$name has a page, a lab, and faults that end in time', async (challenge) => {
+  const { name, summary, lab, nodes, forMs } = challenge;
+  expect(labNames(ownLabs())).toContain(lab);
+  expect(read('docs/challenges.md')).toContain(`| \`${name}\` | ${summary} | ${lab} |`);
+  const page = await shell().ok('challenge', name);
+  expect(page).toMatch(new RegExp(`^Messages$[^]*^Faults$[^]*^Demands$[^]*^Hints$[^]*lab run ${lab}\``, 'm'));
+  for (let seed = 0; seed < 100; seed += 1) {
+    const faults = challenge.planFaults({ nodes: nodesUpTo(nodes, 0), forMs, rng: createRng(seed) });
+    expect(Math.max(...faults.map((one) => one.atMs + one.forMs))).toBeLessThanOrEqual(forMs);
+  }
+});
+
+test.for([
+  ['failover --rate 1 -- true', '--rate does not fit: failover always has the same setting'],
+  ['failover --junit a.xml', '--junit does not fit: it is for a run'],
+  ['new node.go', 'node.ts for TypeScript, or node.py for Python'],
+  ['quorum', 'Did you mean'],
+] as const)('`challenge %s` is refused', async ([line, words]) => {
+  const { exit, stderr } = await shell().say(['challenge', ...line.split(' ')]);
+  expect(stderr.replaceAll(/\s+/g, ' ')).toContain(words);
+  expect(exit).toBe(3);
+});
+
+const pass = { program: 'python3 node.py', seed: 1, at: '2026-01-01T00:00:00.000Z' };
+
+function writeProgress(text: string): { readonly root: string; readonly file: string } {
+  const root = tempDir();
+  mkdirSync(join(root, '.challenges'));
+  const file = join(root, '.challenges/progress.json');
+  writeFileSync(file, text);
+  return { root, file };
+}
+
+test.for(['', '{"one-', 'null', '[1]', '{"one-node": 5}'])(
+  'a pass replaces the damaged progress %j',
+  (text) => {
+    const { root } = writeProgress(text);
+    expect(readPasses(root)).toEqual({});
+    expect([savePass(root, 'followers', pass), savePass(root, 'quorums', pass)]).toEqual([null, null]);
+    expect(readPasses(root)).toEqual({ followers: pass, quorums: pass });
+  },
+);
+
+test('the progress of a newer replab stays as it is', () => {
+  const text = '{"$schema": "replab.challenge-progress/2"}';
+  const { root, file } = writeProgress(text);
+  expect(savePass(root, 'followers', pass)).toContain('a newer replab');
+  expect(readFileSync(file, 'utf8')).toBe(text);
+});

@@ -1,0 +1,106 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { courseChallenges } from '../../../src/verify/challenges/course.ts';
+import { tempDir } from '../../support/until.ts';
+import { shell, type Shell } from '../replab.ts';
+
+const seeds = Array.from(
+  { length: Number(process.env['REPLAB_COURSE_SEEDS'] ?? 1) },
+  (_, i) => Number(process.env['REPLAB_SEED'] ?? 1) + i,
+);
+
+/** The verdict names the weakest of these that the run shows. */
+const linearizable = ['read-your-writes', 'monotonic-reads', 'lost-updates', 'staleness', 'linearizable'];
+
+/** The longest first. */
+const solutions = [
+  { name: 'quorums', file: 'quorum', mistake: 'no-repair', breaks: linearizable },
+  { name: 'failover', file: 'election', mistake: 'answers-at-once', breaks: linearizable },
+  { name: 'catch-up', file: 'log', mistake: 'never-asks', breaks: ['convergence'] },
+  { name: 'many-leaders', file: 'gossip', mistake: 'last-arrival-wins', breaks: ['convergence'] },
+  { name: 'followers', file: 'log', mistake: 'arrival-order', breaks: ['consistent-prefix'] },
+  { name: 'read-your-writes', file: 'log', mistake: 'ignores-token', breaks: ['read-your-writes'] },
+  { name: 'one-node', file: 'store', mistake: 'only-in-memory', breaks: linearizable },
+] as const;
+
+const cheats = [
+  { name: 'followers', file: 'log', mistake: 'reads-at-leader', breaks: ['reads-at-each-node'] },
+  { name: 'many-leaders', file: 'gossip', mistake: 'first-write-wins', breaks: ['overwrites'] },
+  { name: 'one-node', file: 'store', mistake: 'uses-service', breaks: ['no-services'] },
+] as const;
+
+interface Verdict {
+  readonly promise: string | null;
+  readonly sentence: string | null;
+}
+
+// The hook that ends a test's clusters cannot tell concurrent tests apart, so they share this shell.
+const { run } = shell();
+
+async function attempt(name: string, file: string, mistake: string, seed: number) {
+  const tokens = name === 'read-your-writes' ? ['--tokens'] : [];
+  const program = [process.execPath, join(import.meta.dirname, `fixtures/${file}.ts`), mistake, ...tokens];
+  const env = { XDG_STATE_HOME: join(states, `${name}-${mistake}-${seed}`.replaceAll(/\B[a-z]/g, '')) };
+  const { exit, stdout } = await run(['challenge', name, '--json', '--seed', `${seed}`, '--', ...program], {
+    env,
+  });
+  const listed = JSON.parse((await run(['challenge', '--json'], { env })).stdout) as {
+    readonly challenges: readonly { readonly name: string; readonly passed: object | null }[];
+  };
+  const passed = listed.challenges.filter((one) => one.passed !== null).map((one) => one.name);
+  return { exit, passed, ...(JSON.parse(stdout) as Verdict) };
+}
+
+const states = tempDir();
+
+test('each challenge has a solution', () => {
+  expect(new Set(solutions.map(({ name }) => name))).toEqual(
+    new Set(courseChallenges.map(({ name }) => name)),
+  );
+});
+
+describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
+  test.concurrent.for([...solutions, ...cheats])(
+    '$name fails with $mistake',
+    async ({ name, file, mistake, breaks }) => {
+      const result = await attempt(name, file, mistake, seed);
+      expect(result, result.sentence ?? '').toMatchObject({
+        exit: 1,
+        passed: [],
+        promise: expect.toBeOneOf([...breaks]),
+      });
+    },
+  );
+
+  test.concurrent.for(solutions)('$name passes, and the list shows that', async ({ name, file }) => {
+    const result = await attempt(name, file, 'none', seed);
+    expect(result).toMatchObject({ sentence: null, exit: 0, passed: [name] });
+  });
+});
+
+describe('a starter', () => {
+  test.for(['node.ts', 'node.py'])(
+    '%s runs as printed, passes echo, and says what it lacks',
+    async (file) => {
+      const [own, cwd]: readonly [Shell, string] = [shell(), tempDir()];
+      writeFileSync(join(cwd, 'package.json'), '{"type": "commonjs"}');
+      const { stdout } = await own.run(['challenge', 'new', file, '--json'], { cwd });
+      const { program } = JSON.parse(stdout) as { readonly program: string };
+      const [echo, first] = await Promise.all([
+        own.run(['challenge', 'echo', '--node-count', '1', '--time-limit', '1', '--', program], { cwd }),
+        own.run(['challenge', 'one-node', '--', program], { cwd }),
+      ]);
+      expect(echo).toMatchObject({ exit: 0 });
+      expect(first).toMatchObject({
+        exit: 1,
+        stdout: expect.stringMatching(/add a function for "\w+" to the handlers/),
+      });
+
+      writeFileSync(join(cwd, file), 'mine');
+      const again = await own.run(['challenge', 'new', file], { cwd });
+      expect(again.stderr).toContain('exists already');
+      expect(readFileSync(join(cwd, file), 'utf8')).toBe('mine');
+    },
+  );
+});
