@@ -1,6 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { courseChallenges } from '../../../src/verify/challenges/course.ts';
 import { tempDir } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
@@ -41,7 +41,7 @@ const { run } = shell();
 async function attempt(name: string, file: string, mistake: string, seed: number) {
   const tokens = name === 'read-your-writes' ? ['--tokens'] : [];
   const program = [process.execPath, join(import.meta.dirname, `fixtures/${file}.ts`), mistake, ...tokens];
-  const env = { XDG_STATE_HOME: join(states, `${name}-${mistake}-${seed}`.replaceAll(/\B[a-z]/g, '')) };
+  const env = { XDG_STATE_HOME: mkdtempSync(join(states, 's')) };
   const { exit, stdout } = await run(['challenge', name, '--json', '--seed', `${seed}`, '--', ...program], {
     env,
   });
@@ -53,6 +53,8 @@ async function attempt(name: string, file: string, mistake: string, seed: number
 }
 
 const states = tempDir();
+// A run sleeps most of the time, but more than three would starve each other on two cores.
+vi.setConfig({ maxConcurrency: 3 });
 
 test('each challenge has a solution', () => {
   expect(new Set(solutions.map(({ name }) => name))).toEqual(
