@@ -170,15 +170,15 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ratePerS: 40,
     keys: 2,
     withinMs: 1500,
-    forMs: 11_000,
+    forMs: 13_000,
     network: quick,
     planFaults({ nodes, rng }) {
       const others = shuffleNodes(nodes.slice(1), rng);
       const rest = others.slice(1).join();
       return takeTurns(rng, [
         // A write at n0 reaches one other node at once, and the rest much later. They form a quorum without that node.
-        [0, `link ${others[0]}:${rest} --delay 80ms --add`, 4500],
-        [-4400, `link n0:${rest} --delay 500ms --add`, 4200],
+        [0, `link ${others[0]}:${rest} --delay 80ms --add`, 6500],
+        [-6400, `link n0:${rest} --delay 500ms --add`, 6200],
         [200, `partition ${others.slice(0, 2).join()} --add`, 1500],
         [400, `partition ${others.slice(2).join()} --add`, 1500],
         [400, 'kill n0', 1500],
