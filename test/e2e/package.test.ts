@@ -56,7 +56,6 @@ test('the package holds what runs, and what must be said of it: no source, no te
       'LICENSE',
       'README.md',
       'bin',
-      'challenges',
       'dist',
       'docs',
       'labs',

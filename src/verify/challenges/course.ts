@@ -1,4 +1,4 @@
-/** The chapter on replication as seven challenges. Each has a page in the folder `challenges/` of the package. */
+/** The chapter on replication as seven challenges. Each has a page in `docs/challenges/`. */
 import type { Rng } from '../../lib/rng.ts';
 import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
 import type { Challenge } from './challenge.ts';

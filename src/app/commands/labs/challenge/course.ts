@@ -42,7 +42,7 @@ export function listCourse(root: string): DocumentResult {
 }
 
 export function showPage({ name, lab }: CourseChallenge): DocumentResult {
-  const markdown = readFileSync(ownFile(`challenges/${name}.md`), 'utf8');
+  const markdown = readFileSync(ownFile(`docs/challenges/${name}.md`), 'utf8');
   const json = { schema: 'replab.challenge-page/1', challenge: name, lab, markdown };
   return { kind: 'document', json, text: () => markdown, isMarkdown: true };
 }

@@ -30,7 +30,7 @@ export function writeStarter(files: readonly string[]): DocumentResult {
       'challenge',
       '`challenge new` takes one file: node.ts for TypeScript, or node.py for Python.',
     );
-  const starter = readFileSync(ownFile(`challenges/starter${extname(path)}`));
+  const starter = readFileSync(ownFile(`docs/challenges/starter${extname(path)}`));
   try {
     writeFileSync(path, starter, { flag: 'wx' });
   } catch (error) {
