@@ -42,6 +42,7 @@ export const longestFirst: readonly string[] = [
   'test/e2e/own-labs/leaderless.test.ts',
   'test/e2e/own-labs/multi-leader.test.ts',
   'test/e2e/drill.test.ts',
+  'test/e2e/challenge/course.test.ts',
   'test/e2e/package.test.ts',
   'test/verify/sim/planted.seeds.test.ts',
   'test/e2e/advice.test.ts',

@@ -37,6 +37,8 @@ export interface DrivenWorkload {
   readonly model: SubjectKind | null;
   readonly claims: readonly string[];
   readonly generator: Generator;
+  /** Its clients choose their nodes by the latest snapshot. */
+  readonly choosesNodes: boolean;
   /** Converts the answer to a read into the value for the history. */
   shown(answer: Value): Value;
   createActor(connection: ClusterConnection, options: ActorOptions): Actor;
@@ -69,6 +71,7 @@ export async function driveWorkload(
     model: workload.model,
     claims: workload.claims,
     generator,
+    choosesNodes: false,
     shown: (answer) => answer,
     createActor: (_connection, { as, client }) =>
       createMessageActor(cluster, opening, { as: `${id}/${as}`, client, plan }),
@@ -91,6 +94,7 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
     model,
     claims: claimsOf(workload, model),
     generator,
+    choosesNodes: true,
     shown: (answer) => workload.shown(answer as Answer),
     createActor,
     readFinals: (ending) =>

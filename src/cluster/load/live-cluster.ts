@@ -22,15 +22,15 @@ export interface LiveCluster {
 const everyMs = 200;
 
 /** Follows the snapshots of the cluster. If a role has moved since the latest snapshot, the nodes say so themselves. */
-export async function openLiveCluster(cluster: ClusterConnection): Promise<LiveCluster> {
+export async function openLiveCluster(cluster: ClusterConnection, isNeeded = true): Promise<LiveCluster> {
   const aborter = new AbortController();
   const gone = new AbortController();
   let latest: Snapshot = await cluster.freshSnapshot();
-  const watching = cluster.request(
-    'watch',
-    { everyMs },
-    { signal: aborter.signal, onItem: (snapshot) => (latest = snapshot) },
-  );
+  const { signal } = aborter;
+  // Snapshots of many nodes would delay the messages of programs in the supervisor. Events end with the cluster too.
+  const watching = isNeeded
+    ? cluster.request('watch', { everyMs }, { signal, onItem: (snapshot) => (latest = snapshot) })
+    : cluster.request('events', { after: latest.events, follow: true }, { signal, onItem() {} });
   const onEnd = (): void => gone.abort();
   watching.then(onEnd, onEnd);
   const readRoles = Object.keys(cluster.kind.face.readRoles ?? {});

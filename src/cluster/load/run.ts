@@ -66,7 +66,7 @@ export async function runLoad(
   const nowMs = (): number => axisMs() - beganMs;
   const path = paths.history(cluster.dir, id);
   const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
-  const live = await openLiveCluster(cluster);
+  const live = await openLiveCluster(cluster, workload.choosesNodes);
   const watch = loadRules?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {
     const recorded: Recorded[] = [];

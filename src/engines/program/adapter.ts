@@ -154,8 +154,15 @@ export class ProgramAdapter {
     }
   }
 
+  /** Each write wakes the program, which costs more than all other work for a message. So lines leave together. */
   #write(line: string): void {
-    if (this.#stdin.writable) this.#stdin.write(`${line}\n`);
+    const stdin = this.#stdin;
+    if (!stdin.writable) return;
+    if (stdin.writableCorked === 0) {
+      stdin.cork();
+      setImmediate(() => stdin.uncork());
+    }
+    stdin.write(`${line}\n`);
   }
 
   /** Only the first mistake of a process is an event, because a program repeats its mistakes. */

@@ -26,7 +26,7 @@ export function spawnChild({ node, logFile, mark }: NodeStart): ProgramChild {
   // The process leads a group of its own, so that its children can be ended after it.
   const child = spawn(command, args, {
     detached: true,
-    env: { ...process.env, [markVariable]: mark, REPLAB_NODE: node },
+    env: { ...process.env, [markVariable]: mark },
     stdio: [input.read, output.write, errors.write, 'pipe'],
   });
   for (const fd of [input.read, output.write, errors.write]) closeSync(fd);

@@ -34,6 +34,6 @@ export const customFields: ModeFields = {
     defineNumber('epoch', 'the epoch that the program has printed'),
     defineNumber('position', 'the position in its log that the program has printed'),
     defineNumber('sent', 'messages that the node has sent to nodes and services'),
-    defineNumber('sentToServices', 'messages that the node has sent to services'),
+    { name: 'sentToServices', shape: scalar('number') },
   ],
 };
