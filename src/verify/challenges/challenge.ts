@@ -1,9 +1,16 @@
 import type { MessageWorkload } from '../workloads/messages/message-workload.ts';
 import type { TopologyName } from '../workloads/messages/topologies.ts';
-import { demandClaim, distinctIds, finalSum, type IsolationLevel } from './claims.ts';
+import { demandClaim, distinctIds, finalSum, trueMismatches, type IsolationLevel } from './claims.ts';
 import type { Demand } from './demand.ts';
 import type { FaultSetting, PlannedFault } from './nemesis.ts';
-import { demandAvailability, demandRecovery, replicates, serves } from './progress.ts';
+import {
+  demandAvailability,
+  demandRecovery,
+  exchangesMessages,
+  remembers,
+  replicates,
+  serves,
+} from './progress.ts';
 
 /** All that a run of a program needs besides the seed. */
 export interface Challenge {
@@ -37,7 +44,7 @@ export function listDemands(
 ): readonly Demand[] {
   return [
     serves,
-    ...(workload.model === null || workload.model === 'counter' ? [] : [replicates]),
+    ...(workload.model === null ? [] : [workload.model === 'counter' ? exchangesMessages : replicates]),
     // Without a node's final reads, the claims about the end are not decided.
     demandRecovery(workload.converges),
     ...listClaims(workload, isolation),
@@ -54,9 +61,9 @@ function listClaims({ name, model }: MessageWorkload, isolation: IsolationLevel)
     case 'counter':
       return [finalSum, demandClaim('convergence')];
     case 'cas-register':
-      return [demandClaim('linearizable')];
+      return [demandClaim('linearizable'), trueMismatches];
     case 'register':
     case 'list':
-      return [demandClaim(isolation)];
+      return [remembers, demandClaim(isolation)];
   }
 }

@@ -3,7 +3,9 @@ import { unknown, violated, type Checker, type Finding, type OutOfTime } from '.
 import { checkers, type ClaimName } from '../checkers/checkers.ts';
 import { judgeHistory } from '../checkers/judge.ts';
 import { describeOperation } from '../checkers/words.ts';
-import type { Operation } from '../history/operation.ts';
+import { findUnwrittenRead } from '../checkers/provenance.ts';
+import { precedes, type Operation } from '../history/operation.ts';
+import { isList, type Value } from '../history/value.ts';
 import { listPossibleSums } from '../workloads/messages/objects.ts';
 import type { ChallengeRun, Demand } from './demand.ts';
 import { readUncommitted } from './read-uncommitted.ts';
@@ -42,12 +44,44 @@ function listImplied(name: DemandedClaim): readonly DemandedClaim[] {
   return isolationLevels.slice(0, Math.max(0, isolationLevels.indexOf(name as IsolationLevel)));
 }
 
+export const writtenValues: Demand = {
+  name: 'written-values',
+  broken: 'A read showed a value that no write has stored',
+  judge: ({ subject, operations }) =>
+    findUnwrittenRead(subject!) ?? { verdict: 'valid', seen: operations.length },
+};
+
+/** `linearizable` ignores a failed `cas`. This finds one whose key had the expected value from its start to its end. */
+export const trueMismatches: Demand = {
+  name: 'true-mismatches',
+  broken: 'A cas failed although its key had the old value',
+  judge(run) {
+    const changes = run.operations.filter(({ f }) => f !== 'read');
+    for (const own of Map.groupBy(changes, ({ key }) => key).values()) {
+      const writes = own.filter(({ outcome }) => outcome !== 'fail');
+      for (const cas of own.filter((one) => one.outcome === 'fail' && run.wasServed(one))) {
+        const [from] = cas.input as readonly Value[];
+        const source = writes.find(({ input }) => (isList(input) ? input[1] : input) === from);
+        if (source === undefined || !precedes(source, cas)) continue;
+        if (writes.some((one) => one !== source && !precedes(one, source) && !precedes(cas, one))) continue;
+        const why = `${describeOperation(cas)} failed, but no write came between ${describeOperation(source)} and its end`;
+        return violated(null, [why], [source, cas]);
+      }
+    }
+    return { verdict: 'valid', seen: changes.length };
+  },
+};
+
 export function demandClaim(name: DemandedClaim): Demand {
   const checker: Checker = checkers.find((one) => one.name === name) ?? readUncommitted;
   return {
     name,
     broken: brokenWords[name],
-    implied: listImplied(name).map(demandClaim),
+    // Without this, the sentence about a value from nowhere would speak of a lost or missed write.
+    implied: [
+      ...(isolationLevels.includes(name as IsolationLevel) ? [] : [writtenValues]),
+      ...listImplied(name).map(demandClaim),
+    ],
     judge: ({ subject }: ChallengeRun, outOfTime: OutOfTime): Finding =>
       // A witness may take as long as `outOfTime` allows, because a learner reads each of its operations.
       judgeHistory(checker, subject!, outOfTime),
@@ -85,6 +119,11 @@ export const finalSum: Demand = {
     const sums = [...listPossibleSums(operations)].toSorted((a, b) => a - b);
     const finals = operations.filter(({ final, outcome }) => final && outcome === 'ok');
     const wrong = finals.find(({ output }) => !sums.includes(output as number));
+    const shown = new Set(
+      operations.flatMap(({ f, outcome, output }) => (f === 'read' && outcome === 'ok' ? [output] : [])),
+    );
+    if (wrong === undefined && shown.size === 1 && shown.has(0))
+      return unknown('every read showed 0, which a node without any state does too');
     if (wrong === undefined)
       return finals.length === 0
         ? unknown('no node answered a final read')

@@ -2,7 +2,7 @@
 import type { Rng } from '../../lib/rng.ts';
 import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
 import type { Challenge } from './challenge.ts';
-import { demandClaim } from './claims.ts';
+import { demandClaim, trueMismatches, writtenValues } from './claims.ts';
 import {
   demandEachNode,
   leaderKeepsWrites,
@@ -24,7 +24,7 @@ type Turn = readonly [calmMs: number, command: string, forMs: number];
 
 /**
  * Each fault follows a calm time, which the seed makes up to 200 ms longer. A fault of the network ends by `heal`, and
- * not by `--for`, because the demands count on it until its recorded end. The challenge's `network` is the fault f1.
+ * not by `--for`, because the demands count on it until its recorded end. So the challenge needs a `network`, which is the fault f1.
  */
 function takeTurns(rng: Rng, turns: readonly Turn[]): readonly PlannedFault[] {
   let [endMs, lastId] = [0, 1];
@@ -60,7 +60,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     forMs: 3000,
     network: null,
     planFaults: ({ rng }) => takeTurns(rng, [[1500, 'kill n0', 300]]),
-    demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable')],
+    demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable'), trueMismatches],
   },
   {
     ...usual,
@@ -144,6 +144,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
       demandRecovery(false),
       limitToFaults(/^isolate/, servesDuringFaults),
       demandClaim('linearizable'),
+      trueMismatches,
     ],
   },
   {
@@ -157,7 +158,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     network: reordering,
     // The fault ends with the clients, so that few later writes can hide a difference.
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
-    demands: [...basics, demandEachNode('write'), overwrites, demandClaim('convergence')],
+    demands: [...basics, demandEachNode('write'), writtenValues, overwrites, demandClaim('convergence')],
   },
   {
     ...usual,

@@ -22,6 +22,8 @@ export interface ChallengeRun {
   /** Null if the requests store nothing. */
   readonly subject: Subject | null;
   readonly faults: readonly FaultTime[];
+  /** The messages that nodes sent to nodes and services; null: not known. */
+  readonly messages: number | null;
   /** The number of messages that nodes sent to services, such as lin-kv. */
   readonly serviceRequests: number;
   /** The operation has succeeded, or the node has refused it for certain. */

@@ -49,7 +49,7 @@ function findWorst(findings: readonly Finding[]): Finding {
   return find('violated') ?? find('unknown') ?? findings[0]!;
 }
 
-/** A tenth of all requests must succeed, and at least one of each kind. A very short run proves nothing. */
+/** A tenth of all requests must be served, or half of one node's share if that is less, and one of each kind. */
 export const serves: Demand = {
   name: 'serves',
   broken: 'The nodes serve too few requests',
@@ -58,12 +58,13 @@ export const serves: Demand = {
       return unknown(
         `the clients made ${count(run.timed.length, 'request')}, and a verdict needs ${leastTries}`,
       );
+    const wasServed = (one: Operation): boolean => run.wasServed(one);
     const kinds = Map.groupBy(run.timed, (one) =>
       one.f === 'txn' && !isChange(one) ? 'read-only txn' : one.f,
     );
     return findWorst([
-      requireShare(run, run.timed, leastShare, 'requests'),
-      ...[...kinds].map(([f, own]) => requireShare(run, own, 0, `requests of the kind \`${f}\``)),
+      requireShare(run, run.timed, Math.min(leastShare, 0.5 / run.nodes.length), 'requests', wasServed),
+      ...[...kinds].map(([f, own]) => requireShare(run, own, 0, `requests of the kind \`${f}\``, wasServed)),
     ]);
   },
 };
@@ -77,16 +78,20 @@ export function demandAvailability(share: number): Demand {
   };
 }
 
-/** Some write that begins during a fault must also succeed during it. */
+/** Some write must begin and succeed during each fault, at a node that the fault has not killed or cut off. */
 export const servesDuringFaults: Demand = {
   name: 'serves-during-faults',
   broken: 'The other nodes do not go on during a fault',
   judge(run) {
     const findings = run.faults.map(({ line, fromMs, toMs }): Finding => {
-      const tried = run.timed.filter((one) => isChange(one) && one.startMs! >= fromMs && one.startMs! < toMs);
+      // A lone leader still serves its own clients while it is cut off.
+      const hit = line.split(' ')[1]!.split(',');
+      const tried = run.timed.filter(
+        (one) => isChange(one) && !hit.includes(one.node!) && one.startMs! >= fromMs && one.startMs! < toMs,
+      );
       if (tried.some((one) => isOk(one) && one.endMs! < toMs))
         return { verdict: 'valid', seen: tried.length };
-      const why = `no write succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
+      const why = `no write at another node succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
       const failed = tried.filter((one) => !isOk(one));
       if (tried.length === 0) return unknown(`no client began a write after \`${line}\``);
       return failed.length === 0 ? violated(null, [why], tried.slice(0, 1)) : blame(run, why, failed);
@@ -99,12 +104,17 @@ export const servesDuringFaults: Demand = {
 export function demandRecovery(readsEverywhere: boolean): Demand {
   return {
     name: 'recovers',
-    broken: 'The nodes do not serve after all faults have ended',
+    broken: 'The nodes do not serve at the end, without any fault',
     judge(run) {
       const { afterHeal, operations, nodes } = run;
       const changes = afterHeal.filter(isChange);
       if (changes.length === 0) return unknown('no client tried a write after the faults');
-      if (!changes.some(isOk)) return blame(run, `none of ${changes.length} writes succeeded`, changes);
+      if (!changes.some(isOk))
+        return blame(
+          run,
+          `none of ${count(changes.length, run.subject === null ? 'request' : 'write')} succeeded`,
+          changes,
+        );
       for (const node of nodes) {
         const asked = afterHeal.filter((one) => one.node === node);
         // Two requests that get no answer use up the time of the test, so a final read counts too.
@@ -113,18 +123,55 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
           return blame(run, `${node} neither served nor refused a request`, asked);
       }
       const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
-      return unread === undefined
+      if (unread !== undefined)
+        return violated(null, [`${unread.node} did not serve a final read`], [unread]);
+      const finals = Map.groupBy(
+        operations.filter(({ final }) => final),
+        ({ node }) => node,
+      );
+      // Only the final reads may show that a key is lost.
+      return finals.size === 0 || finals.values().some((own) => own.every(isOk))
         ? { verdict: 'valid', seen: afterHeal.length }
-        : violated(null, [`${unread.node} did not serve a final read`], [unread]);
+        : unknown('no node served all final reads; the answer for a missing key is the error 20');
     },
   };
 }
 
-/** Each node that serves reads must show some value that a client has given to another node. */
-export const replicates: Demand = {
+/** The reads of a counter do not say whose additions they show. */
+export const exchangesMessages: Demand = {
   name: 'replicates',
   broken: 'The nodes do not replicate',
-  judge({ subject, nodes }) {
+  judge: ({ messages, nodes }) =>
+    messages === 0
+      ? violated(null, ['they sent each other no message'], [])
+      : { verdict: 'valid', seen: nodes.length },
+};
+
+/** The weak levels of isolation allow a node that forgets each transaction at its end. */
+export const remembers: Demand = {
+  name: 'remembers',
+  broken: 'The nodes keep no data',
+  judge({ subject, operations }) {
+    const done = operations.filter(isOk);
+    const showsOther = ({ id }: Operation): boolean => {
+      const steps = subject!.steps[id]!;
+      const own = new Set(steps.flatMap(({ kind, value }) => (kind === 'read' ? [] : [value])));
+      return steps.some((step) =>
+        valuesSeen(step, subject!.kind).some((value) => value !== null && !own.has(value)),
+      );
+    };
+    if (done.some(showsOther)) return { verdict: 'valid', seen: done.length };
+    const missed = listMissedWrites(subject!, done, done);
+    const why = 'no read showed the write of another transaction';
+    return missed.length < leastTries ? unknown(why) : violated(null, [why], missed.at(-1)!);
+  },
+};
+
+/** Each node that serves reads must show some value that a client has given to another node. */
+export const replicates: Demand = {
+  ...exchangesMessages,
+  judge(run, outOfTime) {
+    const { subject, nodes, messages } = run;
     const { operations, steps, kind } = subject!;
     const writers = new Map<string, Operation>();
     for (const one of operations)
@@ -152,7 +199,13 @@ export const replicates: Demand = {
         ? unknown(`${why}, but only ${after}`)
         : violated(null, [`${why}, although ${after}`], missed.at(-1)!);
     });
-    return findWorst(findings);
+    const worst = findWorst(findings);
+    if (worst.verdict === 'violated' || operations.some((one) => isOk(one) && showsForeign(one)))
+      return worst;
+    if (messages === 0) return exchangesMessages.judge(run, outOfTime);
+    return worst.verdict === 'unknown'
+      ? worst
+      : unknown('no read shows a write that another node took; let each node serve or forward requests');
   },
 };
 

@@ -1,10 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { listDemands } from '../../../src/verify/challenges/challenge.ts';
-import { demandClaim, distinctIds, finalSum } from '../../../src/verify/challenges/claims.ts';
+import {
+  trueMismatches,
+  writtenValues,
+  demandClaim,
+  distinctIds,
+  finalSum,
+} from '../../../src/verify/challenges/claims.ts';
 import type { ChallengeRun, Demand } from '../../../src/verify/challenges/demand.ts';
 import {
   demandAvailability,
   demandRecovery,
+  exchangesMessages,
+  remembers,
   replicates,
   serves,
   servesDuringFaults,
@@ -35,6 +43,8 @@ function runOf(
     afterHeal: timed,
     subject: kind && subjectOf(history, { kind }),
     faults: [],
+    messages: 100,
+    serviceRequests: 0,
     wasAnswered: ({ outcome }) => outcome !== 'info',
     wasServed: ({ outcome, f }) => outcome === 'ok' || (outcome === 'fail' && f === 'cas'),
     describeError: ({ node }) => `${node} said no`,
@@ -52,7 +62,7 @@ describe('progress', () => {
     ['a tenth of the requests', 'valid', serves, [write, ...times(9, `${write} x`)]],
     ['less than a tenth', 'violated', serves, [write, ...times(10, `${write} ?`)]],
     ['reads, but no write', 'violated', serves, [read, read, ...times(10, `${write} x`)]],
-    ['writes, but no cas', 'violated', serves, [write, write, ...times(10, 'cas k 1=>2 @n0 x')]],
+    ['writes, but no cas', 'violated', serves, [write, write, ...times(10, 'cas k 1=>2 @n0 ?')]],
     ['few tries of a kind', 'unknown', serves, [...times(10, read), `${write} x`]],
     ['few requests', 'unknown', serves, times(9, write)],
     ['one refusal', 'violated', demandAvailability(1), [write, `${read} x`]],
@@ -81,6 +91,48 @@ describe('progress', () => {
     expect(judge(demand, runOf('cas-register', labels)).verdict).toBe(verdict);
   });
 
+  test.for([
+    ['a cas that must have matched', 'violated', trueMismatches, ['write k=1 @n0', 'cas k 1=>2 @n0 x']],
+    [
+      'a cas after another write',
+      'valid',
+      trueMismatches,
+      ['write k=1 @n0', 'write k=3 @n0', 'cas k 1=>2 @n0 x'],
+    ],
+    [
+      'a cas after an unknown write',
+      'valid',
+      trueMismatches,
+      ['write k=3 @n0 ?', 'write k=1 @n0', 'cas k 1=>2 @n0 x'],
+    ],
+    ['a value from nowhere', 'violated', writtenValues, ['write k=1 @n0', 'read k → 7 @n0']],
+    ['no node with all final reads', 'unknown', demandRecovery(false), [write, `${read} final x`]],
+    ['a node that forgets', 'violated', remembers, [write, ...times(10, 'read k → nil @n0')]],
+    ['a node that remembers', 'valid', remembers, [write, read]],
+  ] as const)('%s: %s', ([, verdict, demand, labels]) => {
+    expect(judge(demand, runOf('cas-register', labels)).verdict).toBe(verdict);
+  });
+
+  test('a counter that always shows 0 proves nothing, and without messages it fails', () => {
+    const labels = [...times(10, 'incr 0 @n0'), 'read → 0 @n0 final', 'read → 0 @n1 final'];
+    expect(judge(finalSum, runOf('counter', labels)).verdict).toBe('unknown');
+    expect(judge(exchangesMessages, runOf('counter', labels, { messages: 0 })).verdict).toBe('violated');
+  });
+
+  test('a write at the node that is cut off shows no failover', () => {
+    const faults = [{ line: 'isolate n0', fromMs: 0, toMs: 9 }];
+    const run = runOf(null, ['write k=1 @n0', 'write k=2 @n1 x'], { faults });
+    expect(judge(servesDuringFaults, run).verdict).toBe('violated');
+  });
+
+  test('one node that serves alone has not shown that it replicates', () => {
+    const labels = ['write k=1 @n0', 'read k → 1 @n0', 'read k → nil @n1 x'];
+    const verdicts = [0, 100].map(
+      (messages) => judge(replicates, runOf('cas-register', labels, { messages })).verdict,
+    );
+    expect(verdicts).toEqual(['violated', 'unknown']);
+  });
+
   test('a failure is one sentence with the last error, and shows that operation', () => {
     const run = runOf(null, [write, ...times(10, `${read} x`)]);
     expect(judge(demandAvailability(0.55), run)).toMatchObject({
@@ -94,7 +146,7 @@ describe('progress', () => {
     const during = (fromMs: number, toMs: number) =>
       judge(
         servesDuringFaults,
-        runOf(null, [write, `${write} x`, write], { faults: [{ line: 'kill n0', fromMs, toMs }] }),
+        runOf(null, [write, `${write} x`, write], { faults: [{ line: 'kill n1', fromMs, toMs }] }),
       );
     const verdicts = [during(1, 6), during(1, 5), during(1, 4), during(6, 9)].map(({ verdict }) => verdict);
     expect(verdicts).toEqual(['valid', 'violated', 'violated', 'unknown']);
