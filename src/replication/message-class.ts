@@ -54,6 +54,11 @@ export const messageClasses = {
 
 export type MessageClass = keyof typeof messageClasses;
 
+/** The classes that a fault can choose. All messages of the user's program have one class. */
+export const builtInClasses = Object.keys(messageClasses).filter(
+  (name) => name !== 'custom',
+) as readonly MessageClass[];
+
 /** The classes that bring a write to another node. */
 export const copyClasses: readonly MessageClass[] = ['append', 'changes', 'store'];
 

@@ -22,7 +22,7 @@ function ordinalOf(node: NodeId): number {
   return Number(node.slice(1));
 }
 
-/** Like `isNodeId`, but also true for `n0`. */
+/** For code that knows no cluster, and must accept the nodes of any: like `isNodeId`, but also true for `n0`. */
 export function isNodeName(text: string): boolean {
   return text === 'n0' || isNodeId(text);
 }

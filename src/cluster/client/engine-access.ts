@@ -69,6 +69,8 @@ export interface EngineAccess {
 export interface KnownValues {
   /** `printed`: all values that the program says it stores. `answered`: its last answers to clients. */
   readonly source: 'printed' | 'answered';
+  /** The node has acknowledged a write since it printed them. */
+  readonly isOutdated?: boolean;
   /** The value of a missing key is null. */
   readonly pairs: readonly (readonly [key: string, value: string | null, ageMs: number])[];
 }

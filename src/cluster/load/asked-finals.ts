@@ -10,6 +10,7 @@ import type { LoadPlan } from '../control/load-plan.ts';
 import type { Actor } from './actor.ts';
 import type { Finals, FinalsOptions } from './finals.ts';
 import { createMessageActor } from './message-actor.ts';
+import { connectivityOf } from '../../faults/connectivity.ts';
 
 export interface AskedFinalsOptions extends Omit<FinalsOptions, 'workload' | 'plan' | 'prefix'> {
   readonly workload: Pick<MessageWorkload, 'converges' | 'planFinalRead' | 'mayBeFinal'>;
@@ -36,7 +37,7 @@ export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals
   try {
     const isAgreed = !workload.converges || (await awaitAgreement(actors, reads, options));
     if (interrupted.aborted) return { ...none, doubt: 'the load was interrupted before its final reads' };
-    const doubt = isAgreed ? null : explainEarlyEnd(snapshot, plan.settleMs);
+    const doubt = isAgreed ? null : explainEarlyEnd([snapshot, await cluster.freshSnapshot()], plan.settleMs);
     if (doubt !== null) return { ...none, doubt };
     const all = await Promise.all(actors.map((actor, i) => recordReads(actor, i, reads, options)));
     const nodes = cluster.spec.nodes.filter((_, i) => all[i]!.every(({ outcome }) => outcome === 'ok'));
@@ -53,15 +54,28 @@ function sampleKeys(keys: readonly string[]): readonly string[] {
 }
 
 /** Null if the nodes have had their chance to agree. */
-function explainEarlyEnd({ nodes, links }: Snapshot, settleMs: number): string | null {
-  if (
-    nodes.some(({ state }) => state !== 'running') ||
-    links.some(({ state }) => state === 'held' || state === 'reset')
-  )
+function explainEarlyEnd(snapshots: readonly Snapshot[], settleMs: number): string | null {
+  if (snapshots.some(hindersAgreement))
     return 'the nodes do not agree, and a fault or a node that does not run may be the reason';
   return settleMs >= quietMs
     ? null
-    : `the nodes did not agree within ${formatDuration(settleMs)}; with \`--settle ${formatDuration(quietMs)}\`, a difference counts as final`;
+    : `the nodes did not agree on all acknowledged writes within ${formatDuration(settleMs)}; with \`--settle ${formatDuration(quietMs)}\`, a difference counts as final`;
+}
+
+/** On a link that is slower than a tenth of the quiet time, a few hops and repeats may need all of it. */
+function hindersAgreement(snapshot: Snapshot): boolean {
+  const { nodes, links } = snapshot;
+  const { shapeOf } = connectivityOf(snapshot);
+  return (
+    nodes.some(({ state }) => state !== 'running') ||
+    links.some(
+      ({ from, to, state, delayMs }) =>
+        state === 'held' ||
+        state === 'reset' ||
+        delayMs > quietMs / 10 ||
+        shapeOf(from, to).some(({ loss, bytesPerSecond }) => loss > 0 || bytesPerSecond !== null),
+    )
+  );
 }
 
 /** A write whose client has given up may still arrive, so the nodes must show the same values twice in a row. */

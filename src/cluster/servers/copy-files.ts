@@ -26,7 +26,8 @@ export async function copyFiles(from: string, to: string): Promise<number> {
     bytes += entry.size;
     return false;
   };
-  await cp(from, to, { recursive: true, filter });
+  // Otherwise a relative link would point into the original, which may be removed.
+  await cp(from, to, { recursive: true, filter, verbatimSymlinks: true });
   const left = files.values();
   const copyLeft = async (): Promise<void> => {
     for (const [original, copy] of left) await copyFile(original, copy, newFileCopyMode);

@@ -100,7 +100,7 @@ export async function takeDown(
   const changesEnded = cluster.roster.changes.close();
   const faultsEnded = cluster.faults.stop();
   const event = events.append(null, 'down', { keep });
-  progress(`ending ${nodes.length} nodes`);
+  progress(`ending ${count(nodes.length, 'node')}`);
   const loads = await cluster.loads.close(orderlyMs);
   const ended = await Promise.all(nodes.map((node) => node.end(orderlyMs)));
   for (const { id, state } of nodes) if (state === 'stopped') cluster.observer.noteOrderlyEnd?.(id);

@@ -29,9 +29,10 @@ export const programAccess: EngineAccess = {
     if (view.address.direct === null) throw new ReplabError('node-down', { cluster, node });
     const known = await readKnown(view);
     if (known === null) throw new ReplabError('node-silent', { cluster, node });
-    if (known.source === 'answered') {
+    if (known.source === 'answered' || known.isOutdated === true) {
+      const detail = `${node} has not printed its values${known.isOutdated === true ? ' since its last write' : ''}`;
       const advice = '`replab help own-nodes` shows the line with which a program tells them.';
-      throw new ReplabError('unsupported', { cluster, detail: `${node} has not printed its values`, advice });
+      throw new ReplabError('unsupported', { cluster, detail, advice });
     }
     const pairs = known.pairs.filter(([key]) => key.startsWith(prefix));
     return new Map(pairs.map(([key, value]) => [key, value!]));

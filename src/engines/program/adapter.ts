@@ -98,6 +98,8 @@ export class ProgramAdapter {
       this.#noteMistake(this.#network.clients.takeReply(envelope, line));
       return null;
     }
+    if (!this.#network.reserveRoom(envelope, line.length))
+      return `it wrote to ${dest} when the services held their limit of ${programLimits.serviceBytes / 2 ** 20} MiB: ${quoteStart(line)}`;
     this.#totals.sent += 1;
     if (dest === self) this.deliver(envelope);
     else if (members.includes(dest)) {

@@ -67,9 +67,10 @@ export class ProgramPort {
       if ('isLook' in asked) return write({ known: known.listValues() });
       const client =
         asked.as === undefined ? (anonymous ??= clients.findClient()) : clients.findClient(asked.as);
+      const askedMs = performance.now();
       const answer = (given: PortAnswer): void => {
         waiting.delete(request);
-        if ('body' in given) known.noteAnswer(asked.body, given.body);
+        if ('body' in given) known.noteAnswer(asked.body, given.body, askedMs);
         write(given);
       };
       const { body, close } = clients.open({ client, body: asked.body, answer });

@@ -66,13 +66,15 @@ export class ProgramClients {
     const isAnswerTo = ({ body: { type } }: OpenRequest): boolean =>
       body.type === 'error' || body.type === `${type as string}_ok`;
     const named = body.in_reply_to;
-    const [id, request] =
-      typeof named === 'number'
-        ? [named, own.get(named)]
-        : ([...own].find(([, one]) => isAnswerTo(one)) ?? []);
+    // A late reply names an earlier request. A higher number belongs to no request of this client.
+    const isPossible =
+      typeof named === 'number' && [...own.values()].every(({ client }) => named <= client.lastId);
+    const [id, request] = isPossible
+      ? [named, own.get(named)]
+      : ([...own].find(([, one]) => isAnswerTo(one)) ?? []);
     if (request === undefined) return null;
     this.#close(dest, id);
-    const mistake = findReplyMistake(request.body, body, isAnswerTo(request));
+    const mistake = findReplyMistake({ ...request.body, msg_id: id }, body, isAnswerTo(request));
     if (mistake === null && body.token !== undefined) request.client.token = body.token;
     const clause = mistake && `${mistake}: ${quoteStart(line)}`;
     request.answer(clause === null ? { body } : { mistake: clause });
@@ -88,8 +90,10 @@ export class ProgramClients {
 
 function findReplyMistake(request: Body, reply: Body, hasRightType: boolean): string | null {
   const type = request.type as string;
-  if (typeof reply.in_reply_to !== 'number')
-    return `it answered \`${type}\` without "in_reply_to", which must be the "msg_id" of the request`;
+  if (reply.in_reply_to !== request.msg_id) {
+    const wrong = reply.in_reply_to === undefined ? 'without' : 'with a wrong';
+    return `it answered \`${type}\` ${wrong} "in_reply_to", which must be the "msg_id" of the request`;
+  }
   if (!hasRightType) return `it answered \`${type}\` with another type than \`${type}_ok\` or \`error\``;
   if (reply.type === 'error' && typeof reply.code !== 'number')
     return `it answered \`${type}\` with an error that has no number in "code"`;

@@ -75,10 +75,11 @@ function hasCode(exchange: MessageExchange, code: number): boolean {
   return exchange.type === 'answer' && exchange.code === code;
 }
 
+/** No copy is known, not even one at the node that has answered. */
 function succeed(result: Result): Exchange {
   return {
     type: 'answer',
-    outcome: { type: 'ok', at: zeroPosition, copies: 1, result },
+    outcome: { type: 'ok', at: zeroPosition, copies: 0, result },
     leaderAddress: null,
   };
 }

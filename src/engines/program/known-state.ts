@@ -10,6 +10,7 @@ import { quoteStart } from '../../lib/controls.ts';
 export const stateMark = 'replab:';
 
 const mostAnswers = 1000;
+const writeReplies: ReadonlySet<unknown> = new Set(['write_ok', 'cas_ok', 'add_ok', 'broadcast_ok']);
 
 interface Field {
   readonly expected: string;
@@ -39,6 +40,7 @@ const fields: Readonly<Record<keyof Told | 'values', Field>> = {
 export class KnownState {
   #told: Told = { role: null, leader: null, epoch: null, position: null };
   #printed: { readonly values: Body; readonly atMs: number; digest?: number } | null = null;
+  #writtenMs = -Infinity;
   readonly #answers = new Map<string, { readonly value: string | null; readonly atMs: number }>();
 
   /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
@@ -59,7 +61,9 @@ export class KnownState {
     return null;
   }
 
-  noteAnswer(request: Body, reply: Body): void {
+  /** `askedMs`: when the node got the request. */
+  noteAnswer(request: Body, reply: Body, askedMs: number): void {
+    if (writeReplies.has(reply.type)) this.#writtenMs = Math.max(this.#writtenMs, askedMs);
     const shown = findShownValue(request, reply);
     if (shown === undefined) return;
     const key = request.key === undefined ? 'read' : decodeText(request.key);
@@ -68,11 +72,16 @@ export class KnownState {
     if (this.#answers.size > mostAnswers) this.#answers.delete(this.#answers.keys().next().value!);
   }
 
-  report(): Told & Pick<CustomStatus, 'keys' | 'digest'> {
+  report(): Told & Pick<CustomStatus, 'keys' | 'digest' | 'isOutdated'> {
     const printed = this.#printed;
-    if (printed === null) return { ...this.#told, keys: 0, digest: null };
+    if (printed === null) return { ...this.#told, keys: 0, digest: null, isOutdated: false };
     printed.digest ??= hash48(formatCanonicalJson(printed.values));
-    return { ...this.#told, keys: Object.keys(printed.values).length, digest: printed.digest };
+    return {
+      ...this.#told,
+      keys: Object.keys(printed.values).length,
+      digest: printed.digest,
+      isOutdated: printed.atMs < this.#writtenMs,
+    };
   }
 
   listValues(): KnownValues {
@@ -85,10 +94,12 @@ export class KnownState {
       return { source: 'answered', pairs };
     }
     const pairs = Object.entries(printed.values).map(([key, value]) => {
-      const text = typeof value === 'string' ? value : formatCanonicalJson(value);
+      // The text "1" keeps its quotes, so that it differs from the number.
+      const text =
+        typeof value === 'string' && parseExactJson(value) === undefined ? value : formatCanonicalJson(value);
       return [key, text, measureAge(printed.atMs)] as const;
     });
-    return { source: 'printed', pairs };
+    return { source: 'printed', pairs, isOutdated: printed.atMs < this.#writtenMs };
   }
 }
 

@@ -2,8 +2,9 @@ import { createRng } from '../../lib/rng.ts';
 import type { Body } from '../../model/message-body.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { isClientName, ProgramClients } from './clients.ts';
-import type { Envelope } from './protocol.ts';
+import { programLimits, type Envelope } from './protocol.ts';
 import { createServices, type Service } from './services.ts';
+import { formatCanonicalJson } from '../../lib/exact-json.ts';
 
 /** A node whose program runs now. */
 export interface Member {
@@ -30,6 +31,8 @@ export class ProgramNetwork {
   #services: ReadonlyMap<string, Service> = new Map();
   #life: string | undefined | null = null;
   #lastId = -1;
+  /** The size of the largest write of each key in each service, and their sum. */
+  #stored = { sizes: new Map<string, number>(), bytes: 0 };
 
   get serviceNames(): readonly string[] {
     return [...this.#services.keys()];
@@ -40,6 +43,7 @@ export class ProgramNetwork {
     if (life === this.#life) return;
     this.#life = life;
     this.#services = createServices(createRng(life ?? ''));
+    this.#stored = { sizes: new Map(), bytes: 0 };
     this.clients.forgetUsers();
     for (const totals of this.#totals.values()) delete totals.topology;
   }
@@ -52,6 +56,18 @@ export class ProgramNetwork {
   /** Maelstrom numbers all messages in the field `id`, and some programs require it. */
   nextId(): number {
     return (this.#lastId += 1);
+  }
+
+  /** Counts a request of this size. False if the services would then hold more than their limit. */
+  reserveRoom({ dest, body }: Envelope, bytes: number): boolean {
+    if (!this.#services.has(dest) || (body.type !== 'write' && body.type !== 'cas')) return true;
+    const [stored, key] = [this.#stored, `${dest} ${formatCanonicalJson(body.key)}`];
+    // A `cas` may fail, so the larger value may stay.
+    const growth = Math.max(0, bytes - (stored.sizes.get(key) ?? 0));
+    if (stored.bytes + growth > programLimits.serviceBytes) return false;
+    if (growth > 0) stored.sizes.set(key, bytes);
+    stored.bytes += growth;
+    return true;
   }
 
   /** False if `dest` is no service. No fault acts on the request or on its answer. */

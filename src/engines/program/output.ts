@@ -46,9 +46,11 @@ export class ProgramOutput {
     return this.#tail.map((line) => escapeControls(line.replaceAll('\t', '  ')));
   }
 
-  close(): void {
+  /** `fault`: why replab has ended the program. The log gets it too, because errors send the user there. */
+  close(fault: string | null): void {
     const rest = this.#readUnfinishedError();
     if (rest !== '') this.#keep(rest);
+    if (fault !== null) this.#unlogged += `replab ended the program: ${fault}\n`;
     this.#writeLog();
     this.#closeLog();
   }

@@ -198,7 +198,7 @@ export class ProgramProcess implements NodeProcess {
     await Promise.all([within(closed, endMs), waitGone(this.#dying, endMs)]);
     const { stdin, stdout, stderr } = this.#child;
     for (const stream of [stdin, stdout, stderr]) stream.destroy();
-    this.#output.close();
+    this.#output.close(this.#fault);
     const { members } = this.#network;
     if (members.get(this.#start.node) === this.#member) members.delete(this.#start.node);
     const reason = this.#fault ?? (this.#isAskedToEnd ? null : this.#describeEnd(code, signal));

@@ -2,6 +2,7 @@
 import type { Body } from '../../model/message-body.ts';
 import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { count } from '../../lib/text.ts';
 
 export interface Envelope {
   readonly id?: unknown;
@@ -19,12 +20,15 @@ export const programLimits = {
   bytesPerS: 32 * 1024 * 1024,
   /** The log keeps this much of each process's standard error. */
   logBytes: 16 * 1024 * 1024,
+  /** The services together keep requests of this size. */
+  serviceBytes: 64 * 1024 * 1024,
   /** While a program leaves this much unread, the requests of clients and the answers of services get lost. */
   unreadBytes: 8 * 1024 * 1024,
 } as const;
 
 /** Reads a line of standard output. A text says what is wrong with it, as a clause that begins with `it`. */
 export function parseEnvelope(line: string): Envelope | string {
+  if (line.startsWith('\uFEFF')) return `it printed a byte order mark before ${quoteStart(line.slice(1))}`;
   const value = parseExactJson(line);
   if (!isJsonObject(value)) {
     const rule = /^\s*\{/.test(line)
@@ -41,23 +45,20 @@ export function parseEnvelope(line: string): Envelope | string {
 const briefCharacters = 64;
 const routineFields = new Set(['type', 'msg_id', 'in_reply_to']);
 
-/** `key=x value=1`: the first fields of a body. It runs for each message, so it looks into no large value. */
-export function abridgeBody(body: Body): string {
+/** `key=x entry={ value=1 }`: the first fields of a body. It runs for each message, so it looks into no large value. */
+export function abridgeBody(body: Body, depth = 0): string {
   let brief = '';
   for (const name in body) {
     if (brief.length > briefCharacters) break;
-    if (!routineFields.has(name)) brief += ` ${name}=${abridgeValue(body[name])}`;
+    if (!routineFields.has(name)) brief += ` ${name}=${abridgeValue(body[name], depth)}`;
   }
   return brief.slice(1);
 }
 
-function abridgeValue(value: unknown): string {
+function abridgeValue(value: unknown, depth: number): string {
   if (typeof value === 'string') return value.slice(0, briefCharacters);
-  if (Array.isArray(value))
-    return value.length > 4 ? `[${value.length} items]` : `[${value.map(abridgeItem).join()}]`;
-  return isJsonObject(value) ? '{…}' : JSON.stringify(value);
-}
-
-function abridgeItem(item: unknown): string {
-  return Array.isArray(item) ? '[…]' : abridgeValue(item);
+  if (isJsonObject(value)) return depth < 2 ? `{ ${abridgeBody(value, depth + 1)} }` : '{…}';
+  if (!Array.isArray(value)) return JSON.stringify(value);
+  if (value.length > 4 || depth >= 2) return `[${count(value.length, 'item')}]`;
+  return `[${value.map((item) => abridgeValue(item, depth + 1)).join()}]`;
 }

@@ -26,7 +26,9 @@ export const diffPrinted: DiffNodes = (snapshot, { cluster }) =>
       } catch (thrown) {
         const error = toReplabError(thrown);
         if (error.code === 'internal') throw thrown;
-        return error.code === 'unsupported' ? 'it has not printed its values' : explainUnread(error);
+        return error.code === 'unsupported'
+          ? String(error.facts.detail).replace(view.id, 'it')
+          : explainUnread(error);
       }
     },
     byNewest: (a, b) => (b.position ?? 0) - (a.position ?? 0) || b.values.size - a.values.size,

@@ -32,11 +32,14 @@ export const unnamedRole = 'node';
 export class CustomObserver implements Observer<CustomStatus> {
   /** Why the last process of a node has ended by itself. */
   readonly #ends = new Map<NodeId, string>();
+  /** The last position of each node. One that is down or paused may be the furthest. */
+  readonly #positions = new Map<NodeId, number | null>();
   #fingerprint = '';
   #isMoving = false;
 
   note(answers: readonly ProbeAnswer<CustomStatus>[]): void {
     const now = fingerprint(answers.map(({ id, replicas }) => ({ id, ...replicas[0]! })));
+    for (const { id, replicas } of answers) this.#positions.set(id, replicas[0]!.position);
     this.#isMoving = now !== this.#fingerprint;
     this.#fingerprint = now;
   }
@@ -51,6 +54,7 @@ export class CustomObserver implements Observer<CustomStatus> {
   }
 
   forget(): void {
+    this.#positions.clear();
     this.#fingerprint = '';
   }
 
@@ -61,7 +65,10 @@ export class CustomObserver implements Observer<CustomStatus> {
     const { clause, ...compared } = compareValues(answered, silent.length === 0);
     const lead = leaders.length === 0 ? '' : `${someOf(idsOf(leaders))} ${sayLead(leaders)}; `;
     const summary = `${lead}${clause}`;
-    const positions = answered.flatMap(({ position }) => position ?? []);
+    const positions = [
+      ...answered.map(({ position }) => position),
+      ...silent.map((id) => this.#positions.get(id)),
+    ].flatMap((one) => one ?? []);
     const furthest = positions.length === 0 ? null : Math.max(...positions);
     const shard: ShardReport = {
       summary,
@@ -145,6 +152,11 @@ function compareValues(
   if (mute.length > 0) {
     const found = differAt(mute[0]!.id, 'has printed no values');
     return { contents: 'unknown', ...found, clause: `${someOf(idsOf(mute))} printed no values` };
+  }
+  const late = told.find(({ isOutdated }) => isOutdated);
+  if (late !== undefined) {
+    const found = differAt(late.id, 'has printed no values since its last write');
+    return { contents: 'unknown', ...found, clause: found.difference };
   }
   return isAll
     ? { contents: 'equal', ...noDifference, clause: 'all nodes print the same values' }
