@@ -44,7 +44,7 @@ def send(dest, body):
 def reply(message, **fields):
     """Answers a message of the type X with the type X_ok."""
     body = message["body"]
-    send(message["src"], {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **fields})
+    send(message["src"], {"type": body["type"] + "_ok", **fields, "in_reply_to": body["msg_id"]})
 
 
 def refuse(message, code, text):

@@ -35,7 +35,7 @@ function send(dest: string, body: Body): void {
 
 /** Answers a message of the type X with the type X_ok. */
 function reply({ src, body }: Message, fields: Body = {}): void {
-  send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields });
+  send(src, { type: `${body.type}_ok`, ...fields, in_reply_to: body.msg_id });
 }
 
 /** The codes: 11 not now, 20 no such key, 22 wrong old value. They promise that the request has no effect. */

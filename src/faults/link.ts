@@ -2,6 +2,7 @@ import { isClientPlace } from '../model/place.ts';
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import {
   lanes as allLanes,
+  builtInClasses,
   messageClasses,
   type Lane,
   type MessageClass,
@@ -168,10 +169,9 @@ function readFilter({ values }: Words): Pick<Params, 'lanes' | 'classes'> | stri
   const lanes = values.get('--lane')?.split(',') ?? [];
   const classes = values.get('--class')?.split(',') ?? [];
   const isLane = (name: string): name is Lane => (allLanes as readonly string[]).includes(name);
-  const isClass = (name: string): name is MessageClass => Object.hasOwn(messageClasses, name);
+  const isClass = (name: string): name is MessageClass => builtInClasses.includes(name as MessageClass);
   if (!lanes.every(isLane)) return `--lane takes these lanes: ${allLanes.join(',')}`;
-  if (!classes.every(isClass))
-    return `--class takes these types of messages: ${Object.keys(messageClasses).join(',')}`;
+  if (!classes.every(isClass)) return `--class takes these types of messages: ${builtInClasses.join(',')}`;
   return { lanes: [...new Set(lanes)].toSorted(), classes: [...new Set(classes)].toSorted() };
 }
 

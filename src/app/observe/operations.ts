@@ -61,7 +61,7 @@ export function parseOperations(
   const operations: SeenOperation[] = [];
   const open = new Map<number, number>();
   for (const line of lines) {
-    const fields = parseFields(numbersKeys ? line.replaceAll(/"k(\d+)"/g, '"$1"') : line);
+    const fields = parseFields(numbersKeys ? line.replaceAll(/(?<!"session":)"k(\d+)"/g, '"$1"') : line);
     const { type, process, f, key, value = null, session, time, final } = fields;
     if (typeof process !== 'number' || typeof f !== 'string' || final === true) continue;
     const atMs = beganMs + (Number(time) || 0) / 1e6;

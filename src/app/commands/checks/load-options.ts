@@ -198,7 +198,9 @@ async function refuseMessages(
     );
   if (!hasOneObject) return;
   const last = (await requestEvents(connection, 0)).findLast(
-    (event) => event.name === 'reset' || (event.name === 'load-started' && event.fields.workload === name),
+    (event) =>
+      event.name === 'reset' ||
+      (event.name === 'load-started' && findMessageWorkload(event.fields.workload)?.hasOneObject === true),
   );
   if (last?.name !== 'load-started') return;
   const detail = `The workload ${name} has no keys, so a second load would meet the data of the first`;

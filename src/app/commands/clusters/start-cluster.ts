@@ -158,7 +158,7 @@ async function specOf(
   given: Texts,
 ): Promise<ClusterSpec | null> {
   const { program } = asked;
-  const size = asked.nodes ?? kept?.spec.nodes.length ?? (program && startDefaults.nodes);
+  const size = asked.nodes ?? kept?.spec.nodes.length ?? (program && countPrograms(asked.regions));
   // After `node rm`, the names of kept nodes have gaps.
   const counted =
     size === null
@@ -185,6 +185,12 @@ async function specOf(
     ...(regions === undefined ? {} : { regions }),
     ...(program && { program }),
   };
+}
+
+/** `--regions` would add nodes from n1 on, so their number must be known before it is read. */
+function countPrograms(regions: string | null): number {
+  const named = new Set(regions?.match(/(?<=[:,])n\d+\b/g)).size;
+  return named > 0 ? named : Math.max(startDefaults.nodes, regions?.split(',').length ?? 0);
 }
 
 /** Kept data keep their settings, which are in their log. Settings that the user gives now are changed there. */

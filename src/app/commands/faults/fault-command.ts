@@ -9,7 +9,7 @@ import { faultKinds, parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { isNodeName } from '../../../replication/node-id.ts';
+import { isNodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
 import {
   defineCommand,
@@ -140,7 +140,7 @@ export function understandFault(
   cluster: { readonly name: string; readonly spec: Pick<ClusterSpec, 'nodes' | 'regions'> },
 ): FaultParams {
   const { nodes, regions } = cluster.spec;
-  const stranger = words[0]!.split(/[,/:]/).find((word) => isNodeName(word) && !nodes.includes(word));
+  const stranger = words[0]!.split(/[,/:]/).find((word) => isNodeId(word) && !nodes.includes(word));
   if (stranger !== undefined) {
     throw new ReplabError('no-such-node', { node: stranger, nodes: nodes.join(', '), cluster: cluster.name });
   }

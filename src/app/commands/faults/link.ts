@@ -1,4 +1,4 @@
-import { lanes, messageClasses } from '../../../replication/message-class.ts';
+import { lanes, builtInClasses } from '../../../replication/message-class.ts';
 import { fixed, listOf } from '../shared/completes.ts';
 import { faultCommand } from './fault-command.ts';
 import { withCompletion, flag, required, text } from '../params.ts';
@@ -31,7 +31,7 @@ export const linkCommand = faultCommand({
       text('LANES', `affect only messages in these lanes: ${lanes.join(', ')}`),
     ),
     class: withCompletion(
-      listOf(...Object.keys(messageClasses)),
+      listOf(...builtInClasses),
       text('CLASSES', 'affect only messages of these types, such as append or append,ack'),
     ),
   },

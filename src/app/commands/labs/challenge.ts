@@ -20,6 +20,7 @@ import {
   formatChallengeJunit,
   type FinishedChallenge,
 } from './challenge/text.ts';
+import { requireUserProgram } from '../../programs/user-program.ts';
 
 const workloadNames = maelstromWorkloads.map(({ name }) => name);
 const courseNames = courseChallenges.map(({ name }) => name);
@@ -73,7 +74,9 @@ export const challengeCommand = defineCommand({
     const words = [args.what ?? [], args.command].flat();
     const [name, ...command] =
       options.workload === null ? words : [options.workload, ...words.slice(words[0] === 'test' ? 1 : 0)];
-    const ofCourse = courseChallenges.find((one) => one.name === name);
+    if (options.workload !== null && [...courseNames, ...workloadNames].includes(words[0]!))
+      throw usageError('challenge', `Give ${words[0]} or -w ${options.workload}, not both.`);
+    const ofCourse = courseChallenges.find((one, i) => one.name === name || String(i + 1) === name);
     const refuseOptions = (names: readonly string[], why: string): void => {
       const given = Object.entries(options).find(([one, value]) => value !== null && names.includes(one));
       if (given !== undefined) throw usageError('challenge', `--${given[0]} does not fit: ${why}.`);
@@ -93,17 +96,25 @@ export const challengeCommand = defineCommand({
     refuseProgramInLab(context, 'challenge', '`challenge`');
     const program = chooseCommand(name, command, options.bin);
     const { report, junit } = options;
-    if (report !== null)
-      (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
+    await clearFiles(report, junit);
     const { attemptChallenge } = await import('./challenge/attempt.ts');
     const again = formatRepeat(context, name, command);
     const finished = await attemptChallenge(context, { challenge, program, report, again });
     const isPass = ofCourse !== undefined && finished.verdict === 'passed';
-    const recorded = isPass && recordPass(context, name, program);
+    const recorded = isPass && recordPass(context, challenge.name, program);
     if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
     return { ...toDocument(finished), ...recorded };
   },
 });
+
+/** A wrong path fails before the run, and no old result stays for a CI server to show. */
+async function clearFiles(report: string | null, junit: string | null): Promise<void> {
+  if (junit !== null && !/\.xml$/i.test(junit))
+    throw usageError('challenge', `The name of the file of --junit ends in .xml, and ${junit} does not.`);
+  if (report !== null)
+    (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
+  for (const file of [junit, report]) if (file !== null) replaceUserFile('challenge', file, '');
+}
 
 function chooseWorkload(name: string, options: MaelstromValues): Challenge {
   const workload = maelstromWorkloads.find((one) => one.name === name);
@@ -118,14 +129,16 @@ function chooseWorkload(name: string, options: MaelstromValues): Challenge {
   );
 }
 
-/** Returns a line of the shell. One word that names no file is such a line already, as in `up --program`. */
+/** Returns a line of the shell. One word with blanks that names no file is such a line already, as in `up --program`. */
 function chooseCommand(name: string, command: readonly string[], bin: string | null): string {
   if (bin !== null && command.length > 0)
     throw usageError('challenge', 'Give your program after -- or with --bin, not both.');
   const words = bin === null ? command : [existsSync(bin) ? resolve(bin) : bin];
   if (words.length === 0)
     throw usageError('challenge', `Name your program: \`replab challenge ${name} -- python3 node.py\`.`);
-  return words.length === 1 && !existsSync(words[0]!) ? words[0]! : words.map(quoteLiterally).join(' ');
+  if (bin === null && words.length === 1 && /\s/.test(words[0]!) && !existsSync(words[0]!)) return words[0]!;
+  requireUserProgram(words[0]!);
+  return words.map(quoteLiterally).join(' ');
 }
 
 /** The repeated run must not replace the files of this one. */
@@ -144,7 +157,8 @@ function formatRepeat({ typed, chance }: Context, name: string, command: readonl
 }
 
 function toDocument(finished: FinishedChallenge): DocumentResult {
-  const { challenge, verdict, decisive, demands, ...run } = finished;
+  const { challenge, verdict, decisive, demands, culprit, figures, output, dir, page } = finished;
+  const { seed, faults, again, tookMs } = finished;
   const { name, workload, nodes, clients, ratePerS, forMs, network } = challenge;
   const json = {
     schema: 'replab.challenge/1',
@@ -155,12 +169,20 @@ function toDocument(finished: FinishedChallenge): DocumentResult {
     lanes: decisive === null ? [] : drawWitness(decisive),
     promises: demands.map((one) => ({ name: one.name, verdict: one.verdict })),
     setting: { workload: workload.name, nodes, clients, ratePerS, forMs, network },
-    ...run,
+    culprit,
+    figures,
+    output,
+    dir,
+    page,
+    seed,
+    faults,
+    again,
+    tookMs,
   };
   return {
     kind: 'document',
     json,
-    text: (style) => describeChallenge(finished, style),
+    text: (style, columns) => describeChallenge(finished, style, columns),
     exit: verdictExits[decisive?.verdict ?? 'valid'],
   };
 }

@@ -14,7 +14,7 @@ import { table } from '../shared/table.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
-import { findMode } from '../../../replication/modes.ts';
+import { modeNames } from '../../../replication/modes.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
@@ -216,7 +216,7 @@ function explainUnknown(
   spec: ClusterSpec,
 ): ErrorFacts<'advice' | 'onlyIn' | 'meant'> {
   // This advice removes the data, so it must lead to a cluster that can start.
-  if (name === 'mode' && value !== spec.mode && findMode(value) !== null)
+  if (name === 'mode' && value !== spec.mode && modeNames.includes(value))
     return { advice: replaceCluster({ cluster: spec.name }, `a ${value} cluster`, { mode: value }) };
   if (clusterShape.includes(name)) {
     const single = name === 'nodes' ? ' For single nodes, see `replab node --help`.' : '';

@@ -37,7 +37,7 @@ export function listCourse(root: string): DocumentResult {
         table(['', 'CHALLENGE', 'STATE', 'YOU BUILD'], rows, style),
         fold(others, textWidth(columns)).join('\n'),
       ].join('\n\n'),
-    next: [...(done === 0 ? [advise('challenge', null, ['new'])] : []), ...adviseOpen(root)],
+    next: [...(done === 0 ? [advise('challenge', null, ['new', 'node.py'])] : []), ...adviseOpen(root)],
   };
 }
 

@@ -1,5 +1,5 @@
 /** The files that a run leaves, so that the learner can find the cause of a failure. */
-import { cpSync, existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { readFileEnd } from '../../../../cluster/control/file-part.ts';
@@ -12,6 +12,7 @@ import type { Context } from '../../command.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
+const mostKept = 10;
 /** The learner waits for the page, so it has at most so many operations, and as many messages. */
 const mostDrawn = 20_000;
 
@@ -20,15 +21,22 @@ export function findChallengesDir(root: string): string {
   return join(root, '.challenges');
 }
 
-/** Copies the recording and the logs of the nodes. They replace those of the challenge's last failure. */
+/** Copies the recording and the logs of the nodes. Each run has its own folder, and only the newest ones stay. */
 export function keepEvidence(
   root: string,
   name: string,
   { dir, spec }: Pick<ClusterConnection, 'dir' | 'spec'>,
 ): string {
-  const kept = join(findChallengesDir(root), name);
-  rmSync(kept, { recursive: true, force: true });
+  const all = findChallengesDir(root);
+  // The name of the cluster ends with random digits.
+  const kept = join(all, spec.name.replace('challenge', name));
   makePrivateDir(kept);
+  const folders = readdirSync(all, { withFileTypes: true }).flatMap((one) =>
+    one.isDirectory() ? join(all, one.name) : [],
+  );
+  const readTime = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  for (const old of folders.toSorted((a, b) => readTime(b) - readTime(a)).slice(mostKept))
+    rmSync(old, { recursive: true, force: true });
   copyRecording(dir, kept);
   for (const node of spec.nodes) {
     const log = paths.nodeLog(dir, node);
@@ -40,7 +48,9 @@ export function keepEvidence(
 export function readLogTail(dir: string, node: NodeId): readonly string[] {
   const text = tryOr(() => readFileEnd(paths.nodeLog(dir, node), 0, tailBytes).bytes.toString(), '');
   const lines = text.replaceAll('\t', '  ').split('\n');
-  return lines.filter((line) => line.trim() !== '').slice(-tailLines);
+  return lines
+    .filter((line) => line.trim() !== '' && !line.startsWith('replab ended the program'))
+    .slice(-tailLines);
 }
 
 /** Writes the page of the run in `dir`. */

@@ -1,5 +1,5 @@
 /** The learner's progress: the challenges of the course that a program has passed. */
-import { readFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { makePrivateDir } from '../../../../cluster/control/state-dir.ts';
@@ -27,6 +27,9 @@ export function savePass(root: string, name: string, pass: Pass): string | null 
     return `This pass is not recorded, because a newer replab has written ${findFile(root)}.`;
   try {
     makePrivateDir(findChallengesDir(root));
+    // A file without a readable pass may be one that an editor has damaged.
+    if (Object.keys(before).length === 0 && existsSync(findFile(root)))
+      copyFileSync(findFile(root), `${findFile(root)}.damaged`);
     const text = `${JSON.stringify({ $schema: schema, ...before, [name]: pass })}\n`;
     replaceUserFile('challenge', findFile(root), text, 0o600);
     return null;
@@ -38,7 +41,7 @@ export function savePass(root: string, name: string, pass: Pass): string | null 
 /** Null if a newer replab has written the file. */
 function readOwnPasses(root: string): Readonly<Record<string, Pass>> | null {
   const read = tryOr(
-    () => JSON.parse(readFileSync(findFile(root), 'utf8')) as Record<string, unknown> | null,
+    () => JSON.parse(readFileSync(findFile(root), 'utf8').trimStart()) as Record<string, unknown> | null,
     null,
   );
   if (isNewerFormat(read?.['$schema'], schema)) return null;

@@ -39,6 +39,10 @@ export interface Played {
   readonly serviceRequests: number;
 }
 
+interface ErrorDocument {
+  readonly error: Pick<ReplabError, 'code'> & { readonly facts: Readonly<Record<string, unknown>> };
+}
+
 /** The pause between two rounds of requests after the faults. */
 const roundMs = 100;
 
@@ -169,10 +173,14 @@ export class Play {
 
   async #invoke(line: string): Promise<void> {
     const words = [...line.split(' '), '-c', this.#cluster.name, '--timeout', '60s'];
-    const { exit, error } = await this.#context.invoke(words, { unattended: true });
+    const { exit, error, document } = await this.#context.invoke(words, { unattended: true });
     if (exit === 0) return;
-    const [, node, clause] = /^The program of (\S+) did not start: (.*)\.$/.exec(error?.what ?? '') ?? [];
-    if (node !== undefined) return this.#fail({ node, clause: `when it started again, ${clause}` });
+    const { error: thrown }: Partial<ErrorDocument> = document ?? {};
+    if (thrown?.code === 'program-broke')
+      return this.#fail({
+        node: String(thrown.facts.node),
+        clause: `when it started again, ${String(thrown.facts.detail)}`,
+      });
     this.#faultError ??= `\`${line}\` failed: ${error?.what ?? `exit ${exit}`}`;
   }
 

@@ -47,23 +47,27 @@ export function failForMistake(
 export function judgePlayed(challenge: Challenge, played: Played): ChallengeResult {
   const figures = measure(challenge, played);
   if (played.mistake !== null) return failForMistake(played.mistake, figures);
-  const demands: JudgedDemand[] = [
-    { name: protocol, verdict: 'valid', sentence: null, operations: [] },
-    ...judgeDemands(challenge.demands, describeRun(played), readProcessorMs),
-  ];
   const doubt =
     played.faultError ?? (played.load.limit && 'the history reached its largest size before the time limit.');
-  if (doubt !== null)
-    demands.push({
-      name: 'whole-run',
-      verdict: 'unknown',
-      sentence: `The run is incomplete: ${doubt}`,
-      operations: [],
-    });
+  // After a fault that has not ended as planned, a right program may break any promise.
+  const judged: readonly JudgedDemand[] =
+    doubt === null
+      ? judgeDemands(challenge.demands, describeRun(played), readProcessorMs)
+      : [
+          {
+            name: 'whole-run',
+            verdict: 'unknown',
+            sentence: `The run is incomplete: ${doubt}`,
+            operations: [],
+          },
+        ];
+  const demands = [{ name: protocol, verdict: 'valid', sentence: null, operations: [] } as const, ...judged];
   const broken = demands.find(({ verdict }) => verdict === 'violated');
   const decisive = broken ?? demands.find(({ verdict }) => verdict === 'unknown') ?? null;
   const verdict = decisive === null ? 'passed' : broken === undefined ? 'not-decided' : 'failed';
-  return { verdict, decisive, demands, culprit: null, figures };
+  // An element that never spreads has no such time.
+  const visibleMs = verdict === 'passed' ? figures.visibleMs : null;
+  return { verdict, decisive, demands, culprit: null, figures: { ...figures, visibleMs } };
 }
 
 /** The searches get processor time, so that a busy machine does not change the verdict. */
@@ -72,7 +76,7 @@ function readProcessorMs(): number {
   return (user + system) / 1000;
 }
 
-function describeRun({ history, timed, afterHeal, faults, serviceRequests }: Played): ChallengeRun {
+function describeRun({ history, timed, afterHeal, faults, messages, serviceRequests }: Played): ChallengeRun {
   // The verdict draws the operations, so its sentence names no lines of a file.
   const operations = history.operations.map((one): Operation => ({ ...one, isDrawn: true }));
   const byLine = new Map(operations.map((one) => [one.line, one]));
@@ -86,6 +90,7 @@ function describeRun({ history, timed, afterHeal, faults, serviceRequests }: Pla
     subject:
       model === undefined ? null : subjectOf({ ...history, operations }, { kind: model as SubjectKind }),
     faults,
+    messages,
     serviceRequests,
     wasAnswered: ({ line }) => wasAnswered(records.get(line)!),
     wasServed: ({ line }) => wasServed(records.get(line)!),

@@ -9,6 +9,7 @@ import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
 import type { JudgedDemand } from '../../../../verify/challenges/verdict.ts';
 import { drawLanes } from '../../../../verify/checkers/lanes.ts';
 import type { ChallengeFigures, ChallengeResult } from './result.ts';
+import { fold } from '../../../../lib/fold.ts';
 
 /** A result, with the facts about its run. */
 export interface FinishedChallenge extends ChallengeResult {
@@ -26,6 +27,7 @@ export interface FinishedChallenge extends ChallengeResult {
 }
 
 const mostDrawn = 12;
+const legend = 'u1 is a client. Time runs to the right. -| succeeded, -x failed, -? unknown.';
 const verdictWords = { passed: 'passed', failed: 'failed', 'not-decided': 'not decided' } as const;
 
 export function describeSetting(
@@ -44,12 +46,15 @@ export function drawWitness({ operations }: JudgedDemand): readonly string[] {
   return operations.length === 0 ? [] : drawLanes(operations.slice(-mostDrawn));
 }
 
-export function describeChallenge(finished: FinishedChallenge, style: Style): string {
+export function describeChallenge(finished: FinishedChallenge, style: Style, columns?: number): string {
   const { verdict, decisive, demands, figures, challenge, faults, output, dir, page, again } = finished;
   const paint = { passed: style.good, failed: style.bad, 'not-decided': style.caution }[verdict];
   const sentence =
     decisive?.sentence ?? `The program kept these promises: ${demands.map(({ name }) => name).join(', ')}.`;
-  const shown = decisive === null ? [] : [...drawWitness(decisive), ...output];
+  const [word, text] = [verdictWords[verdict], escapeControls(sentence)];
+  const lines = columns === undefined ? [text] : fold(text, columns - word.length - 3);
+  const lanes = decisive === null ? [] : drawWitness(decisive);
+  const shown = [...lanes, ...(lanes.length === 0 ? [] : ['', legend]), ...output];
   const rows = [
     ...(figures === null ? [] : describeFigures(figures)),
     ...(figures === null ? [] : faults).map(({ atMs, forMs, begin }, i) => [
@@ -62,10 +67,10 @@ export function describeChallenge(finished: FinishedChallenge, style: Style): st
   ];
   return [
     style.dim(describeSetting(challenge, faults.length)),
-    `${paint(verdictWords[verdict])}  ${escapeControls(sentence)}`,
+    `${paint(word)}  ${lines.join(`\n${' '.repeat(word.length + 2)}`)}`,
     ...(shown.length === 0 ? [] : ['', ...shown.map((line) => `  ${escapeControls(line)}`)]),
     '',
-    ...rows.map(([name, text]) => `${style.dim(name!.padEnd(9))} ${escapeControls(text!)}`),
+    ...rows.map(([name, value]) => `${style.dim(name!.padEnd(9))} ${escapeControls(value!)}`),
   ].join('\n');
 }
 
