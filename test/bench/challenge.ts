@@ -26,7 +26,7 @@ export async function challengeCost(bench: Bench, runs: number): Promise<readonl
 /** Throws unless the program passes. */
 async function runRound({ program, env }: Bench): Promise<Round> {
   const file = join(env['XDG_STATE_HOME']!, 'hops.ndjson');
-  const node = [process.execPath, join(import.meta.dirname, 'fixtures/timed-broadcast.js'), file];
+  const node = [process.execPath, join(import.meta.dirname, 'fixtures/timed-broadcast.ts'), file];
   const stdout = await runProcess(program, ['challenge', ...flags.split(' '), '--', ...node], env);
   const endMs = Number(process.hrtime.bigint()) / 1e6;
   const { figures } = JSON.parse(stdout) as { readonly figures: ChallengeFigures };

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 
-const program = `node '${join(import.meta.dirname, 'fixtures/telling-node.js')}'`;
+const program = `node '${join(import.meta.dirname, 'fixtures/telling-node.ts')}'`;
 
 test('of nodes that print no state, commands say only what their answers show', async () => {
   const { ok, say, json, run } = await cluster('--program', `${program} quiet`);

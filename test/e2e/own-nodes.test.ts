@@ -7,7 +7,7 @@ import { tempDir, until } from '../support/until.ts';
 import { recordIn } from './remains.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
-const program = `node '${join(import.meta.dirname, 'fixtures/tricky-node.mjs')}'`;
+const program = `node '${join(import.meta.dirname, 'fixtures/tricky-node.ts')}'`;
 
 async function valueAt({ say }: Shell, node: string, key: string, ...more: string[]): Promise<string> {
   return (await say(['get', key, '--read', node, ...more])).stdout.trim();
@@ -94,6 +94,8 @@ describe('a mistake', () => {
     ['endless', 'stopped', /n0 .*more than 4 MiB on standard output without a line break: `x{160}…`/],
     ['deep', 'stopped', /n0 .*a line that replab cannot take/],
     ['unnamed', 'running', /n0 .*answered `write` without "in_reply_to".*"type":"write_ok"/],
+    ['misnumbered', 'running', /n0 .*with a wrong "in_reply_to".*777/],
+    ['hoards', 'stopped', /n0 .*the services held their limit of 64 MiB/],
     ['mistyped', 'running', /n0 .*answered `write` with another type than `write_ok`/],
   ] as const)('%s gets one sentence, and the supervisor goes on', async ([key, state, sentence]) => {
     const own = await reused('--program', program, '--nodes', '1');

@@ -8,6 +8,7 @@ import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';
 import { sourcesIn } from '../../house/sources.ts';
 import { groupModeOptions } from '../../../src/app/commands/mode-help.ts';
+import { courseChallenges } from '../../../src/verify/challenges/course.ts';
 
 const page: HelpLayout = { style: plain, width: 96, called: 'replab' };
 
@@ -95,8 +96,11 @@ describe('help', () => {
     ]);
   });
 
-  test('every page of docs/ is a topic', () => {
-    const pages = readTopics().map(({ name }) => `docs/${name}.md`);
+  test('every page of docs/ is a topic, or that of a challenge', () => {
+    const pages = [
+      ...readTopics().map(({ name }) => `docs/${name}.md`),
+      ...courseChallenges.map(({ name }) => `docs/challenges/${name}.md`),
+    ];
     expect(pages.toSorted()).toEqual([...sourcesIn('docs', /\.md$/).keys()]);
   });
 

@@ -10,7 +10,7 @@ import { tempDir, until } from '../../support/until.ts';
 import { clusterDirIn, recordIn } from '../remains.ts';
 import { cluster, shell, type Ran, type Shell } from '../replab.ts';
 
-const node = [process.execPath, join(root, 'test/e2e/fixtures/maelstrom-node.js')];
+const node = [process.execPath, join(root, 'test/e2e/fixtures/maelstrom-node.ts')];
 const [own, dir] = [shell(), tempDir()];
 
 /** Each run has a state directory of its own, because a failure replaces the files of the one before it. */
@@ -40,7 +40,13 @@ const cut = `${two} --nemesis partition`;
 describe.concurrent('challenge', () => {
   // The first two wait for the ten seconds of quiet, so they begin first.
   test.for([
-    ['echo', 'gives-up', cut, 'recovers', /^The nodes do not serve after all faults have ended: .*error 13/],
+    [
+      'echo',
+      'gives-up',
+      cut,
+      'recovers',
+      /^The nodes do not serve at the end, without any fault: .*error 13/,
+    ],
     ['lin-kv', 'refuses', two, 'serves', /^The nodes serve too few requests: 0 of \d+ .*error 11/],
     [
       'txn-rw-register',
