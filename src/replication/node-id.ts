@@ -18,7 +18,7 @@ const nodesPerLife = 1024;
 
 /** 1 for `n1`. Throws if `node` is not the name of a node. */
 function ordinalOf(node: NodeId): number {
-  assert(isNodeName(node), 'a node is named n0 to n1023', { node });
+  assert(isNodeName(node), 'a node is named n1 to n1023, or n0', { node });
   return Number(node.slice(1));
 }
 

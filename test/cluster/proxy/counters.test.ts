@@ -64,7 +64,7 @@ describe('counts', () => {
     const rng = createRng('frames');
     const some = (count: number): MessageClass[] => Array.from({ length: count }, () => rng.pick(classes));
     const tally = (names: readonly MessageClass[]): Record<string, number> =>
-      Object.fromEntries(classes.map((name) => [name, names.filter((each) => each === name).length]));
+      Object.fromEntries(names.map((name) => [name, names.filter((each) => each === name).length]));
     let written = 0;
     const write = async (names: readonly MessageClass[]): Promise<number> => {
       const bytes = Buffer.concat(names.map((name) => frame(name, rng.below(1500))));
