@@ -14,6 +14,9 @@ import type { ScenarioCourse, ScenarioRun } from './result.ts';
 import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
 
+/** A probe may fail before the system has reported the end of its server. */
+const lateExitMs = 500;
+
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
 interface TrialParts {
@@ -72,7 +75,9 @@ export class ScenarioTrial {
   async warmUp(hasPassedBefore: boolean): Promise<ClusterUse> {
     this.#parts.progress('trying the probe');
     await this.#checks.warmUp(hasPassedBefore).catch(async (error: unknown) => {
-      if (error instanceof ScenarioStop) await this.#requireServer();
+      if (!(error instanceof ScenarioStop)) throw error;
+      await this.#parts.prober.until(() => this.#parts.server.exit !== null, lateExitMs);
+      await this.#requireServer();
       throw error;
     });
     return (this.#use = await this.#parts.cluster.readUse());
