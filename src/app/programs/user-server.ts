@@ -16,6 +16,8 @@ const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
+/** A process counts as ended with its first thread, but its port stays open until the last one has ended. */
+const closingMs = 2000;
 
 export const jobsAdvice =
   'With --jobs, each server needs its own $PORT and its own files; REPLAB_JOB has its number.';
@@ -114,7 +116,9 @@ export class UserServer implements RunServer {
   async stop(): Promise<void> {
     const program = this.#program;
     this.#program = null;
-    await program?.end(graceMs);
+    if (program === null) return;
+    await program.end(graceMs);
+    await pollUntil(async () => !(await this.#listens()), { pauseMs: 10, withinMs: closingMs });
   }
 
   async close(): Promise<void> {
