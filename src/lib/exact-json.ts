@@ -5,16 +5,9 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
   isRawJSON(this: void, value: unknown): boolean;
 };
 
-/**
- * Parses JSON, and keeps all digits of long integers: they become values that `JSON.stringify` writes as they came.
- * Undefined if the text is no JSON.
- */
+/** As `JSON.parse`, but integers that a number would round become values that `JSON.stringify` writes as they came. */
 export function parseExactJson(text: string): unknown {
-  try {
-    return /\d{16}/.test(text) ? JSON.parse(text, keepDigits) : JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return /(?:^|[\s:,[])-?\d{16}/.test(text) ? JSON.parse(text, keepDigits) : JSON.parse(text);
 }
 
 function keepDigits(

@@ -6,6 +6,7 @@ import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 import { OneSocketAgent } from '../../cluster/servers/one-socket-agent.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { parseExactJson } from '../../lib/exact-json.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -89,7 +90,8 @@ export class CouchConnection {
     });
     const [status, answer] = [response.statusCode!, await text(response)];
     if (status >= 300) throw new CouchError(status, answer);
-    return { status, body: parseExactly(answer) as T };
+    // CouchDB keeps integers of any length, and a plain parse would round them.
+    return { status, body: parseExactJson(answer) as T };
   }
 
   isOpen(): boolean {
@@ -100,15 +102,6 @@ export class CouchConnection {
     if (this.#socket.writable) this.#socket.resetAndDestroy();
     else this.#socket.destroy();
   }
-}
-
-/** CouchDB keeps integers of any length, and a plain parse would round them. `JSON.stringify` gives their digits back. */
-function parseExactly(json: string): unknown {
-  if (!/[:,[]-?\d{16}/.test(json)) return JSON.parse(json);
-  const { rawJSON } = JSON as unknown as { rawJSON(this: void, digits: string): unknown };
-  return JSON.parse(json, (_, value: unknown, { source = '' }: { readonly source?: string } = {}) =>
-    /^-?\d{16,}$/.test(source) ? rawJSON(source) : value,
-  );
 }
 
 /** Lends a connection of its own, which ends when `signal` aborts. */

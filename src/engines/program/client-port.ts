@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import type { Body } from '../../model/message-body.ts';
 import { listenLocally } from '../../node/process/receiver.ts';
 import type { ClientLine, PortAnswer } from './client-wire.ts';
@@ -60,7 +61,7 @@ export class ProgramPort {
       for (const { close } of waiting) close();
     });
     const onLine = (line: string): void => {
-      const asked = parseExactJson(line);
+      const asked = tryOr(() => parseExactJson(line), undefined);
       if (!isClientLine(asked)) return void socket.destroy();
       const write = (answer: PortAnswer): void =>
         void socket.write(`${JSON.stringify({ id: asked.id, ...answer })}\n`);

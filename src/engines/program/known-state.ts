@@ -5,6 +5,7 @@ import { decodeText, errorCodes, type Body } from '../../model/message-body.ts';
 import type { CustomStatus, Told } from '../../replication/custom/status.ts';
 import { isNodeName } from '../../replication/node-id.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** A line on standard error that begins with this tells replab the state of the node. */
 export const stateMark = 'replab:';
@@ -45,7 +46,7 @@ export class KnownState {
 
   /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
   notePrinted(line: string): string | null {
-    const given = parseExactJson(line.slice(stateMark.length));
+    const given = tryOr(() => parseExactJson(line.slice(stateMark.length)), undefined);
     if (!isJsonObject(given))
       return `it printed no JSON object after \`${stateMark}\` in ${quoteStart(line)}`;
     for (const [name, value] of Object.entries(given)) {
@@ -96,7 +97,9 @@ export class KnownState {
     const pairs = Object.entries(printed.values).map(([key, value]) => {
       // The text "1" keeps its quotes, so that it differs from the number.
       const text =
-        typeof value === 'string' && parseExactJson(value) === undefined ? value : formatCanonicalJson(value);
+        typeof value === 'string' && tryOr(() => parseExactJson(value), undefined) === undefined
+          ? value
+          : formatCanonicalJson(value);
       return [key, text, measureAge(printed.atMs)] as const;
     });
     return { source: 'printed', pairs, isOutdated: printed.atMs < this.#writtenMs };

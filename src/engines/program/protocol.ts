@@ -3,6 +3,7 @@ import type { Body } from '../../model/message-body.ts';
 import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
 import { quoteStart } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 export interface Envelope {
   readonly id?: unknown;
@@ -29,7 +30,7 @@ export const programLimits = {
 /** Reads a line of standard output. A text says what is wrong with it, as a clause that begins with `it`. */
 export function parseEnvelope(line: string): Envelope | string {
   if (line.startsWith('\uFEFF')) return `it printed a byte order mark before ${quoteStart(line.slice(1))}`;
-  const value = parseExactJson(line);
+  const value = tryOr(() => parseExactJson(line), undefined);
   if (!isJsonObject(value)) {
     const rule = /^\s*\{/.test(line)
       ? 'each message is one whole JSON object on one line'
