@@ -221,8 +221,11 @@ function describeLostElement(
   lastRead: Operation,
 ): Finding {
   const write = writes.at(-1)!;
+  // If a history has final reads, `shown` comes from them alone.
   const was =
-    shown === undefined ? 'and no read shows it' : `${describeOperation(shown.last)} still showed it`;
+    shown === undefined
+      ? `and no ${lastRead.final ? 'final read' : 'read'} shows it`
+      : `${describeOperation(shown.last)} still showed it`;
   return violated(
     'lost write',
     [
