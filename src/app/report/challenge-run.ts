@@ -1,4 +1,5 @@
 import type { Recording } from '../../cluster/recording/recording.ts';
+import { formatDuration } from '../../lib/duration.ts';
 import type { JudgedDemand } from '../../verify/challenges/verdict.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList } from '../../verify/history/value.ts';
@@ -36,12 +37,16 @@ export async function describeChallengeRun(
   const result = { text, tone: verdict.tone };
   const whole = { ...(await buildTimeline({ ...request, check })), title: 'The whole run', result };
   const run = describeClusterRun(request, { commands: [], isComplete: true }, [whole]);
+  const clock = request.recording.histories.map(
+    ({ beganMs }) =>
+      `The clients began at ${formatDuration(beganMs)} of this page. In the terminal, the times of the faults count from there.`,
+  );
   return {
     ...run,
     title: `Challenge ${name}`,
     verdict,
     again: [again],
-    timelines: [...isolateWitness(whole), whole],
+    timelines: [...isolateWitness(whole), whole].map((one) => ({ ...one, notes: [...one.notes, ...clock] })),
   };
 }
 

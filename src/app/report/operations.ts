@@ -108,13 +108,22 @@ function nameClient({ session, process, final }: Operation): string {
   return session === String(process) ? 'client' : session;
 }
 
-/** The names of the clients' lanes, and a function that gives the index of an operation's lane among them. */
-export function listClientLanes(operations: readonly TimedOperation[]): {
+/**
+ * The names of the clients' lanes, and a function that gives the index of an operation's lane among them. If some
+ * clients must share a lane, those of the `witnesses` keep their own, because sentences name them.
+ */
+export function listClientLanes(
+  operations: readonly TimedOperation[],
+  witnesses: readonly TimedOperation[],
+): {
   readonly names: readonly string[];
   findLane(operation: Operation): number;
 } {
-  const all = [...new Set(operations.map(({ operation }) => nameClient(operation)))].toSorted(compareNames);
-  const names = all.length <= mostClientLanes ? all : [...all.slice(0, mostClientLanes - 1), otherClients];
+  const listNames = (own: readonly TimedOperation[]): readonly string[] =>
+    [...new Set(own.map(({ operation }) => nameClient(operation)))].toSorted(compareNames);
+  const all = listNames(operations);
+  const kept = [...new Set([...listNames(witnesses), ...all])].slice(0, mostClientLanes - 1);
+  const names = all.length <= mostClientLanes ? all : [...kept.toSorted(compareNames), otherClients];
   const indexes = new Map(names.map((name, i) => [name, i]));
   return { names, findLane: (operation) => indexes.get(nameClient(operation)) ?? names.length - 1 };
 }

@@ -123,7 +123,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
     contents,
     events.map((one) => ({ ...describePageEvent(one), node: one.node })),
   );
-  const clients = listClientLanes(drawn.operations);
+  const clients = listClientLanes(drawn.operations, drawn.witnesses);
   const nodes = listNodes(recording);
   const nodeLanes = new Map(nodes.map((node, i) => [node, clients.names.length + i]));
   const findNodeLane = (node: string | null): number | null => nodeLanes.get(node ?? '') ?? null;
@@ -255,5 +255,9 @@ function chooseDrawn({ most, fromMs }: TimelineRequest, all: TimelineContents, e
     return total > most ? [`${most} of ${total} ${name}`] : [];
   });
   const note = `The diagram has ${shares.join(' and ')}: those that are nearest to a fault, an election or a finding. The totals and the plots count all. \`replab report\` with --from and --to draws a shorter time completely.`;
-  return { ...drawn, notes: shares.length === 0 ? [] : [note] };
+  return {
+    ...drawn,
+    witnesses: drawn.operations.filter(isWitness),
+    notes: shares.length === 0 ? [] : [note],
+  };
 }

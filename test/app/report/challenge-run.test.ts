@@ -12,7 +12,7 @@ async function draw(
   sent: readonly (readonly [number, string])[] = [],
 ) {
   const lines = done.flatMap(([node, f, key, input, output], process) => [
-    { type: 'invoke', process, f, key, value: input, time: process * 1e9 },
+    { type: 'invoke', process, session: `u${process}`, f, key, value: input, time: process * 1e9 },
     { type: 'ok', process, f, key, value: output, time: process * 1e9 + 1e8, node },
   ]);
   const text = [{ schema: 'replab.history/1' }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('');
@@ -31,7 +31,7 @@ async function draw(
   const recording = {
     spec: { name: 't', engine: 'program', mode: 'custom', nodes: ['n0', 'n1', 'n2'], shards: 1, options: {} },
     originMs: 0,
-    endMs: 9000,
+    endMs: 30_000,
     version: '0',
     events: [],
     snapshots: [],
@@ -42,7 +42,7 @@ async function draw(
   } as unknown as Recording;
   const operations = shown.map((i) => history.operations[i]!);
   const decisive = { name: 'replicates', verdict: 'violated', sentence: 'It broke.', operations } as const;
-  const request = { recording, load: null, fromMs: 0, toMs: 9000, most: 1000 };
+  const request = { recording, load: null, fromMs: 0, toMs: 30_000, most: 1000 };
   return (await describeChallengeRun(request, { name: 'x', decisive, again: 'again' })).timelines;
 }
 
@@ -70,6 +70,13 @@ test('the page opens on the operations of the verdict, with the messages of thei
   expect([first!.result, whole!.result]).toEqual(
     Array.from({ length: 2 }, () => ({ text: 'It broke.', tone: 'bad' })),
   );
+});
+
+test('among many clients, those of the verdict keep their names', async () => {
+  const reads = Array.from({ length: 25 }, (): Done => ['n0', 'read', 'k5', null, null]);
+  const [first, whole] = await draw(reads, [23, 24]);
+  expect(first!.operations.map(({ lane }) => first!.lanes[lane]!.name)).toEqual(['u23', 'u24']);
+  expect(whole!.lanes.map(({ name }) => name)).toContain('other clients');
 });
 
 test('requests that touch no key have a page, and are not called reads', async () => {
