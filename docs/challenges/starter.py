@@ -89,8 +89,11 @@ def load_records():
     """All saved records, the oldest first."""
     if not os.path.exists(record_file):
         return []
-    with open(record_file) as file:
-        return [json.loads(line) for line in file]
+    with open(record_file, "r+b") as file:
+        # A crash may have cut the last record short. It must go before the next one is added.
+        whole = file.read().split(b"\n")[:-1]
+        file.truncate(sum(len(line) + 1 for line in whole))
+    return [json.loads(line) for line in whole]
 
 
 def handle(message):

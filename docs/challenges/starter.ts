@@ -72,7 +72,11 @@ function saveRecord(record: Body): void {
 
 /** All saved records, the oldest first. */
 function loadRecords(): Body[] {
-  const lines = fs.existsSync(recordFile) ? fs.readFileSync(recordFile, 'utf8').split('\n') : [];
+  if (!fs.existsSync(recordFile)) return [];
+  const bytes = fs.readFileSync(recordFile);
+  // A crash may have cut the last record short. It must go before the next one is added.
+  fs.truncateSync(recordFile, bytes.lastIndexOf('\n') + 1);
+  const lines = bytes.toString().split('\n');
   return lines.slice(0, -1).map((line) => JSON.parse(line));
 }
 
