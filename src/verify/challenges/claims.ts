@@ -61,7 +61,7 @@ export const trueMismatches: Demand = {
       const writes = own.filter(({ outcome }) => outcome !== 'fail');
       for (const cas of own.filter((one) => one.outcome === 'fail' && run.wasServed(one))) {
         const [from] = cas.input as readonly Value[];
-        const source = writes.find(({ input }) => (isList(input) ? input[1] : input) === from);
+        const source = writes.find((one) => findValueAfter(one) === from);
         if (source === undefined || !precedes(source, cas)) continue;
         if (writes.some((one) => one !== source && !precedes(one, source) && !precedes(cas, one))) continue;
         const why = `${describeOperation(cas)} failed, but no write came between ${describeOperation(source)} and its end`;
@@ -72,6 +72,33 @@ export const trueMismatches: Demand = {
   },
 };
 
+/** Each value is written once, so it cannot come back. This is the usual sign of a read without repair. */
+export const noReturn: Demand = {
+  name: 'no-return',
+  broken: 'A replaced value came back',
+  judge({ operations }) {
+    const done = operations.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.end - b.end);
+    for (const own of Map.groupBy(done, ({ key }) => key).values())
+      for (const [value, showing] of Map.groupBy(own, findValueAfter)) {
+        // A key is missing before all operations.
+        const before = value === null ? [] : showing.slice(0, 1);
+        const other = own.find(
+          (one) => findValueAfter(one) !== value && before.every((first) => precedes(first, one)),
+        );
+        const read = other && showing.find((one) => one.f === 'read' && precedes(other, one));
+        if (read === undefined) continue;
+        const steps = [...before, other!, read];
+        return violated(null, [steps.map((one) => describeOperation(one)).join(', then ')], steps);
+      }
+    return { verdict: 'valid', seen: done.length };
+  },
+};
+
+/** The value of its key after a `read`, `write` or `cas`, if that has succeeded. */
+export function findValueAfter({ f, input, output }: Operation): Value | undefined {
+  return f === 'read' ? output : isList(input) ? input[1] : input;
+}
+
 export function demandClaim(name: DemandedClaim): Demand {
   const checker: Checker = checkers.find((one) => one.name === name) ?? readUncommitted;
   return {
@@ -81,6 +108,7 @@ export function demandClaim(name: DemandedClaim): Demand {
     implied: [
       ...(isolationLevels.includes(name as IsolationLevel) ? [] : [writtenValues]),
       ...listImplied(name).map(demandClaim),
+      ...(name === 'linearizable' ? [noReturn] : []),
     ],
     judge: ({ subject }: ChallengeRun, outOfTime: OutOfTime): Finding =>
       // A witness may take as long as `outOfTime` allows, because a learner reads each of its operations.

@@ -9,9 +9,10 @@ import {
   limitToFaults,
   noServices,
   overwrites,
+  servesDuringFaults,
 } from './course-demands.ts';
 import { shuffleNodes, type PlannedFault } from './nemesis.ts';
-import { demandRecovery, replicates, serves, servesDuringFaults } from './progress.ts';
+import { demandRecovery, replicates, serves } from './progress.ts';
 
 export interface CourseChallenge extends Challenge {
   readonly summary: string;
@@ -22,17 +23,13 @@ export interface CourseChallenge extends Challenge {
 /** With a negative calm time, the fault begins before the previous one ends. */
 type Turn = readonly [calmMs: number, command: string, forMs: number];
 
-/**
- * Each fault follows a calm time, which the seed makes up to 200 ms longer. A fault of the network ends by `heal`, and
- * not by `--for`, because the demands count on it until its recorded end. So the challenge needs a `network`, which is the fault f1.
- */
+/** Each fault follows a calm time, which the seed makes up to 200 ms longer. */
 function takeTurns(rng: Rng, turns: readonly Turn[]): readonly PlannedFault[] {
-  let [endMs, lastId] = [0, 1];
+  let endMs = 0;
   return turns.map(([calmMs, begin, forMs]) => {
     const atMs = endMs + calmMs + 10 * rng.between(0, 20);
     endMs = atMs + forMs;
-    const [command, nodes] = begin.split(' ');
-    return { atMs, forMs, begin, end: command === 'kill' ? `start ${nodes}` : `heal f${(lastId += 1)}` };
+    return { atMs, forMs, begin };
   });
 }
 
@@ -171,7 +168,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ratePerS: 40,
     keys: 2,
     withinMs: 1500,
-    forMs: 13_000,
+    forMs: 13_500,
     network: quick,
     planFaults({ nodes, rng }) {
       const others = shuffleNodes(nodes.slice(1), rng);
@@ -182,12 +179,14 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [-6400, `link n0:${rest} --delay 500ms --add`, 6200],
         [200, `partition ${others.slice(0, 2).join()} --add`, 1500],
         [400, `partition ${others.slice(2).join()} --add`, 1500],
-        [400, 'kill n0', 1500],
+        [400, 'kill n0', 1800],
+        // For a moment all nodes are down, so only saved data survive.
+        [-400, `kill ${others.join()}`, 400],
       ]);
     },
     demands: [
       ...basics,
-      limitToFaults(/^(?!link)/, servesDuringFaults),
+      limitToFaults(/^partition|^kill n0/, servesDuringFaults),
       demandClaim('linearizable'),
       demandClaim('convergence'),
     ],

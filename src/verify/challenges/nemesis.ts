@@ -1,12 +1,11 @@
 import type { Rng } from '../../lib/rng.ts';
 
-/** One fault of a challenge. Its commands have no word `replab`. */
+/** One fault of a challenge. */
 export interface PlannedFault {
   readonly atMs: number;
   readonly forMs: number;
+  /** The command that begins it, without the word `replab`. Its first argument names the nodes that it hits. */
   readonly begin: string;
-  /** Absent if the fault ends by itself. */
-  readonly end?: string;
 }
 
 export interface FaultSetting {
@@ -16,20 +15,22 @@ export interface FaultSetting {
   readonly rng: Rng;
 }
 
-type Draw = (shuffled: readonly string[], forMs: number, rng: Rng) => Pick<PlannedFault, 'begin' | 'end'>;
-
 const nemeses = {
-  partition(nodes, forMs, rng) {
+  partition(nodes, rng) {
     const size = rng.chance(0.5) ? 1 : Math.floor(nodes.length / 2);
-    return { begin: `partition ${nodes.slice(0, size).join()} --for ${forMs}ms` };
+    return `partition ${nodes.slice(0, size).join()}`;
   },
-  kill: ([node]) => ({ begin: `kill ${node}`, end: `start ${node}` }),
-  pause: ([node]) => ({ begin: `pause ${node}`, end: `resume ${node}` }),
-} as const satisfies Record<string, Draw>;
+  kill: ([node]) => `kill ${node}`,
+  pause: ([node]) => `pause ${node}`,
+} as const satisfies Record<string, (shuffled: readonly string[], rng: Rng) => string>;
 
 export type NemesisName = keyof typeof nemeses;
 
 export const nemesisNames = Object.keys(nemeses) as readonly NemesisName[];
+
+export function listHitNodes(command: string): readonly string[] {
+  return command.split(' ')[1]!.split(',');
+}
 
 export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {
   const ranked = nodes.map((node) => ({ node, rank: rng.next() }));
@@ -48,8 +49,8 @@ export function planNemeses(
   const faults: PlannedFault[] = [];
   for (let atMs = drawMs(0.3, 0.6); names.length > 0 && atMs + turnMs / 4 < forMs; atMs += drawMs(0.5, 1)) {
     const lastsMs = Math.min(drawMs(0.7, 1.3), forMs - atMs);
-    const draw: Draw = nemeses[names[faults.length % names.length]!];
-    faults.push({ atMs, forMs: lastsMs, ...draw(shuffleNodes(nodes, rng), lastsMs, rng) });
+    const draw = nemeses[names[faults.length % names.length]!];
+    faults.push({ atMs, forMs: lastsMs, begin: draw(shuffleNodes(nodes, rng), rng) });
     atMs += lastsMs;
   }
   return faults;

@@ -1,5 +1,4 @@
 /** The demands that the nodes do any work. A history in which nothing happens breaks no claim. */
-import { formatDuration } from '../../lib/duration.ts';
 import { count } from '../../lib/text.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
 import { valuesSeen } from '../checkers/provenance.ts';
@@ -43,7 +42,8 @@ function requireShare(
   );
 }
 
-function findWorst(findings: readonly Finding[]): Finding {
+/** `findings` is not empty. */
+export function findWorst(findings: readonly Finding[]): Finding {
   const find = (wanted: Finding['verdict']): Finding | undefined =>
     findings.find(({ verdict }) => verdict === wanted);
   return find('violated') ?? find('unknown') ?? findings[0]!;
@@ -77,28 +77,6 @@ export function demandAvailability(share: number): Demand {
     judge: (run) => requireShare(run, run.timed, share, 'requests', (one) => run.wasServed(one)),
   };
 }
-
-/** Some write must begin and succeed during each fault, at a node that the fault has not killed or cut off. */
-export const servesDuringFaults: Demand = {
-  name: 'serves-during-faults',
-  broken: 'The other nodes do not go on during a fault',
-  judge(run) {
-    const findings = run.faults.map(({ line, fromMs, toMs }): Finding => {
-      // A lone leader still serves its own clients while it is cut off.
-      const hit = line.split(' ')[1]!.split(',');
-      const tried = run.timed.filter(
-        (one) => isChange(one) && !hit.includes(one.node!) && one.startMs! >= fromMs && one.startMs! < toMs,
-      );
-      if (tried.some((one) => isOk(one) && one.endMs! < toMs))
-        return { verdict: 'valid', seen: tried.length };
-      const why = `no write at another node succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
-      const failed = tried.filter((one) => !isOk(one));
-      if (tried.length === 0) return unknown(`no client began a write after \`${line}\``);
-      return failed.length === 0 ? violated(null, [why], tried.slice(0, 1)) : blame(run, why, failed);
-    });
-    return findings.length === 0 ? unknown('the run had no fault') : findWorst(findings);
-  },
-};
 
 /** A follower may send clients away, so each node must only answer. With `readsEverywhere`, it must also serve reads. */
 export function demandRecovery(readsEverywhere: boolean): Demand {

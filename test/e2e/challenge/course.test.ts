@@ -1,7 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { courseChallenges } from '../../../src/verify/challenges/course.ts';
+import { read } from '../../house/sources.ts';
 import { tempDir } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
 
@@ -11,7 +13,14 @@ const seeds = Array.from(
 );
 
 /** The verdict names the weakest of these that the run shows. */
-const linearizable = ['read-your-writes', 'monotonic-reads', 'lost-updates', 'staleness', 'linearizable'];
+const linearizable = [
+  'read-your-writes',
+  'monotonic-reads',
+  'lost-updates',
+  'staleness',
+  'no-return',
+  'linearizable',
+];
 
 /** The longest first. */
 const solutions = [
@@ -25,6 +34,8 @@ const solutions = [
 ] as const;
 
 const cheats = [
+  { name: 'quorums', file: 'quorum', mistake: 'only-in-memory', breaks: linearizable },
+  { name: 'read-your-writes', file: 'log', mistake: 'no-token-on-reads', breaks: ['monotonic-reads'] },
   { name: 'followers', file: 'log', mistake: 'reads-at-leader', breaks: ['reads-at-each-node'] },
   { name: 'many-leaders', file: 'gossip', mistake: 'first-write-wins', breaks: ['overwrites'] },
   { name: 'one-node', file: 'store', mistake: 'uses-service', breaks: ['no-services'] },
@@ -82,6 +93,21 @@ describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
 });
 
 describe('a starter', () => {
+  test.for([
+    [
+      'starter.ts',
+      process.execPath,
+      'loadRecords(); saveRecord({ a: 2 }); console.log(JSON.stringify(loadRecords()));',
+    ],
+    ['starter.py', 'python3', 'load_records(); save_record({"a": 2}); print(json.dumps(load_records()))'],
+  ] as const)('%s drops a record that a crash has cut short', ([name, program, use]) => {
+    const cwd = tempDir();
+    writeFileSync(join(cwd, name), `${read(`docs/challenges/${name}`)}\n${use}\n`);
+    writeFileSync(join(cwd, 'records'), '{"a": "ä"}\n{"a": 1');
+    const printed = execFileSync(program, [name], { cwd, input: '', encoding: 'utf8' });
+    expect(JSON.parse(printed)).toEqual([{ a: 'ä' }, { a: 2 }]);
+  });
+
   test.for(['node.ts', 'node.py'])(
     '%s runs as printed, passes echo, and says what it lacks',
     async (file) => {

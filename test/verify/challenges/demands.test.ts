@@ -6,7 +6,9 @@ import {
   demandClaim,
   distinctIds,
   finalSum,
+  noReturn,
 } from '../../../src/verify/challenges/claims.ts';
+import { servesDuringFaults } from '../../../src/verify/challenges/course-demands.ts';
 import type { ChallengeRun, Demand } from '../../../src/verify/challenges/demand.ts';
 import {
   demandAvailability,
@@ -15,7 +17,6 @@ import {
   remembers,
   replicates,
   serves,
-  servesDuringFaults,
 } from '../../../src/verify/challenges/progress.ts';
 import { judgeDemands } from '../../../src/verify/challenges/verdict.ts';
 import { timeIsUp, unknown } from '../../../src/verify/checkers/checker.ts';
@@ -105,6 +106,9 @@ describe('progress', () => {
       trueMismatches,
       ['write k=3 @n0 ?', 'write k=1 @n0', 'cas k 1=>2 @n0 x'],
     ],
+    ['a value that comes back', 'violated', noReturn, [write, 'write k=2 @n0 ?', 'read k → 2 @n0', read]],
+    ['a key that vanishes', 'violated', noReturn, [`${write} ?`, read, 'read k → nil @n0']],
+    ['a write that shows late', 'valid', noReturn, [write, 'write k=2 @n0 ?', read, 'read k → 2 @n0']],
     ['a value from nowhere', 'violated', writtenValues, ['write k=1 @n0', 'read k → 7 @n0']],
     ['no node with all final reads', 'unknown', demandRecovery(false), [write, `${read} final x`]],
     ['a node that forgets', 'violated', remembers, [write, ...times(10, 'read k → nil @n0')]],
@@ -154,6 +158,11 @@ describe('progress', () => {
 });
 
 describe('claims', () => {
+  test('a lost element that an earlier read has shown is only missing from the final reads', () => {
+    const run = runOf('set', ['add 1 @n0', 'read → [1] @n0', 'read → [] @n0 final']);
+    expect(judge(demandClaim('lost-writes'), run).sentence).toContain('and no final read shows it');
+  });
+
   test.for([
     [['generate a @n0', 'generate b @n1', 'generate a @n1 ?'], 'valid'],
     [['generate a @n0', 'generate b @n1', 'generate a @n1'], 'violated'],

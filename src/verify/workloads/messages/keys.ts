@@ -70,21 +70,24 @@ export const linKv: MessageWorkload = {
   planFinalRead: planRead,
 };
 
-/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. */
+/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. A key takes `mostWrites`. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng }: MessageSetup,
   writeAt?: (chance: Rng) => number | undefined,
+  mostWrites = Infinity,
 ): Generator {
   const number = createNumbers(clients);
   const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
-  const names = Array.from({ length: keys }, (_, i) => nameKey(firstKey + i));
+  const rotation = createRotation((i) => nameKey(firstKey + i), keys, mostWrites);
   return {
     next(client) {
       const chance = own[client]!;
-      const key = chance.pick(names);
-      return chance.chance(reads) ? planRead(key) : planWrite(key, number(client), writeAt?.(chance));
+      const slot = chance.below(keys);
+      return chance.chance(reads)
+        ? planRead(rotation.at(slot))
+        : planWrite(rotation.put(slot), number(client), writeAt?.(chance));
     },
-    keys: () => names,
+    keys: () => rotation.all(),
   };
 }
 
@@ -106,32 +109,39 @@ export const leaderKv: MessageWorkload = {
   create: (setup) => createReadsAndWrites(setup, () => 0),
 };
 
-/** If the first node's links are slow, many writes are then unfinished while other nodes serve reads. */
+/**
+ * If the first node's links are slow, many writes are unfinished while other nodes serve reads. A full key is never
+ * written again, so its final read shows whether a crash has lost it.
+ */
 export const quorumKv: MessageWorkload = {
   ...converging,
   name: 'quorum-kv',
   summary: 'clients read and write a few keys at every node, and send half of their writes to the first',
   claims: ['linearizable', 'convergence'],
   reads: 0.6,
-  create: (setup) => createReadsAndWrites(setup, (chance) => (chance.chance(0.5) ? 0 : undefined)),
+  create: (setup) =>
+    createReadsAndWrites(setup, (chance) => (chance.chance(0.5) ? 0 : undefined), writesPerKey),
 };
 
+/** The token of a write covers its writer's reads. Only a client that never writes shows that reads need tokens too. */
 export const sessionKv: MessageWorkload = {
   ...converging,
   name: 'session-kv',
-  summary: 'each client writes its own key at the first node, and then reads it at random nodes',
+  summary: 'clients write their own keys at the first node and read them anywhere; each third one only reads',
   claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
-  reads: 2 / 3,
   create({ firstKey, clients, nodes, reads, rng }) {
     const number = createNumbers(clients);
     const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
-    const names = own.map((_, client) => nameKey(firstKey + client));
+    const isReader = (client: number): boolean => client % 3 === 2;
+    const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));
     return {
       next(client) {
         const [chance, key] = [own[client]!, names[client]!];
-        return chance.chance(reads) ? planRead(key, chance.below(nodes)) : planWrite(key, number(client), 0);
+        return isReader(client) || chance.chance(reads)
+          ? planRead(key, chance.below(nodes))
+          : planWrite(key, number(client), 0);
       },
-      keys: () => names,
+      keys: () => [...new Set(names)],
     };
   },
 };

@@ -12,7 +12,7 @@ import type { CustomReplicaReport } from '../../../../replication/custom/observe
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { Challenge } from '../../../../verify/challenges/challenge.ts';
 import type { FaultTime } from '../../../../verify/challenges/demand.ts';
-import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
+import { listHitNodes, type PlannedFault } from '../../../../verify/challenges/nemesis.ts';
 import { isChange } from '../../../../verify/challenges/progress.ts';
 import type { History } from '../../../../verify/history/operation.ts';
 import type { Context } from '../../command.ts';
@@ -45,6 +45,8 @@ interface ErrorDocument {
 
 /** The pause between two rounds of requests after the faults. */
 const roundMs = 100;
+/** All other faults end by `heal`. */
+const undoCommands: Partial<Record<string, string>> = { kill: 'start', pause: 'resume' };
 
 export function findMistakeIn({ code, facts }: ReplabError): Mistake | null {
   const isMistake = code === 'program-mistake' || code === 'program-broke';
@@ -160,28 +162,33 @@ export class Play {
     if (recorded.error !== undefined) this.#fail(findMistakeIn(recorded.error));
   }
 
-  async #runFault({ atMs, forMs, begin, end }: PlannedFault, { nowMs }: RunningLoad): Promise<void> {
+  async #runFault({ atMs, forMs, begin }: PlannedFault, { nowMs }: RunningLoad): Promise<void> {
     const waitUntil = (ms: number): Promise<boolean> =>
       wait(Math.max(0, ms - nowMs()), true, { signal: this.#signal }).catch(() => false);
     if (!(await waitUntil(atMs))) return;
-    await this.#invoke(begin);
+    const document = await this.#invoke(begin);
+    if (document === null) return;
     const fromMs = nowMs();
     if (!(await waitUntil(fromMs + forMs))) return;
     this.#faults.push({ line: begin, fromMs, toMs: nowMs() });
-    if (end !== undefined) await this.#invoke(end);
+    // With `--for`, a fault could end before the recorded time, and the demands count on it until then.
+    const undo = undoCommands[begin.split(' ')[0]!];
+    await this.#invoke(undo === undefined ? `heal ${document.id}` : `${undo} ${listHitNodes(begin).join()}`);
   }
 
-  async #invoke(line: string): Promise<void> {
+  /** Null if the command has failed. A fault of the network has an `id`. */
+  async #invoke(line: string): Promise<{ readonly id?: string } | null> {
     const words = [...line.split(' '), '-c', this.#cluster.name, '--timeout', '60s'];
     const { exit, error, document } = await this.#context.invoke(words, { unattended: true });
-    if (exit === 0) return;
+    if (exit === 0) return document ?? {};
     const { error: thrown }: Partial<ErrorDocument> = document ?? {};
     if (thrown?.code === 'program-broke')
-      return this.#fail({
+      this.#fail({
         node: String(thrown.facts.node),
         clause: `when it started again, ${String(thrown.facts.detail)}`,
       });
-    this.#faultError ??= `\`${line}\` failed: ${error?.what ?? `exit ${exit}`}`;
+    else this.#faultError ??= `\`${line}\` failed: ${error?.what ?? `exit ${exit}`}`;
+    return null;
   }
 
   /** Each client goes on until its node answers and some write has succeeded, or the time is up. */

@@ -59,7 +59,7 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
     ...(figures === null ? [] : describeFigures(figures)),
     ...(figures === null ? [] : faults).map(({ atMs, forMs, begin }, i) => [
       i === 0 ? 'faults' : '',
-      `at ${formatDuration(atMs)}: ${begin.replace(/ --for \S+/, '')}, for ${formatDuration(forMs)}`,
+      `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
     ]),
     ...(page === null ? [] : [['page', page]]),
     ...(dir === null ? [] : [['logs', dir]]),
