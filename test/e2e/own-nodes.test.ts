@@ -141,6 +141,12 @@ test('kept data run their program again, and no child outlives a killed supervis
   await until('the child has ended', () => !isAlive(child));
 });
 
+test('n0 is no name of a built-in node, so a fault on it keeps the exit code of the releases', async () => {
+  const own = await cluster('--nodes', '2');
+  const { exit, document } = await own.say(['partition', 'n0', '--json']);
+  expect([exit, document]).toMatchObject([3, { error: { code: 'bad-fault' } }]);
+});
+
 test.for(['up -c own --program', 'challenge echo --'])('a lab cannot use %s', async (line) => {
   const dir = tempDir();
   const [lab, trace] = [join(dir, 'lab.md'), join(dir, 'trace')];

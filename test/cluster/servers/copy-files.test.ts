@@ -1,0 +1,15 @@
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { copyFiles } from '../../../src/cluster/servers/copy-files.ts';
+import { tempDir } from '../../support/until.ts';
+
+test('a relative link in a copy works without the original', async () => {
+  const [from, to] = [join(tempDir(), 'disk'), join(tempDir(), 'saved')];
+  mkdirSync(from);
+  writeFileSync(join(from, 'log.7'), 'entries');
+  symlinkSync('log.7', join(from, 'current'));
+  await copyFiles(from, to);
+  rmSync(from, { recursive: true });
+  expect(readFileSync(join(to, 'current'), 'utf8')).toBe('entries');
+});
