@@ -1,4 +1,5 @@
 import { compareText } from './text.ts';
+import { tryOr } from './try-or.ts';
 
 const { rawJSON, isRawJSON } = JSON as unknown as {
   rawJSON(this: void, digits: string): unknown;
@@ -8,6 +9,11 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
 /** As `JSON.parse`, but integers that a number would round become values that `JSON.stringify` writes as they came. */
 export function parseExactJson(text: string): unknown {
   return /(?:^|[\s:,[])-?\d{16}/.test(text) ? JSON.parse(text, keepDigits) : JSON.parse(text);
+}
+
+/** Undefined if the text is no JSON. */
+export function tryExactJson(text: string): unknown {
+  return tryOr(() => parseExactJson(text), undefined);
 }
 
 function keepDigits(

@@ -1,6 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
-import { tryOr } from '../../lib/try-or.ts';
+import { isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import type { Body } from '../../model/message-body.ts';
 import { listenLocally } from '../../node/process/receiver.ts';
 import type { ClientLine, PortAnswer } from './client-wire.ts';
@@ -61,7 +60,7 @@ export class ProgramPort {
       for (const { close } of waiting) close();
     });
     const onLine = (line: string): void => {
-      const asked = tryOr(() => parseExactJson(line), undefined);
+      const asked = tryExactJson(line);
       if (!isClientLine(asked)) return void socket.destroy();
       const write = (answer: PortAnswer): void =>
         void socket.write(`${JSON.stringify({ id: asked.id, ...answer })}\n`);

@@ -1,11 +1,10 @@
 import type { KnownValues } from '../../cluster/client/engine-access.ts';
-import { formatCanonicalJson, isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
+import { formatCanonicalJson, isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import { hash48 } from '../../lib/hash.ts';
 import { decodeText, errorCodes, type Body } from '../../model/message-body.ts';
 import type { CustomStatus, Told } from '../../replication/custom/status.ts';
 import { isNodeName } from '../../replication/node-id.ts';
 import { quoteStart } from '../../lib/controls.ts';
-import { tryOr } from '../../lib/try-or.ts';
 
 /** A line on standard error that begins with this tells replab the state of the node. */
 export const stateMark = 'replab:';
@@ -46,7 +45,7 @@ export class KnownState {
 
   /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
   notePrinted(line: string): string | null {
-    const given = tryOr(() => parseExactJson(line.slice(stateMark.length)), undefined);
+    const given = tryExactJson(line.slice(stateMark.length));
     if (!isJsonObject(given))
       return `it printed no JSON object after \`${stateMark}\` in ${quoteStart(line)}`;
     for (const [name, value] of Object.entries(given)) {
@@ -64,7 +63,7 @@ export class KnownState {
 
   /** `askedMs`: when the node got the request. */
   noteAnswer(request: Body, reply: Body, askedMs: number): void {
-    if (writeReplies.has(reply.type)) this.#writtenMs = Math.max(this.#writtenMs, askedMs);
+    if (confirmsWrite(request, reply)) this.#writtenMs = Math.max(this.#writtenMs, askedMs);
     const shown = findShownValue(request, reply);
     if (shown === undefined) return;
     const key = request.key === undefined ? 'read' : decodeText(request.key);
@@ -97,13 +96,16 @@ export class KnownState {
     const pairs = Object.entries(printed.values).map(([key, value]) => {
       // The text "1" keeps its quotes, so that it differs from the number.
       const text =
-        typeof value === 'string' && tryOr(() => parseExactJson(value), undefined) === undefined
-          ? value
-          : formatCanonicalJson(value);
+        typeof value === 'string' && tryExactJson(value) === undefined ? value : formatCanonicalJson(value);
       return [key, text, measureAge(printed.atMs)] as const;
     });
     return { source: 'printed', pairs, isOutdated: printed.atMs < this.#writtenMs };
   }
+}
+
+function confirmsWrite({ txn }: Body, { type }: Body): boolean {
+  if (type !== 'txn_ok') return writeReplies.has(type);
+  return Array.isArray(txn) && txn.some((step) => Array.isArray(step) && step[0] !== 'r');
 }
 
 /** The value that a reply shows or confirms. Null: the key is missing. Undefined: the reply says nothing about a value. */

@@ -1,9 +1,8 @@
 /** The messages of Maelstrom's protocol, and the limits on what a program may print. */
 import type { Body } from '../../model/message-body.ts';
-import { isJsonObject, parseExactJson } from '../../lib/exact-json.ts';
+import { isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import { quoteStart } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
-import { tryOr } from '../../lib/try-or.ts';
 
 export interface Envelope {
   readonly id?: unknown;
@@ -30,7 +29,7 @@ export const programLimits = {
 /** Reads a line of standard output. A text says what is wrong with it, as a clause that begins with `it`. */
 export function parseEnvelope(line: string): Envelope | string {
   if (line.startsWith('\uFEFF')) return `it printed a byte order mark before ${quoteStart(line.slice(1))}`;
-  const value = tryOr(() => parseExactJson(line), undefined);
+  const value = tryExactJson(line);
   if (!isJsonObject(value)) {
     const rule = /^\s*\{/.test(line)
       ? 'each message is one whole JSON object on one line'

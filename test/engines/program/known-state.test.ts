@@ -32,6 +32,26 @@ test('values that are older than an acknowledged write prove no agreement', () =
   expect(a.listValues().isOutdated).toBe(true);
 });
 
+test.for([
+  ['r', false],
+  ['w', true],
+  ['append', true],
+] as const)('after a transaction with the step %s, printed values are outdated: %s', ([step, isOutdated]) => {
+  const known = print({ values: {} });
+  known.noteAnswer(
+    {
+      type: 'txn',
+      txn: [
+        ['r', 1, null],
+        [step, 1, 2],
+      ],
+    },
+    { type: 'txn_ok' },
+    performance.now() + 1,
+  );
+  expect(known.listValues()).toMatchObject({ isOutdated });
+});
+
 test('a follower stays behind a leader that has fallen silent', () => {
   const [observer, follower] = [new CustomObserver(), print({ position: 0 })];
   observe(observer, print({ position: 1 }), follower);
