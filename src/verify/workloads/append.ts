@@ -1,5 +1,5 @@
 import { createRotation } from './rotation.ts';
-import { createNumbers } from './unique.ts';
+import { createNumbers, forkClients } from './unique.ts';
 import type { Answer, Workload } from './workload.ts';
 
 /** The most elements in one list. It is small, because each append sends the whole list. */
@@ -14,7 +14,7 @@ export const append: Workload = {
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const lists = createRotation((i) => `${prefix}/a${i}`, keys, listMax);
     return {
       next(client) {

@@ -1,3 +1,4 @@
+import { forkClients } from './unique.ts';
 import type { Answer, Workload } from './workload.ts';
 
 export const counter: Workload = {
@@ -8,7 +9,7 @@ export const counter: Workload = {
   excluded: ['linearizable', 'sequential'],
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/c${i}`);
     return {
       next(client) {

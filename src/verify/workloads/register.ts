@@ -1,4 +1,4 @@
-import { createNumbers } from './unique.ts';
+import { createNumbers, forkClients } from './unique.ts';
 import type { Workload } from './workload.ts';
 
 export const register: Workload = {
@@ -10,7 +10,7 @@ export const register: Workload = {
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/k${i}`);
     return {
       next(client) {

@@ -1,5 +1,5 @@
 import { createRotation } from './rotation.ts';
-import { createNumbers } from './unique.ts';
+import { createNumbers, forkClients } from './unique.ts';
 import type { Workload } from './workload.ts';
 
 /** The most elements in one set. It is small, because each read returns all of them. */
@@ -14,7 +14,7 @@ export const set: Workload = {
   reads: 0.2,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const sets = createRotation((i) => `${prefix}/s${i}`, keys, setMax);
     return {
       next(client) {

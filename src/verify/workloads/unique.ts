@@ -1,3 +1,10 @@
+import type { Rng } from '../../lib/rng.ts';
+
+/** Each client draws from its own source, so that the speed of others does not change its operations. */
+export function forkClients(rng: Rng, clients: number): readonly Rng[] {
+  return Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+}
+
 /**
  * Creates numbers for operations. No two operations share a number, and a client always gets its numbers in the same
  * order.

@@ -1,7 +1,7 @@
 /** Workloads of `read`, `write` and `cas`. Each value is written once, so a read shows which write it saw. */
 import type { Rng } from '../../../lib/rng.ts';
 import { createRotation } from '../rotation.ts';
-import { createNumbers } from '../unique.ts';
+import { createNumbers, forkClients } from '../unique.ts';
 import type { Generator } from '../workload.ts';
 import {
   isWholeNumber,
@@ -48,7 +48,7 @@ export const linKv: MessageWorkload = {
   converges: false,
   create({ firstKey, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
     const latest = new Map<string, number>();
     return {
@@ -58,7 +58,7 @@ export const linKv: MessageWorkload = {
         if (chance.chance(reads)) return planRead(rotation.at(slot));
         const [key, to, isCas] = [rotation.put(slot), number(client), chance.chance(0.5)];
         const from = latest.get(key);
-        // A `cas` that expects a replaced value must fail.
+        // Three in ten `cas` are not noted, so that the next one expects an old value and must fail.
         if (!isCas || chance.chance(0.7)) latest.set(key, to);
         if (!isCas || from === undefined) return planWrite(key, to);
         const call = planChange({ type: 'cas', key: numberKey(key), from, to }, [from, to]);
@@ -70,14 +70,14 @@ export const linKv: MessageWorkload = {
   planFinalRead: planRead,
 };
 
-/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. A key takes `mostWrites`. */
+/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `mostWrites`, a new key replaces a key. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng }: MessageSetup,
   writeAt?: (chance: Rng) => number | undefined,
   mostWrites = Infinity,
 ): Generator {
   const number = createNumbers(clients);
-  const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+  const own = forkClients(rng, clients);
   const rotation = createRotation((i) => nameKey(firstKey + i), keys, mostWrites);
   return {
     next(client) {
@@ -131,7 +131,7 @@ export const sessionKv: MessageWorkload = {
   claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
   create({ firstKey, clients, nodes, reads, rng }) {
     const number = createNumbers(clients);
-    const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+    const own = forkClients(rng, clients);
     const isReader = (client: number): boolean => client % 3 === 2;
     const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));
     return {

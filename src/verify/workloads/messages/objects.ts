@@ -2,7 +2,7 @@
 import type { Rng } from '../../../lib/rng.ts';
 import type { Operation } from '../../history/operation.ts';
 import { onlyKey } from '../../history/steps.ts';
-import { createNumbers } from '../unique.ts';
+import { createNumbers, forkClients } from '../unique.ts';
 import type { Generator, MessageCall } from '../workload.ts';
 import {
   isNumberList,
@@ -27,7 +27,7 @@ function mixReads(
   read: PlannedMessage,
   planAdd: (client: number, chance: Rng) => PlannedMessage,
 ): Generator {
-  const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+  const own = forkClients(rng, clients);
   return {
     next: (client) => (own[client]!.chance(reads) ? read : planAdd(client, own[client]!)),
     keys: () => [onlyKey],

@@ -1,7 +1,7 @@
 /** Workloads whose requests are transactions: lists of `[f, key, value]`. */
 import type { Value } from '../../history/value.ts';
 import { createRotation } from '../rotation.ts';
-import { createNumbers } from '../unique.ts';
+import { createNumbers, forkClients } from '../unique.ts';
 import {
   isNumberList,
   isWholeNumber,
@@ -51,7 +51,7 @@ function defineTransactions({ write, readValue, isReadValue, ...words }: TxnWord
     converges: false,
     create({ firstKey, keys, clients, reads, rng }) {
       const number = createNumbers(clients);
-      const own = Array.from({ length: clients }, (_, client) => rng.fork(`client ${client}`));
+      const own = forkClients(rng, clients);
       const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
       const planStep = (client: number): Step => {
         const slot = own[client]!.below(keys);
