@@ -16,7 +16,7 @@ const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
-/** A process counts as ended with its first thread, but its port stays open until the last one has ended. */
+/** The longest wait for the port of a stopped server. A process counts as ended before its last thread has closed that. */
 const closingMs = 2000;
 
 export const jobsAdvice =
