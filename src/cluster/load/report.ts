@@ -24,6 +24,10 @@ export interface Recorded {
 /** The code of a `cas` that found another value than it expected. It has not happened, but the node has served it. */
 export const casMismatch = 'cas-mismatch';
 
+export function wasServed({ code }: Recorded): boolean {
+  return code === null || code === casMismatch;
+}
+
 /** `refused` includes these. */
 export function countMismatches({ errors }: Pick<LoadReport, 'errors'>): number {
   return errors.find(({ code }) => code === casMismatch)?.count ?? 0;

@@ -17,6 +17,7 @@ import {
   type Recorded,
   type SessionCosts,
   casMismatch,
+  wasServed,
   costsOf,
   reportOf,
 } from './report.ts';
@@ -238,7 +239,7 @@ async function runSlot(
     if (dueMs === null) return;
     const recorded = await runOperation(dependencies, slot, dueMs);
     onDone(recorded);
-    if (recorded.code !== null && recorded.code !== casMismatch) await dependencies.pace.rest();
+    if (!wasServed(recorded)) await dependencies.pace.rest();
   }
 }
 

@@ -1,6 +1,6 @@
 import type { MessageWorkload } from '../workloads/messages/message-workload.ts';
 import type { TopologyName } from '../workloads/messages/topologies.ts';
-import { demandClaim, distinctIds, finalSum, trueMismatches, type IsolationLevel } from './claims.ts';
+import { demandClaim, distinctIds, finalSum, type IsolationLevel } from './claims.ts';
 import type { Demand } from './demand.ts';
 import type { FaultSetting, PlannedFault } from './nemesis.ts';
 import {
@@ -11,6 +11,7 @@ import {
   replicates,
   serves,
 } from './progress.ts';
+import { trueMismatches } from './single-values.ts';
 
 /** All that a run of a program needs besides the seed. */
 export interface Challenge {
@@ -33,7 +34,7 @@ export interface Challenge {
 
 interface Strictness {
   readonly isolation: IsolationLevel;
-  /** The share of requests that must succeed; null: `serves` decides. */
+  /** The share of requests that must succeed, if that is more than `serves` demands. */
   readonly availability: number | null;
 }
 

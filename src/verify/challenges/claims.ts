@@ -4,11 +4,11 @@ import { checkers, type ClaimName } from '../checkers/checkers.ts';
 import { judgeHistory } from '../checkers/judge.ts';
 import { describeOperation } from '../checkers/words.ts';
 import { findUnwrittenRead } from '../checkers/provenance.ts';
-import { precedes, type Operation } from '../history/operation.ts';
-import { isList, type Value } from '../history/value.ts';
+import type { Operation } from '../history/operation.ts';
 import { listPossibleSums } from '../workloads/messages/objects.ts';
 import type { ChallengeRun, Demand } from './demand.ts';
 import { readUncommitted } from './read-uncommitted.ts';
+import { noReturn } from './single-values.ts';
 
 const brokenWords = {
   'read-your-writes': 'A client missed its own write',
@@ -50,54 +50,6 @@ export const writtenValues: Demand = {
   judge: ({ subject, operations }) =>
     findUnwrittenRead(subject!) ?? { verdict: 'valid', seen: operations.length },
 };
-
-/** `linearizable` ignores a failed `cas`. This finds one whose key had the expected value from its start to its end. */
-export const trueMismatches: Demand = {
-  name: 'true-mismatches',
-  broken: 'A cas failed although its key had the old value',
-  judge(run) {
-    const changes = run.operations.filter(({ f }) => f !== 'read');
-    for (const own of Map.groupBy(changes, ({ key }) => key).values()) {
-      const writes = own.filter(({ outcome }) => outcome !== 'fail');
-      for (const cas of own.filter((one) => one.outcome === 'fail' && run.wasServed(one))) {
-        const [from] = cas.input as readonly Value[];
-        const source = writes.find((one) => findValueAfter(one) === from);
-        if (source === undefined || !precedes(source, cas)) continue;
-        if (writes.some((one) => one !== source && !precedes(one, source) && !precedes(cas, one))) continue;
-        const why = `${describeOperation(cas)} failed, but no write came between ${describeOperation(source)} and its end`;
-        return violated(null, [why], [source, cas]);
-      }
-    }
-    return { verdict: 'valid', seen: changes.length };
-  },
-};
-
-/** Each value is written once, so it cannot come back. This is the usual sign of a read without repair. */
-export const noReturn: Demand = {
-  name: 'no-return',
-  broken: 'A replaced value came back',
-  judge({ operations }) {
-    const done = operations.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.end - b.end);
-    for (const own of Map.groupBy(done, ({ key }) => key).values())
-      for (const [value, showing] of Map.groupBy(own, findValueAfter)) {
-        // A key is missing before all operations.
-        const before = value === null ? [] : showing.slice(0, 1);
-        const other = own.find(
-          (one) => findValueAfter(one) !== value && before.every((first) => precedes(first, one)),
-        );
-        const read = other && showing.find((one) => one.f === 'read' && precedes(other, one));
-        if (read === undefined) continue;
-        const steps = [...before, other!, read];
-        return violated(null, [steps.map((one) => describeOperation(one)).join(', then ')], steps);
-      }
-    return { verdict: 'valid', seen: done.length };
-  },
-};
-
-/** The value of its key after a `read`, `write` or `cas`, if that has succeeded. */
-export function findValueAfter({ f, input, output }: Operation): Value | undefined {
-  return f === 'read' ? output : isList(input) ? input[1] : input;
-}
 
 export function demandClaim(name: DemandedClaim): Demand {
   const checker: Checker = checkers.find((one) => one.name === name) ?? readUncommitted;

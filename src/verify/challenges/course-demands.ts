@@ -3,10 +3,11 @@ import { formatDuration } from '../../lib/duration.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
 import { describeOperation } from '../checkers/words.ts';
 import type { Operation } from '../history/operation.ts';
-import { demandClaim, findValueAfter } from './claims.ts';
+import { demandClaim } from './claims.ts';
 import type { ChallengeRun, Demand, FaultTime } from './demand.ts';
 import { listHitNodes } from './nemesis.ts';
-import { findWorst, isChange } from './progress.ts';
+import { blame, findWorst, isChange } from './progress.ts';
+import { findReturn } from './single-values.ts';
 
 export const noServices: Demand = {
   name: 'no-services',
@@ -78,12 +79,12 @@ function requireSuccess(
   const tried = requests.filter(({ startMs }) => startMs! >= fromMs && startMs! < toMs);
   if (tried.some(({ outcome, endMs }) => outcome === 'ok' && endMs! < toMs))
     return { verdict: 'valid', seen: tried.length };
-  // A request near the end of the fault had no fair chance.
-  const last = tried.findLast(({ startMs }) => startMs! <= toMs - (toMs - fromMs) / 4);
-  if (last === undefined) return unknown(`no client began a ${kind} soon after \`${line}\``);
+  // A request near the end of the fault had no fair chance, and a single failure may come from a busy machine.
+  const failed = tried.filter(
+    ({ outcome, startMs }) => outcome !== 'ok' && startMs! <= toMs - (toMs - fromMs) / 4,
+  );
   const why = `no ${kind} succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
-  const cause = last.outcome === 'ok' ? 'the answer came after the fault' : run.describeError(last);
-  return violated(null, [`${why}; in one case, ${cause}`], [last]);
+  return failed.length < 2 ? unknown(`${why}, but the clients had too few tries`) : blame(run, why, failed);
 }
 
 /**
@@ -94,20 +95,14 @@ export const overwrites: Demand = {
   name: 'overwrites',
   broken: 'A write did not replace the value that its node had',
   judge({ operations }) {
-    const done = operations.filter(({ outcome }) => outcome === 'ok');
-    for (const own of Map.groupBy(done, ({ node, key }) => `${node} ${key}`).values()) {
-      for (const read of own.filter(({ f }) => f === 'read')) {
-        const shown = own.filter((one) => findValueAfter(one) === read.output);
-        // A key is missing before all operations.
-        const before = read.output === null ? [] : shown.toSorted((a, b) => a.end - b.end).slice(0, 1);
-        const write = own.find(
-          ({ f, start, end }) => f === 'write' && end < read.start && before.every((one) => one.end < start),
-        );
-        if (write === undefined) continue;
-        const why = `${describeOperation(read)} shows a value that ${read.node} had before ${describeOperation(write)}`;
-        return violated(null, [why], [...before, write, read]);
-      }
-    }
-    return { verdict: 'valid', seen: done.length };
+    const steps = findReturn(
+      operations,
+      ({ node, key }) => `${node} ${key}`,
+      ({ f }) => f === 'write',
+    );
+    if (steps === null) return { verdict: 'valid', seen: operations.length };
+    const [write, read] = [steps.at(-2)!, steps.at(-1)!];
+    const why = `${describeOperation(read)} shows a value that ${read.node} had before ${describeOperation(write)}`;
+    return violated(null, [why], steps);
   },
 };

@@ -1,8 +1,8 @@
-/** The chapter on replication as seven challenges. Each has a page in `docs/challenges/`. */
+/** The chapter on replication as challenges. Each has a page in `docs/challenges/`. */
 import type { Rng } from '../../lib/rng.ts';
 import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
 import type { Challenge } from './challenge.ts';
-import { demandClaim, trueMismatches, writtenValues } from './claims.ts';
+import { demandClaim, writtenValues } from './claims.ts';
 import {
   demandEachNode,
   leaderKeepsWrites,
@@ -13,6 +13,7 @@ import {
 } from './course-demands.ts';
 import { shuffleNodes, type PlannedFault } from './nemesis.ts';
 import { demandRecovery, replicates, serves } from './progress.ts';
+import { trueMismatches } from './single-values.ts';
 
 export interface CourseChallenge extends Challenge {
   readonly summary: string;
@@ -168,7 +169,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ratePerS: 40,
     keys: 2,
     withinMs: 1500,
-    forMs: 13_500,
+    forMs: 13_600,
     network: quick,
     planFaults({ nodes, rng }) {
       const others = shuffleNodes(nodes.slice(1), rng);
@@ -179,14 +180,14 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [-6400, `link n0:${rest} --delay 500ms --add`, 6200],
         [200, `partition ${others.slice(0, 2).join()} --add`, 1500],
         [400, `partition ${others.slice(2).join()} --add`, 1500],
-        [400, 'kill n0', 1800],
-        // For a moment all nodes are down, so only saved data survive.
-        [-400, `kill ${others.join()}`, 400],
+        [400, 'kill n0', 1500],
+        // Only saved data survive this.
+        [200, `kill ${nodes.join()}`, 200],
       ]);
     },
     demands: [
       ...basics,
-      limitToFaults(/^partition|^kill n0/, servesDuringFaults),
+      limitToFaults(/^partition|^kill n0$/, servesDuringFaults),
       demandClaim('linearizable'),
       demandClaim('convergence'),
     ],

@@ -4,7 +4,7 @@ import type { Rng } from '../../lib/rng.ts';
 export interface PlannedFault {
   readonly atMs: number;
   readonly forMs: number;
-  /** The command that begins it, without the word `replab`. Its first argument names the nodes that it hits. */
+  /** The command that begins it, without the word `replab`: `kill`, `pause`, or a fault of the network. */
   readonly begin: string;
 }
 
@@ -28,8 +28,10 @@ export type NemesisName = keyof typeof nemeses;
 
 export const nemesisNames = Object.keys(nemeses) as readonly NemesisName[];
 
+/** The nodes that the fault stops or cuts off. A slow link does neither. */
 export function listHitNodes(command: string): readonly string[] {
-  return command.split(' ')[1]!.split(',');
+  const [name, nodes] = command.split(' ');
+  return name === 'link' ? [] : nodes!.split(',');
 }
 
 export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {

@@ -19,7 +19,7 @@ export function isChange({ f, input }: Operation): boolean {
 }
 
 /** `failed` are operations that did not succeed. The last one stands for all. */
-function blame(run: ChallengeRun, why: string, failed: readonly Operation[]): Finding {
+export function blame(run: ChallengeRun, why: string, failed: readonly Operation[]): Finding {
   const last = failed.at(-1)!;
   return violated(null, [`${why}; in the last such case, ${run.describeError(last)}`], [last]);
 }

@@ -1,14 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { listDemands } from '../../../src/verify/challenges/challenge.ts';
+import { writtenValues, demandClaim, distinctIds, finalSum } from '../../../src/verify/challenges/claims.ts';
 import {
-  trueMismatches,
-  writtenValues,
-  demandClaim,
-  distinctIds,
-  finalSum,
-  noReturn,
-} from '../../../src/verify/challenges/claims.ts';
-import { servesDuringFaults } from '../../../src/verify/challenges/course-demands.ts';
+  demandEachNode,
+  overwrites,
+  servesDuringFaults,
+} from '../../../src/verify/challenges/course-demands.ts';
 import type { ChallengeRun, Demand } from '../../../src/verify/challenges/demand.ts';
 import {
   demandAvailability,
@@ -18,6 +15,7 @@ import {
   replicates,
   serves,
 } from '../../../src/verify/challenges/progress.ts';
+import { noReturn, trueMismatches } from '../../../src/verify/challenges/single-values.ts';
 import { judgeDemands } from '../../../src/verify/challenges/verdict.ts';
 import { timeIsUp, unknown } from '../../../src/verify/checkers/checker.ts';
 import { subjectOf, type SubjectKind } from '../../../src/verify/checkers/subject.ts';
@@ -106,6 +104,14 @@ describe('progress', () => {
       trueMismatches,
       ['write k=3 @n0 ?', 'write k=1 @n0', 'cas k 1=>2 @n0 x'],
     ],
+    [
+      'a cas after an unknown write that is over',
+      'violated',
+      trueMismatches,
+      ['write k=3 @n0 ?', 'read k → 3 @n0', write, 'cas k 1=>2 @n0 x'],
+    ],
+    ['a write that its node ignores', 'violated', overwrites, [write, read, 'write k=2 @n1', read]],
+    ['a write that loses to one of another node', 'valid', overwrites, [write, 'write k=2 @n1', read]],
     ['a value that comes back', 'violated', noReturn, [write, 'write k=2 @n0 ?', 'read k → 2 @n0', read]],
     ['a key that vanishes', 'violated', noReturn, [`${write} ?`, read, 'read k → nil @n0']],
     ['a write that shows late', 'valid', noReturn, [write, 'write k=2 @n0 ?', read, 'read k → 2 @n0']],
@@ -125,8 +131,19 @@ describe('progress', () => {
 
   test('a write at the node that is cut off shows no failover', () => {
     const faults = [{ line: 'isolate n0', fromMs: 0, toMs: 9 }];
-    const run = runOf(null, ['write k=1 @n0', 'write k=2 @n1 x'], { faults });
+    const run = runOf(null, [write, 'write k=2 @n1 x', 'write k=3 @n1 x'], { faults });
     expect(judge(servesDuringFaults, run).verdict).toBe('violated');
+  });
+
+  test.for([
+    ['kill n1', 'valid'],
+    ['isolate n1', 'violated'],
+    ['link n0:n1 --delay 5s', 'violated'],
+  ] as const)('a node that serves no read after `%s`: %s', ([line, verdict]) => {
+    const run = runOf(null, ['read k → 1 @n0', `${read} x`, `${read} x`], {
+      faults: [{ line, fromMs: 0, toMs: 9 }],
+    });
+    expect(judge(demandEachNode('read'), run).verdict).toBe(verdict);
   });
 
   test('one node that serves alone has not shown that it replicates', () => {
@@ -150,10 +167,12 @@ describe('progress', () => {
     const during = (fromMs: number, toMs: number) =>
       judge(
         servesDuringFaults,
-        runOf(null, [write, `${write} x`, write], { faults: [{ line: 'kill n1', fromMs, toMs }] }),
+        runOf(null, [write, `${write} x`, `${write} x`, write], {
+          faults: [{ line: 'kill n1', fromMs, toMs }],
+        }),
       );
-    const verdicts = [during(1, 6), during(1, 5), during(1, 4), during(6, 9)].map(({ verdict }) => verdict);
-    expect(verdicts).toEqual(['valid', 'violated', 'violated', 'unknown']);
+    const verdicts = [during(1, 8), during(1, 7), during(3, 7), during(8, 9)].map(({ verdict }) => verdict);
+    expect(verdicts).toEqual(['valid', 'violated', 'unknown', 'unknown']);
   });
 });
 

@@ -66,7 +66,7 @@ export const maelstromOptions = {
   ]),
   'nemesis-interval': decimal(
     'SECONDS',
-    `the longest usual time between two changes of the faults; the default is ${usual.intervalSeconds}`,
+    `about how long each fault lasts; the default is ${usual.intervalSeconds}`,
     0.5,
     3600,
   ),

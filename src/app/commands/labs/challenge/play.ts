@@ -1,11 +1,11 @@
 /** Runs the load and the faults of a challenge on a cluster of the program. */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { describeError, type ReplabError } from '../../../../cluster/control/errors/errors.ts';
+import type { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import type { LoadPlan } from '../../../../cluster/control/load-plan.ts';
 import { runAnnounced, type LoadDocument } from '../../../../cluster/load/announced.ts';
 import { quietMs } from '../../../../cluster/load/asked-finals.ts';
-import { casMismatch, type Recorded } from '../../../../cluster/load/report.ts';
+import type { Recorded } from '../../../../cluster/load/report.ts';
 import type { LoadRunOptions, RunningLoad } from '../../../../cluster/load/run.ts';
 import { readEvent } from '../../../../model/event.ts';
 import type { CustomReplicaReport } from '../../../../replication/custom/observer.ts';
@@ -16,6 +16,7 @@ import { listHitNodes, type PlannedFault } from '../../../../verify/challenges/n
 import { isChange } from '../../../../verify/challenges/progress.ts';
 import type { History } from '../../../../verify/history/operation.ts';
 import type { Context } from '../../command.ts';
+import { wasAnswered } from './answers.ts';
 
 /** A crash, or a breach of the protocol. The clause begins with `it`. */
 export interface Mistake {
@@ -79,8 +80,7 @@ export class Play {
     let faulting: Promise<unknown> = Promise.resolve();
     const hooks: Omit<LoadRunOptions, 'id' | 'startTMs' | 'interrupted'> = {
       signal: this.#signal,
-      beforeClients: (load) =>
-        void (faulting = Promise.all(planned.map((fault) => this.#runFault(fault, load)))),
+      beforeClients: (load) => void (faulting = this.#runFaults(planned, load)),
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
         this.#context.progress(`running: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`);
@@ -162,6 +162,16 @@ export class Play {
     if (recorded.error !== undefined) this.#fail(findMistakeIn(recorded.error));
   }
 
+  /** A start can take any time, so a fault waits for the end of those that the plan has ended before it. */
+  async #runFaults(planned: readonly PlannedFault[], load: RunningLoad): Promise<void> {
+    const runs: Promise<void>[] = [];
+    for (const fault of planned) {
+      const earlier = runs.filter((_, i) => planned[i]!.atMs + planned[i]!.forMs <= fault.atMs);
+      runs.push(Promise.all(earlier).then(() => this.#runFault(fault, load)));
+    }
+    await Promise.all(runs);
+  }
+
   async #runFault({ atMs, forMs, begin }: PlannedFault, { nowMs }: RunningLoad): Promise<void> {
     const waitUntil = (ms: number): Promise<boolean> =>
       wait(Math.max(0, ms - nowMs()), true, { signal: this.#signal }).catch(() => false);
@@ -171,7 +181,7 @@ export class Play {
     const fromMs = nowMs();
     if (!(await waitUntil(fromMs + forMs))) return;
     this.#faults.push({ line: begin, fromMs, toMs: nowMs() });
-    // With `--for`, a fault could end before the recorded time, and the demands count on it until then.
+    // The fault ends by a command and not by `--for`, because the demands count on it until its recorded end.
     const undo = undoCommands[begin.split(' ')[0]!];
     await this.#invoke(undo === undefined ? `heal ${document.id}` : `${undo} ${listHitNodes(begin).join()}`);
   }
@@ -191,7 +201,7 @@ export class Play {
     return null;
   }
 
-  /** Each client goes on until its node answers and some write has succeeded, or the time is up. */
+  /** One client of each node goes on until its node answers and some write has succeeded, or the time is up. */
   async #testRecovery({ runOnce, nowMs }: RunningLoad): Promise<void> {
     const { clients, nodes } = this.#challenge;
     const endMs = nowMs() + quietMs;
@@ -210,22 +220,4 @@ export class Play {
     };
     await Promise.all(Array.from({ length: Math.min(clients, nodes) }, (_, client) => test(client)));
   }
-}
-
-export function wasServed({ code }: Recorded): boolean {
-  return code === null || code === casMismatch;
-}
-
-export function wasAnswered(recorded: Recorded): boolean {
-  return wasServed(recorded) || recorded.code === 'program-refused';
-}
-
-/** The error of an operation, as a clause. */
-export function describeFailure({ error, code, operation }: Recorded): string {
-  if (code === casMismatch) return `${operation.node} answered that the key did not have the old value`;
-  return error === undefined
-    ? 'it succeeded'
-    : describeError(error)
-        .what.replace(/\.$/, '')
-        .replace(/^(?:The|Node) /, (word) => word.toLowerCase());
 }

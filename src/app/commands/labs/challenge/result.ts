@@ -1,11 +1,12 @@
 import { quantilesOf, type Quantiles } from '../../../../cluster/load/quantiles.ts';
-import { countMismatches } from '../../../../cluster/load/report.ts';
+import { countMismatches, wasServed } from '../../../../cluster/load/report.ts';
 import type { Challenge } from '../../../../verify/challenges/challenge.ts';
 import type { ChallengeRun } from '../../../../verify/challenges/demand.ts';
 import { judgeDemands, type JudgedDemand } from '../../../../verify/challenges/verdict.ts';
 import { subjectOf, type SubjectKind } from '../../../../verify/checkers/subject.ts';
 import type { Operation } from '../../../../verify/history/operation.ts';
-import { describeFailure, wasAnswered, wasServed, type Mistake, type Played } from './play.ts';
+import { describeFailure, wasAnswered } from './answers.ts';
+import type { Mistake, Played } from './play.ts';
 
 export interface ChallengeFigures {
   /** `mismatched`: each `cas` that found another value. It is no refusal. */
@@ -50,17 +51,13 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   const doubt =
     played.faultError ?? (played.load.limit && 'the history reached its largest size before the time limit.');
   // After a fault that has not ended as planned, a right program may break any promise.
-  const judged: readonly JudgedDemand[] =
+  const judged =
     doubt === null
-      ? judgeDemands(challenge.demands, describeRun(played), readProcessorMs)
-      : [
-          {
-            name: 'whole-run',
-            verdict: 'unknown',
-            sentence: `The run is incomplete: ${doubt}`,
-            operations: [],
-          },
-        ];
+      ? [
+          ...listDoubt(played.load.doubt),
+          ...judgeDemands(challenge.demands, describeRun(played), readProcessorMs),
+        ]
+      : listDoubt(doubt);
   const demands = [{ name: protocol, verdict: 'valid', sentence: null, operations: [] } as const, ...judged];
   const broken = demands.find(({ verdict }) => verdict === 'violated');
   const decisive = broken ?? demands.find(({ verdict }) => verdict === 'unknown') ?? null;
@@ -68,6 +65,12 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   // An element that never spreads has no such time.
   const visibleMs = verdict === 'passed' ? figures.visibleMs : null;
   return { verdict, decisive, demands, culprit: null, figures: { ...figures, visibleMs } };
+}
+
+function listDoubt(doubt: string | null): readonly JudgedDemand[] {
+  if (doubt === null) return [];
+  const sentence = `The run is incomplete: ${doubt.replace(/\.$/, '')}.`;
+  return [{ name: 'whole-run', verdict: 'unknown', sentence, operations: [] }];
 }
 
 /** The searches get processor time, so that a busy machine does not change the verdict. */

@@ -1,0 +1,17 @@
+/** Says how a node has answered an operation. */
+import { describeError } from '../../../../cluster/control/errors/errors.ts';
+import { casMismatch, wasServed, type Recorded } from '../../../../cluster/load/report.ts';
+
+export function wasAnswered(recorded: Recorded): boolean {
+  return wasServed(recorded) || recorded.code === 'program-refused';
+}
+
+/** The error of an operation, as a clause. */
+export function describeFailure({ error, code, operation }: Recorded): string {
+  if (code === casMismatch) return `${operation.node} answered that the key did not have the old value`;
+  return error === undefined
+    ? 'it succeeded'
+    : describeError(error)
+        .what.replace(/\.$/, '')
+        .replace(/^(?:The|Node) /, (word) => word.toLowerCase());
+}
