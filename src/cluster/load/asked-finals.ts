@@ -1,16 +1,21 @@
 /** The final reads of nodes that run the user's program. replab cannot look into them, so it asks as a client does. */
 import { setTimeout as wait } from 'node:timers/promises';
+import { connectivityOf } from '../../faults/connectivity.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { CustomReplicaReport } from '../../replication/custom/observer.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { formatValue, type Value } from '../../verify/history/value.ts';
-import type { MessageWorkload, PlannedMessage } from '../../verify/workloads/messages/message-workload.ts';
+import {
+  quietMs,
+  type MessageWorkload,
+  type PlannedMessage,
+} from '../../verify/workloads/messages/message-workload.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import type { Actor } from './actor.ts';
+import type { Actor, CallResult } from './actor.ts';
 import type { Finals, FinalsOptions } from './finals.ts';
 import { createMessageActor } from './message-actor.ts';
-import { connectivityOf } from '../../faults/connectivity.ts';
 
 export interface AskedFinalsOptions extends Omit<FinalsOptions, 'workload' | 'plan' | 'prefix'> {
   readonly workload: Pick<MessageWorkload, 'converges' | 'planFinalRead' | 'mayBeFinal'>;
@@ -19,9 +24,11 @@ export interface AskedFinalsOptions extends Omit<FinalsOptions, 'workload' | 'pl
   readonly done: readonly Operation[];
 }
 
-/** As in Maelstrom: nodes that still differ after so much quiet have not converged. */
-export const quietMs = 10_000;
 const pauseMs = 300;
+/** On a slower link, a few hops and repeats may need all the quiet time. */
+const slowHopMs = quietMs / 10;
+/** A right node may refuse a request now and then. */
+const refusals = { most: 5, pauseMs: 50 };
 /** If the nodes need not agree, only so many keys are read. */
 const mostKeys = 20;
 
@@ -37,7 +44,7 @@ export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals
   try {
     const isAgreed = !workload.converges || (await awaitAgreement(actors, reads, options));
     if (interrupted.aborted) return { ...none, doubt: 'the load was interrupted before its final reads' };
-    const doubt = isAgreed ? null : explainEarlyEnd([snapshot, await cluster.freshSnapshot()], plan.settleMs);
+    const doubt = isAgreed ? null : explainEarlyEnd(snapshot, await cluster.freshSnapshot(), plan.settleMs);
     if (doubt !== null) return { ...none, doubt };
     const all = await Promise.all(actors.map((actor, i) => recordReads(actor, i, reads, options)));
     const nodes = cluster.spec.nodes.filter((_, i) => all[i]!.every(({ outcome }) => outcome === 'ok'));
@@ -54,15 +61,17 @@ function sampleKeys(keys: readonly string[]): readonly string[] {
 }
 
 /** Null if the nodes have had their chance to agree. */
-function explainEarlyEnd(snapshots: readonly Snapshot[], settleMs: number): string | null {
-  if (snapshots.some(hindersAgreement))
-    return 'the nodes do not agree, and a fault or a node that does not run may be the reason';
+function explainEarlyEnd(first: Snapshot, last: Snapshot, settleMs: number): string | null {
+  if ([first, last].some(hindersAgreement))
+    return 'the nodes do not agree, and a fault, a slow link or a node that does not run may be the reason';
+  const hopMs = Math.max(...last.nodes.map((node) => (node as Partial<CustomReplicaReport>).hopMs ?? 0));
+  if (hopMs > slowHopMs)
+    return `the nodes do not agree yet, but a message now takes ${formatDuration(hopMs)}: they send more than this machine can pass on and read`;
   return settleMs >= quietMs
     ? null
     : `the nodes did not agree on all acknowledged writes within ${formatDuration(settleMs)}; with \`--settle ${formatDuration(quietMs)}\`, a difference counts as final`;
 }
 
-/** On a link that is slower than a tenth of the quiet time, a few hops and repeats may need all of it. */
 function hindersAgreement(snapshot: Snapshot): boolean {
   const { nodes, links } = snapshot;
   const { shapeOf } = connectivityOf(snapshot);
@@ -72,7 +81,7 @@ function hindersAgreement(snapshot: Snapshot): boolean {
       ({ from, to, state, delayMs }) =>
         state === 'held' ||
         state === 'reset' ||
-        delayMs > quietMs / 10 ||
+        delayMs > slowHopMs ||
         shapeOf(from, to).some(({ loss, bytesPerSecond }) => loss > 0 || bytesPerSecond !== null),
     )
   );
@@ -88,7 +97,7 @@ async function awaitAgreement(
   const readAll = async (actor: Actor): Promise<readonly Value[] | null> => {
     const values: Value[] = [];
     for (const { call } of reads) {
-      const result = await actor.call(call).catch(ignoreRefusal);
+      const result = await askPatiently(actor, call);
       if (result === null) return null;
       values.push(result.answer);
     }
@@ -114,7 +123,7 @@ async function recordReads(
   const operations: Operation[] = [];
   for (const { call, ...read } of reads) {
     const begun = history.begin({ ...read, process: process + index, session: `final ${node}`, final: true });
-    const result = await actor.call(call).catch(ignoreRefusal);
+    const result = await askPatiently(actor, call);
     operations.push(
       result === null ? begun.ended('fail', node, null) : begun.ended('ok', node, result.answer),
     );
@@ -123,7 +132,15 @@ async function recordReads(
   return operations;
 }
 
-function ignoreRefusal(error: unknown): null {
-  if (error instanceof ReplabError && error.code !== 'internal') return null;
-  throw error;
+/** Null if the node does not serve this read. */
+async function askPatiently(actor: Actor, call: PlannedMessage['call']): Promise<CallResult | null> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await actor.call(call);
+    } catch (error) {
+      if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
+      if (error.code !== 'program-refused' || tries > refusals.most) return null;
+    }
+    await wait(refusals.pauseMs);
+  }
 }

@@ -18,6 +18,8 @@ import { abridgeBody, parseEnvelope, programLimits, type Envelope } from './prot
 import { quoteStart } from '../../lib/controls.ts';
 
 const clock = { now: () => performance.now(), wall: () => Date.now(), timerMs: (ms: number) => ms };
+/** An older message says nothing about the present speed of the links. */
+const recentMs = 2000;
 
 /**
  * Connects the lines of one program to the cluster. Messages to other nodes become frames on the links of the proxy, as
@@ -38,6 +40,7 @@ export class ProgramAdapter {
   /** Messages of other nodes wait until the program has its `init`. */
   #isGreeted = false;
   #mistake: string | null = null;
+  #lastHop = { sentMs: 0, passedMs: 0 };
 
   constructor(init: NodeInit, stdin: Writable, network: ProgramNetwork, emit: EmitEvent) {
     [this.#init, this.#stdin, this.#network, this.#emit] = [init, stdin, network, emit];
@@ -108,6 +111,7 @@ export class ProgramAdapter {
         line: 'id' in envelope ? line : `{"id":${this.#network.nextId()},${line.trimStart().slice(1)}`,
         type: typeof body.type === 'string' ? body.type : 'message',
         brief: abridgeBody(body),
+        sentMs: Math.round(clock.now()),
       };
       this.#transport.send(dest, 'log', message, 0);
     } else if (this.#network.askService(envelope)) this.#totals.sentToServices += 1;
@@ -126,7 +130,9 @@ export class ProgramAdapter {
   report(): { readonly status: CustomStatus; readonly dropped: Readonly<Record<string, number>> } {
     this.#recorder?.noteAlive();
     const { sent, sentToServices } = this.#totals;
-    const own = { sent, sentToServices, mistake: this.#mistake, pending: this.#port.pending };
+    const { sentMs, passedMs } = this.#lastHop;
+    const hopMs = clock.now() - passedMs < recentMs ? Math.max(0, Math.round(passedMs - sentMs)) : 0;
+    const own = { sent, sentToServices, hopMs, mistake: this.#mistake, pending: this.#port.pending };
     const status = { ...this.#known.report(), ...own, suspects: [], stopped: null };
     return { status, dropped: this.#counters.all() };
   }
@@ -152,7 +158,9 @@ export class ProgramAdapter {
     while (this.#isGreeted && !this.#stdin.writableNeedDrain) {
       const input = arrived.take({ now: 0, wall: 0 })?.input;
       if (input?.type !== 'message') return;
-      this.#write((input.message as CustomMessage).line);
+      const { line, sentMs } = input.message as CustomMessage;
+      this.#lastHop = { sentMs, passedMs: clock.now() };
+      this.#write(line);
     }
   }
 

@@ -35,5 +35,6 @@ export const customFields: ModeFields = {
     defineNumber('position', 'the position in its log that the program has printed'),
     defineNumber('sent', 'messages that the node has sent to nodes and services'),
     { name: 'sentToServices', shape: scalar('number') },
+    { name: 'hopMs', shape: scalar('number') },
   ],
 };

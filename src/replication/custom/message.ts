@@ -8,6 +8,8 @@ export interface CustomMessage extends Message {
   readonly type: string;
   /** The first fields of the body, for people. */
   readonly brief: string;
+  /** On the clock of the supervisor, in which all adapters run. */
+  readonly sentMs: number;
 }
 
 export const customNotes: MessageNotes = {

@@ -16,10 +16,8 @@ import {
 import type { CustomStatus, Told } from './status.ts';
 
 /** The facts about a program, as snapshots contain them. */
-export interface CustomReplicaReport extends ReplicaReport, Pick<Told, 'leader' | 'epoch' | 'position'> {
-  readonly sent: number;
-  readonly sentToServices: number;
-}
+export type CustomReplicaReport = ReplicaReport &
+  Pick<CustomStatus, 'leader' | 'epoch' | 'position' | 'sent' | 'sentToServices' | 'hopMs'>;
 
 interface Answered extends CustomStatus {
   readonly id: NodeId;
@@ -213,5 +211,6 @@ function reportProgram(one: Answered, furthest: number | null): CustomReplicaRep
     position,
     sent,
     sentToServices: one.sentToServices,
+    hopMs: one.hopMs,
   };
 }

@@ -19,6 +19,8 @@ export interface CustomStatus extends ReplicaStatus, Told {
   /** The number of messages that the node has sent to nodes and services, in all its processes. */
   readonly sent: number;
   readonly sentToServices: number;
+  /** The time from sender to program of the last message of a node; 0 if none has come lately. */
+  readonly hopMs: number;
   /** The latest mistake after which the program runs on, as a clause that begins with `it`. */
   readonly mistake: string | null;
 }

@@ -3,14 +3,8 @@ import type { TopologyName } from '../workloads/messages/topologies.ts';
 import { demandClaim, distinctIds, finalSum, type IsolationLevel } from './claims.ts';
 import type { Demand } from './demand.ts';
 import type { FaultSetting, PlannedFault } from './nemesis.ts';
-import {
-  demandAvailability,
-  demandRecovery,
-  exchangesMessages,
-  remembers,
-  replicates,
-  serves,
-} from './progress.ts';
+import { demandAvailability, demandRecovery, serves } from './progress.ts';
+import { exchangesMessages, remembers, replicates } from './replication.ts';
 import { trueMismatches } from './single-values.ts';
 
 /** All that a run of a program needs besides the seed. */

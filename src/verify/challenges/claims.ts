@@ -46,7 +46,7 @@ function listImplied(name: DemandedClaim): readonly DemandedClaim[] {
 
 export const writtenValues: Demand = {
   name: 'written-values',
-  broken: 'A read showed a value that no write has stored',
+  broken: 'A client saw a value that no write has stored',
   judge: ({ subject, operations }) =>
     findUnwrittenRead(subject!) ?? { verdict: 'valid', seen: operations.length },
 };

@@ -12,7 +12,8 @@ import {
   servesDuringFaults,
 } from './course-demands.ts';
 import { shuffleNodes, type PlannedFault } from './nemesis.ts';
-import { demandRecovery, replicates, serves } from './progress.ts';
+import { demandRecovery, serves } from './progress.ts';
+import { replicates } from './replication.ts';
 import { trueMismatches } from './single-values.ts';
 
 export interface CourseChallenge extends Challenge {

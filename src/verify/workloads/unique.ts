@@ -9,8 +9,8 @@ export function forkClients(rng: Rng, clients: number): readonly Rng[] {
  * Creates numbers for operations. No two operations share a number, and a client always gets its numbers in the same
  * order.
  */
-export function createNumbers(clients: number): (client: number) => number {
-  const next = Array.from({ length: clients }, (_, client) => client);
+export function createNumbers(clients: number, first = 0): (client: number) => number {
+  const next = Array.from({ length: clients }, (_, client) => first + client);
   return (client) => {
     const number = next[client]!;
     next[client] = number + clients;

@@ -38,7 +38,7 @@ const two = '--node-count 2 --time-limit 2 --seed 1';
 const cut = `${two} --nemesis partition`;
 
 describe.concurrent('challenge', () => {
-  // The first two wait for the ten seconds of quiet, so they begin first.
+  // The first three wait for the ten seconds of quiet, so they begin first.
   test.for([
     [
       'echo',
@@ -51,7 +51,7 @@ describe.concurrent('challenge', () => {
     [
       'txn-rw-register',
       'alone',
-      `${two} --rate 100 --consistency-models read-committed`,
+      '--node-count 2 --time-limit 12 --seed 1 --consistency-models read-committed',
       'replicates',
       /^The nodes do not replicate: no read at n\d showed/,
     ],
@@ -86,7 +86,7 @@ describe.concurrent('challenge', () => {
     const result = await judge(workload, flags);
     expect(result).toMatchObject({ exit: 0, verdict: 'passed', sentence: null, page: null });
     expect(result.promises.at(-1)).toEqual({ name: strongest, verdict: 'valid' });
-    expect(result.figures.operations.refused).toBe(0);
+    expect(result.figures.operations.failed).toBe(0);
   });
 
   test('broadcast passes, with its figures, a page and a JUnit file', async () => {
@@ -98,6 +98,10 @@ describe.concurrent('challenge', () => {
     expect(figures.visibleMs!.max).toBeGreaterThan(0);
     expect(readFileSync(page, 'utf8')).toMatch(/^<!doctype html>/i);
     expect(readFileSync(junit, 'utf8')).toMatch(/failures="0"[^]*name="convergence"/);
+  });
+
+  test('a node that refuses every second request still gives its final reads', async () => {
+    expect(await judge('g-set', two, 'moody')).toMatchObject({ exit: 0, sentence: null });
   });
 
   test('too few requests decide nothing', async () => {
@@ -178,6 +182,15 @@ describe('on a running cluster', () => {
     await ok('load', 'pn-counter', '--ops', '200', '--rate', 'max', '--settle', '10s');
     expect(await json('check')).toMatchObject({ verdict: 'valid' });
     expect((await say(['load', 'pn-counter'])).stderr).toContain('replab reset');
+  });
+
+  test('the status has the time of the last hop, so that a backlog of messages is not taken for a bug', async () => {
+    const { ok, json } = await up('g-set');
+    await ok('link', 'n0:n1', '--delay', '1200ms');
+    await until(
+      'a late message',
+      async () => (await json<{ nodes: { hopMs: number }[] }>('status')).nodes[1]!.hopMs >= 1200,
+    );
   });
 
   test('`check` does not call a set valid whose nodes never talk', async () => {

@@ -10,7 +10,15 @@ function print(state: object): KnownState {
 
 /** Null stands for a node that does not answer. */
 function observe(observer: CustomObserver, ...nodes: readonly (KnownState | null)[]) {
-  const rest = { sent: 0, sentToServices: 0, mistake: null, pending: 0, suspects: [], stopped: null };
+  const rest = {
+    sent: 0,
+    sentToServices: 0,
+    hopMs: 0,
+    mistake: null,
+    pending: 0,
+    suspects: [],
+    stopped: null,
+  };
   const seen = nodes.map((known, i) => ({
     id: `n${i}`,
     disk: 1,

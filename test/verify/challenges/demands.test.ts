@@ -7,14 +7,8 @@ import {
   servesDuringFaults,
 } from '../../../src/verify/challenges/course-demands.ts';
 import type { ChallengeRun, Demand } from '../../../src/verify/challenges/demand.ts';
-import {
-  demandAvailability,
-  demandRecovery,
-  exchangesMessages,
-  remembers,
-  replicates,
-  serves,
-} from '../../../src/verify/challenges/progress.ts';
+import { demandAvailability, demandRecovery, serves } from '../../../src/verify/challenges/progress.ts';
+import { exchangesMessages, remembers, replicates } from '../../../src/verify/challenges/replication.ts';
 import { noReturn, trueMismatches } from '../../../src/verify/challenges/single-values.ts';
 import { judgeDemands } from '../../../src/verify/challenges/verdict.ts';
 import { timeIsUp, unknown } from '../../../src/verify/checkers/checker.ts';
@@ -84,7 +78,6 @@ describe('progress', () => {
     ['a refused final read', 'violated', demandRecovery(true), [write, `${read} final x`]],
     ['no write after the heal', 'unknown', demandRecovery(false), [read]],
     ['a value from another node', 'valid', replicates, [write, ...times(10, 'read k → nil @n1'), read]],
-    ['no value from another node', 'violated', replicates, [write, ...times(10, 'read k → nil @n1')]],
     ['few reads that miss a write', 'unknown', replicates, [write, 'read k → nil @n1']],
   ] as const)('%s: %s', ([, verdict, demand, labels]) => {
     expect(judge(demand, runOf('cas-register', labels)).verdict).toBe(verdict);
@@ -144,6 +137,21 @@ describe('progress', () => {
       faults: [{ line, fromMs: 0, toMs: 9 }],
     });
     expect(judge(demandEachNode('read'), run).verdict).toBe(verdict);
+  });
+
+  test('a node has 10 s to show a write of another one', () => {
+    const run = runOf('cas-register', [
+      write,
+      ...times(10, 'read k → nil @n1'),
+      'write k=2 @n1',
+      'read k → 2 @n1',
+    ]);
+    expect(judge(replicates, run).verdict).toBe('unknown');
+    Object.assign(run.operations.at(-1)!, { startMs: 10_100 });
+    expect(judge(replicates, run)).toMatchObject({
+      verdict: 'violated',
+      operations: [{ input: 1 }, { output: null }],
+    });
   });
 
   test('one node that serves alone has not shown that it replicates', () => {

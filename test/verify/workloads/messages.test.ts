@@ -59,6 +59,15 @@ describe('requests', () => {
       .filter((value) => typeof value === 'number');
     expect(written.length).toBeGreaterThan(200);
     expect(new Set(written).size).toBe(written.length);
+    if (!['broadcast', 'g-set'].includes(name)) expect(written).not.toContain(0);
+  });
+
+  test('of lin-kv include a cas of a missing key', () => {
+    const changes = Map.groupBy(
+      plan('lin-kv').filter(({ f }) => f !== 'read'),
+      ({ key }) => key,
+    );
+    expect(new Set(changes.values().map(([first]) => first!.f))).toEqual(new Set(['write', 'cas']));
   });
 
   test('of lin-kv have numbers as keys, which the history names, and leave a full key', () => {

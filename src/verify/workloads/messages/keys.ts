@@ -4,6 +4,7 @@ import { createRotation } from '../rotation.ts';
 import { createNumbers, forkClients } from '../unique.ts';
 import type { Generator } from '../workload.ts';
 import {
+  firstValue,
   isWholeNumber,
   nameKey,
   numberKey,
@@ -47,7 +48,7 @@ export const linKv: MessageWorkload = {
   reads: 0.5,
   converges: false,
   create({ firstKey, keys, clients, reads, rng }) {
-    const number = createNumbers(clients);
+    const number = createNumbers(clients, firstValue);
     const own = forkClients(rng, clients);
     const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
     const latest = new Map<string, number>();
@@ -57,10 +58,12 @@ export const linKv: MessageWorkload = {
         const slot = chance.below(keys);
         if (chance.chance(reads)) return planRead(rotation.at(slot));
         const [key, to, isCas] = [rotation.put(slot), number(client), chance.chance(0.5)];
-        const from = latest.get(key);
+        const known = latest.get(key);
         // Three in ten `cas` are not noted, so that the next one expects an old value and must fail.
-        if (!isCas || chance.chance(0.7)) latest.set(key, to);
-        if (!isCas || from === undefined) return planWrite(key, to);
+        if (!isCas || (known !== undefined && chance.chance(0.7))) latest.set(key, to);
+        if (!isCas) return planWrite(key, to);
+        // A `cas` of a missing key expects a value that nobody writes.
+        const from = known ?? number(client);
         const call = planChange({ type: 'cas', key: numberKey(key), from, to }, [from, to]);
         return { f: 'cas', key, value: [from, to], call };
       },
@@ -76,7 +79,7 @@ function createReadsAndWrites(
   writeAt?: (chance: Rng) => number | undefined,
   mostWrites = Infinity,
 ): Generator {
-  const number = createNumbers(clients);
+  const number = createNumbers(clients, firstValue);
   const own = forkClients(rng, clients);
   const rotation = createRotation((i) => nameKey(firstKey + i), keys, mostWrites);
   return {
@@ -130,7 +133,7 @@ export const sessionKv: MessageWorkload = {
   summary: 'clients write their own keys at the first node and read them anywhere; each third one only reads',
   claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
   create({ firstKey, clients, nodes, reads, rng }) {
-    const number = createNumbers(clients);
+    const number = createNumbers(clients, firstValue);
     const own = forkClients(rng, clients);
     const isReader = (client: number): boolean => client % 3 === 2;
     const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));

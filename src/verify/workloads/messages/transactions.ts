@@ -3,6 +3,7 @@ import type { Value } from '../../history/value.ts';
 import { createRotation } from '../rotation.ts';
 import { createNumbers, forkClients } from '../unique.ts';
 import {
+  firstValue,
   isNumberList,
   isWholeNumber,
   nameKey,
@@ -50,7 +51,7 @@ function defineTransactions({ write, readValue, isReadValue, ...words }: TxnWord
     reads: 0.5,
     converges: false,
     create({ firstKey, keys, clients, reads, rng }) {
-      const number = createNumbers(clients);
+      const number = createNumbers(clients, firstValue);
       const own = forkClients(rng, clients);
       const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
       const planStep = (client: number): Step => {

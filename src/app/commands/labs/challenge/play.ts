@@ -4,7 +4,6 @@ import type { ClusterConnection } from '../../../../cluster/client/cluster-conne
 import type { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import type { LoadPlan } from '../../../../cluster/control/load-plan.ts';
 import { runAnnounced, type LoadDocument } from '../../../../cluster/load/announced.ts';
-import { quietMs } from '../../../../cluster/load/asked-finals.ts';
 import type { Recorded } from '../../../../cluster/load/report.ts';
 import type { LoadRunOptions, RunningLoad } from '../../../../cluster/load/run.ts';
 import { readEvent } from '../../../../model/event.ts';
@@ -15,6 +14,7 @@ import type { FaultTime } from '../../../../verify/challenges/demand.ts';
 import { listHitNodes, type PlannedFault } from '../../../../verify/challenges/nemesis.ts';
 import { isChange } from '../../../../verify/challenges/progress.ts';
 import type { History } from '../../../../verify/history/operation.ts';
+import { quietMs } from '../../../../verify/workloads/messages/message-workload.ts';
 import type { Context } from '../../command.ts';
 import { wasAnswered } from './answers.ts';
 

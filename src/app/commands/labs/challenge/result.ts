@@ -9,8 +9,8 @@ import { describeFailure, wasAnswered } from './answers.ts';
 import type { Mistake, Played } from './play.ts';
 
 export interface ChallengeFigures {
-  /** `mismatched`: each `cas` that found another value. It is no refusal. */
-  readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'refused' | 'unknown', number>>;
+  /** `mismatched`: each `cas` that found another value. `failed`: all others that have not happened, also reads without an answer. */
+  readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'failed' | 'unknown', number>>;
   /** Requests that the rate asked for, but that never began, because all clients were waiting for answers. */
   readonly notBegun: number;
   /** Messages that nodes sent to nodes and services, up to the final reads; null if a program has crashed. */
@@ -108,7 +108,7 @@ function measure({ workload }: Challenge, { load, timed, messages }: Played): Ch
     outcome === 'ok' ? endMs! - startMs! : [],
   );
   return {
-    operations: { all, ok, mismatched, refused: refused - mismatched, unknown },
+    operations: { all, ok, mismatched, failed: refused - mismatched, unknown },
     notBegun: load.notBegun,
     messages,
     messagesPerOperation: all === 0 || messages === null ? null : Math.round((messages / all) * 10) / 10,

@@ -27,7 +27,7 @@ export interface FinishedChallenge extends ChallengeResult {
 }
 
 const mostDrawn = 12;
-const legend = 'u1 is a client. Time runs to the right. -| succeeded, -x failed, -? unknown.';
+const legend = 'Each row is a client; time runs right. -| succeeded, -x failed, -? unknown.';
 const verdictWords = { passed: 'passed', failed: 'failed', 'not-decided': 'not decided' } as const;
 
 export function describeSetting(
@@ -76,7 +76,7 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
 
 function describeFigures(figures: ChallengeFigures): readonly (readonly string[])[] {
   const {
-    operations: { all, ok, mismatched, refused, unknown },
+    operations: { all, ok, mismatched, failed, unknown },
     notBegun,
     messages,
     messagesPerOperation,
@@ -99,7 +99,7 @@ function describeFigures(figures: ChallengeFigures): readonly (readonly string[]
   const cas = mismatched === 0 ? '' : `, ${mismatched} cas found another value`;
   const each = messagesPerOperation === null ? '' : `, or ${messagesPerOperation} for each request`;
   return [
-    ['requests', `${all}: ${ok} ok${cas}, ${refused} refused, ${unknown} unknown`],
+    ['requests', `${all}: ${ok} ok${cas}, ${failed} failed, ${unknown} unknown`],
     ...(notBegun === 0 ? [] : [['', `${notBegun} more did not start: all clients were busy`]]),
     ...(messages === null ? [] : [['messages', `${messages}${each}`]]),
     ...describeTimes('latency', latencyMs, 'until the reply'),
