@@ -20,8 +20,8 @@ export async function copyFiles(from: string, to: string): Promise<number> {
   let bytes = 0;
   const filter = (original: string, copy: string): boolean => {
     const entry = lstatSync(original);
-    // A socket belongs to a running process, and cannot be copied.
-    if (!entry.isFile()) return !entry.isSocket();
+    // A socket or a named pipe belongs to a running process, and cannot be copied.
+    if (!entry.isFile()) return !entry.isSocket() && !entry.isFIFO();
     files.push([original, copy]);
     bytes += entry.size;
     return false;
