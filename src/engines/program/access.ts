@@ -1,6 +1,7 @@
 import type { EngineAccess, KnownValues } from '../../cluster/client/engine-access.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { NodeView } from '../../model/snapshot.ts';
+import { outdatedClause } from '../../replication/custom/observer.ts';
 import { ProgramConnection } from './connection.ts';
 import { ProgramMessenger } from './messenger.ts';
 
@@ -30,7 +31,7 @@ export const programAccess: EngineAccess = {
     const known = await readKnown(view);
     if (known === null) throw new ReplabError('node-silent', { cluster, node });
     if (known.source === 'answered' || known.isOutdated === true) {
-      const detail = `${node} has not printed its values${known.isOutdated === true ? ' since its last write' : ''}`;
+      const detail = `${node} ${known.isOutdated === true ? outdatedClause : 'has not printed its values'}`;
       const advice = '`replab help own-nodes` shows the line with which a program tells them.';
       throw new ReplabError('unsupported', { cluster, detail, advice });
     }

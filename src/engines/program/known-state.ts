@@ -40,6 +40,7 @@ const fields: Readonly<Record<keyof Told | 'values', Field>> = {
 export class KnownState {
   #told: Told = { role: null, leader: null, epoch: null, position: null };
   #printed: { readonly values: Body; readonly atMs: number; digest?: number } | null = null;
+  #positionMs = Infinity;
   #writtenMs = -Infinity;
   readonly #answers = new Map<string, { readonly value: string | null; readonly atMs: number }>();
 
@@ -56,6 +57,7 @@ export class KnownState {
     }
     const { values, ...told } = given;
     this.#told = { ...this.#told, ...told };
+    if (told.position !== undefined) this.#positionMs = told.position === null ? Infinity : performance.now();
     if (values !== undefined)
       this.#printed = values === null ? null : { values: values as Body, atMs: performance.now() };
     return null;
@@ -73,14 +75,14 @@ export class KnownState {
   }
 
   report(): Told & Pick<CustomStatus, 'keys' | 'digest' | 'isOutdated'> {
-    const printed = this.#printed;
-    if (printed === null) return { ...this.#told, keys: 0, digest: null, isOutdated: false };
+    const [printed, isOutdated] = [this.#printed, this.#isOutdated()];
+    if (printed === null) return { ...this.#told, keys: 0, digest: null, isOutdated };
     printed.digest ??= hash48(formatCanonicalJson(printed.values));
     return {
       ...this.#told,
       keys: Object.keys(printed.values).length,
       digest: printed.digest,
-      isOutdated: printed.atMs < this.#writtenMs,
+      isOutdated,
     };
   }
 
@@ -99,7 +101,11 @@ export class KnownState {
         typeof value === 'string' && tryExactJson(value) === undefined ? value : formatCanonicalJson(value);
       return [key, text, measureAge(printed.atMs)] as const;
     });
-    return { source: 'printed', pairs, isOutdated: printed.atMs < this.#writtenMs };
+    return { source: 'printed', pairs, isOutdated: this.#isOutdated() };
+  }
+
+  #isOutdated(): boolean {
+    return Math.min(this.#positionMs, this.#printed?.atMs ?? Infinity) < this.#writtenMs;
   }
 }
 

@@ -1,5 +1,5 @@
 /** The stores that Maelstrom offers to nodes as further destinations. They live in the supervisor's memory. */
-import { formatCanonicalJson } from '../../lib/exact-json.ts';
+import { formatCanonicalJson, parseExactJson } from '../../lib/exact-json.ts';
 import type { Rng } from '../../lib/rng.ts';
 import { errorCodes, type Body } from '../../model/message-body.ts';
 
@@ -12,8 +12,9 @@ interface Step {
   readonly wrote?: Stored;
 }
 
+/** A value stays text, because as objects it can take twenty times the memory that the limit counts. */
 interface Stored {
-  readonly value: unknown;
+  readonly json: string;
 }
 
 /** `seq-kv` answers from one of this many newest states. */
@@ -41,21 +42,19 @@ function applyRequest(body: Body, stored: Stored | undefined): Step {
   const missing = refuse(errorCodes.noSuchKey, 'key does not exist');
   switch (body.type) {
     case 'read':
-      return stored === undefined ? missing : { reply: { type: 'read_ok', value: stored.value } };
+      return stored === undefined
+        ? missing
+        : { reply: { type: 'read_ok', value: parseExactJson(stored.json) } };
     case 'write':
-      return { reply: { type: 'write_ok' }, wrote: { value: body.value ?? null } };
+      return { reply: { type: 'write_ok' }, wrote: { json: formatCanonicalJson(body.value) } };
     case 'cas':
       if (stored === undefined && body.create_if_not_exists !== true) return missing;
-      if (stored !== undefined && !isSame(stored.value, body.from))
-        return refuse(errorCodes.wrongOldValue, `the value is ${JSON.stringify(stored.value)}`);
-      return { reply: { type: 'cas_ok' }, wrote: { value: body.to ?? null } };
+      if (stored !== undefined && stored.json !== formatCanonicalJson(body.from))
+        return refuse(errorCodes.wrongOldValue, `the value is ${stored.json}`);
+      return { reply: { type: 'cas_ok' }, wrote: { json: formatCanonicalJson(body.to) } };
     default:
       return refuseType(body);
   }
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return formatCanonicalJson(a) === formatCanonicalJson(b);
 }
 
 function createLinearizable(): Service {
@@ -82,7 +81,7 @@ function createSequential(rng: Rng): Service {
     const later = undo.slice(undo.length - (newest - state)).find((one) => one.key === key);
     const stored = later === undefined ? store.get(key) : later.before;
     const old = applyRequest(body, stored);
-    if (old.wrote === undefined || (stored !== undefined && isSame(stored.value, old.wrote.value))) {
+    if (old.wrote === undefined || stored?.json === old.wrote.json) {
       seenBy.set(sender, state);
       return old.reply;
     }

@@ -7,7 +7,7 @@ import {
 } from '../../cluster/client/condition.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { unnamedRole } from '../../replication/custom/observer.ts';
+import { outdatedClause, unnamedRole, type CustomReplicaReport } from '../../replication/custom/observer.ts';
 import { conditions } from '../conditions.ts';
 
 const fields = {
@@ -31,7 +31,7 @@ function requirePrinted(field: keyof typeof fields, condition: Condition): Condi
   };
 }
 
-function findLeader({ health }: Snapshot): string | undefined {
+export function findLeader({ health }: Snapshot): string | undefined {
   return health.shards[0]!.roles['leader']?.[0];
 }
 
@@ -40,10 +40,16 @@ export const customConditions: Readonly<Record<string, Omit<ConditionRow, 'summa
   converged: { create: (nodes, kind) => requirePrinted('values', conditions.converged.create(nodes, kind)) },
   'caught-up': {
     create: (nodes) =>
-      requirePrinted('position', (snapshot) =>
-        firstMissing(chosen(snapshot.nodes, nodes), ({ behind }) =>
-          behind === 0 ? null : behind === null ? 'has printed no position' : `is ${behind} behind`,
-        ),
+      requirePrinted(
+        'position',
+        (snapshot) =>
+          // Any node may be further than it has said.
+          firstMissing(snapshot.nodes, (node) =>
+            (node as Partial<CustomReplicaReport>).isOutdated === true ? outdatedClause : null,
+          ) ??
+          firstMissing(chosen(snapshot.nodes, nodes), ({ behind }) =>
+            behind === 0 ? null : behind === null ? 'has printed no position' : `is ${behind} behind`,
+          ),
       ),
     describe: () => 'caught up',
   },

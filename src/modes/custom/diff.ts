@@ -4,6 +4,7 @@ import { toReplabError } from '../../cluster/control/errors/errors.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView } from '../../model/snapshot.ts';
 import type { CustomReplicaReport } from '../../replication/custom/observer.ts';
+import { findLeader } from './conditions.ts';
 
 interface Printed extends Pick<CustomReplicaReport, 'epoch' | 'position'> {
   readonly view: NodeView;
@@ -13,7 +14,7 @@ interface Printed extends Pick<CustomReplicaReport, 'epoch' | 'position'> {
 /** Compares the values that the programs have printed. */
 export const diffPrinted: DiffNodes = (snapshot, { cluster }) =>
   diffWithLeader<Printed>(snapshot, {
-    leader: snapshot.health.shards[0]!.roles['leader']?.[0],
+    leader: findLeader(snapshot),
     async read(view) {
       const { epoch, position } = view as unknown as CustomReplicaReport;
       try {

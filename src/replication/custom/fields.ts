@@ -36,5 +36,6 @@ export const customFields: ModeFields = {
     defineNumber('sent', 'messages that the node has sent to nodes and services'),
     { name: 'sentToServices', shape: scalar('number') },
     { name: 'hopMs', shape: scalar('number') },
+    { name: 'isOutdated', shape: scalar('boolean') },
   ],
 };

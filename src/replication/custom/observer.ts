@@ -17,7 +17,7 @@ import type { CustomStatus, Told } from './status.ts';
 
 /** The facts about a program, as snapshots contain them. */
 export type CustomReplicaReport = ReplicaReport &
-  Pick<CustomStatus, 'leader' | 'epoch' | 'position' | 'sent' | 'sentToServices' | 'hopMs'>;
+  Pick<CustomStatus, 'leader' | 'epoch' | 'position' | 'sent' | 'sentToServices' | 'hopMs' | 'isOutdated'>;
 
 interface Answered extends CustomStatus {
   readonly id: NodeId;
@@ -25,6 +25,8 @@ interface Answered extends CustomStatus {
 
 /** The role of a program that has named none. */
 export const unnamedRole = 'node';
+
+export const outdatedClause = 'has not printed its state since its last write';
 
 /** Judges programs by what they print about themselves. Where they print nothing, it knows nothing. */
 export class CustomObserver implements Observer<CustomStatus> {
@@ -153,7 +155,7 @@ function compareValues(
   }
   const late = told.find(({ isOutdated }) => isOutdated);
   if (late !== undefined) {
-    const found = differAt(late.id, 'has printed no values since its last write');
+    const found = differAt(late.id, outdatedClause);
     return { contents: 'unknown', ...found, clause: found.difference };
   }
   return isAll
@@ -212,5 +214,6 @@ function reportProgram(one: Answered, furthest: number | null): CustomReplicaRep
     sent,
     sentToServices: one.sentToServices,
     hopMs: one.hopMs,
+    isOutdated: one.isOutdated,
   };
 }

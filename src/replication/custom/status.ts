@@ -14,7 +14,7 @@ export interface Told {
 export interface CustomStatus extends ReplicaStatus, Told {
   /** A hash of the values that the program has printed; null if it has printed none. */
   readonly digest: number | null;
-  /** The node has acknowledged a write that it got after it had printed these values. */
+  /** The node has acknowledged a write that it got after it had printed its values or its position. */
   readonly isOutdated: boolean;
   /** The number of messages that the node has sent to nodes and services, in all its processes. */
   readonly sent: number;

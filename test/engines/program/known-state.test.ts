@@ -60,6 +60,15 @@ test.for([
   expect(known.listValues()).toMatchObject({ isOutdated });
 });
 
+test('a position that is older than an acknowledged write is outdated, whatever else the node prints', () => {
+  const known = print({ position: 0 });
+  known.noteAnswer({ type: 'write', key: 'x', value: 1 }, { type: 'write_ok' }, performance.now());
+  known.notePrinted('replab: {"role": "leader", "values": {"x": 1}}');
+  expect(observe(new CustomObserver(), known).replicas['n0']).toMatchObject({ isOutdated: true });
+  known.notePrinted('replab: {"position": 1}');
+  expect(known.report().isOutdated).toBe(false);
+});
+
 test('a follower stays behind a leader that has fallen silent', () => {
   const [observer, follower] = [new CustomObserver(), print({ position: 0 })];
   observe(observer, print({ position: 1 }), follower);
