@@ -49,6 +49,8 @@ async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
 
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, sampler, events, spec, roster } = cluster;
+  // Kept data that differ stay up, so that the user can examine them. So does a user's program that has ended.
+  const staysUp = kept || spec.program !== undefined;
   let said = '';
   const findMissing = async (): Promise<string | null> => {
     const round = await sampler.fresh();
@@ -61,11 +63,10 @@ export async function catchUp(cluster: RunningCluster, kept: boolean, progress: 
   const missing = await pollUntil(findMissing, {
     pauseMs: growingPause(5 + nodes.length),
     withinMs: catchUpMs,
-    isDone: (reason) => reason === null || (kept && anyEnded(nodes)),
+    isDone: (reason) => reason === null || (staysUp && anyEnded(nodes)),
   });
   if (missing === null) return;
-  if (!kept) throw new ReplabError('not-ready', { cluster: spec.name, detail: missing });
-  // Kept data that differ stay up, so that the user can examine them.
+  if (!staysUp) throw new ReplabError('not-ready', { cluster: spec.name, detail: missing });
   events.append(null, 'not-caught-up', { reason: missing });
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -102,6 +102,21 @@ describe.concurrent('challenge', () => {
 
   test('a node that refuses every second request still gives its final reads', async () => {
     expect(await judge('g-set', two, 'moody')).toMatchObject({ exit: 0, sentence: null });
+  });
+
+  test('a program that ends after its init fails at once', async () => {
+    const { exit, sentence } = await judge('echo', '--time-limit 60', 'quits');
+    expect([exit, sentence]).toEqual([
+      1,
+      expect.stringContaining('a node must read its input until that ends'),
+    ]);
+  });
+
+  test('a missing program leaves no earlier result in the JUnit file', async () => {
+    const junit = join(dir, 'old.xml');
+    writeFileSync(junit, '<testsuites failures="0"/>');
+    expect((await own.run(['challenge', 'echo', '--junit', junit, '--bin', './missing'])).exit).toBe(7);
+    expect(readFileSync(junit, 'utf8')).toBe('');
   });
 
   test('too few requests decide nothing', async () => {

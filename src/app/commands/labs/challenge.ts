@@ -92,11 +92,11 @@ export const challengeCommand = defineCommand({
       if (name === 'new') return (await import('./challenge/starter.ts')).writeStarter(command);
       return ofCourse === undefined ? listCourse(context.root) : showPage(ofCourse);
     }
-    const challenge = ofCourse ?? chooseWorkload(name, options);
     refuseProgramInLab(context, 'challenge', '`challenge`');
-    const program = chooseCommand(name, command, options.bin);
     const { report, junit } = options;
     await clearFiles(report, junit);
+    const challenge = ofCourse ?? chooseWorkload(name, options);
+    const program = chooseCommand(name, command, options.bin);
     const { attemptChallenge } = await import('./challenge/attempt.ts');
     const again = formatRepeat(context, name, command);
     const finished = await attemptChallenge(context, { challenge, program, report, again });

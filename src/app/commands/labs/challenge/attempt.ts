@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { createRng } from '../../../../lib/rng.ts';
@@ -36,6 +37,8 @@ export async function attemptChallenge(context: Context, attempt: Attempt): Prom
     use: (own) => playOn(own, attempt, faults),
   }).catch((error: unknown): Outcome => {
     if (!(error instanceof ReplabError) || error.code !== 'program-broke') throw error;
+    // A cluster that has not started has no page, and an empty file would look like one.
+    if (attempt.report !== null) rmSync(attempt.report, { force: true });
     const output = String(error.facts.output).split('\n').filter(Boolean);
     return { ...failForMistake(findMistakeIn(error)!), output, dir: null, page: null };
   });

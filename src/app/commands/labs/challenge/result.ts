@@ -11,6 +11,8 @@ import type { Mistake, Played } from './play.ts';
 export interface ChallengeFigures {
   /** `mismatched`: each `cas` that found another value. `failed`: all others that have not happened, also reads without an answer. */
   readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'failed' | 'unknown', number>>;
+  /** How long the clients have worked. A mistake of the program ends the run early. */
+  readonly lastedMs: number;
   /** Requests that the rate asked for, but that never began, because all clients were waiting for answers. */
   readonly notBegun: number;
   /** Messages that nodes sent to nodes and services, up to the final reads; null if a program has crashed. */
@@ -109,6 +111,7 @@ function measure({ workload }: Challenge, { load, timed, messages }: Played): Ch
   );
   return {
     operations: { all, ok, mismatched, failed: refused - mismatched, unknown },
+    lastedMs: load.tookMs,
     notBegun: load.notBegun,
     messages,
     messagesPerOperation: all === 0 || messages === null ? null : Math.round((messages / all) * 10) / 10,

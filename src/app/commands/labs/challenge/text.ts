@@ -47,7 +47,8 @@ export function drawWitness({ operations }: JudgedDemand): readonly string[] {
 }
 
 export function describeChallenge(finished: FinishedChallenge, style: Style, columns?: number): string {
-  const { verdict, decisive, demands, figures, challenge, faults, output, dir, page, again } = finished;
+  const { verdict, decisive, demands, culprit, figures, challenge, faults, output, dir, page, again } =
+    finished;
   const paint = { passed: style.good, failed: style.bad, 'not-decided': style.caution }[verdict];
   const sentence =
     decisive?.sentence ?? `The program kept these promises: ${demands.map(({ name }) => name).join(', ')}.`;
@@ -57,10 +58,12 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
   const shown = [...lanes, ...(lanes.length === 0 ? [] : ['', legend]), ...output];
   const rows = [
     ...(figures === null ? [] : describeFigures(figures)),
-    ...(figures === null ? [] : faults).map(({ atMs, forMs, begin }, i) => [
-      i === 0 ? 'faults' : '',
-      `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
-    ]),
+    ...faults
+      .filter(({ atMs }) => culprit === null || atMs < (figures?.lastedMs ?? 0))
+      .map(({ atMs, forMs, begin }, i) => [
+        i === 0 ? 'faults' : '',
+        `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
+      ]),
     ...(page === null ? [] : [['page', page]]),
     ...(dir === null ? [] : [['logs', dir]]),
     ...(decisive === null ? [] : [['again', again]]),
