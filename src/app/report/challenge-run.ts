@@ -29,7 +29,7 @@ export async function describeChallengeRun(
   const verdict = verdicts[decisive?.verdict ?? 'valid'];
   const text = (decisive?.sentence ?? 'The program kept every promise of the challenge.').replaceAll('`', '');
   const shown = decisive?.operations ?? [];
-  const lines = [...shown, ...findLackedAdd(request.recording, shown)]
+  const lines = [...shown, ...findLackedWrites(request.recording, shown)]
     .map(({ line }) => line)
     .toSorted((a, b) => a - b);
   const check =
@@ -50,12 +50,20 @@ export async function describeChallengeRun(
   };
 }
 
-/** Two reads of a set that differ have no messages, but the `add` of the element that one of them lacks has. */
-function findLackedAdd({ histories }: Recording, shown: readonly Operation[]): readonly Operation[] {
+/** Two final reads that differ have no messages, but the writes of what one of them lacks have. */
+function findLackedWrites({ histories }: Recording, shown: readonly Operation[]): readonly Operation[] {
+  if (shown.length !== 2 || shown.some(({ f }) => f !== 'read')) return [];
   const [a = null, b = null] = shown.map(({ output }) => output);
-  if (shown.length !== 2 || !isList(a) || !isList(b)) return [];
-  const lacked = a.find((one) => !b.includes(one)) ?? b.find((one) => !a.includes(one));
-  return histories.flatMap(
-    ({ history }) => history.operations.find(({ f, input }) => f === 'add' && input === lacked) ?? [],
+  const lacked =
+    isList(a) && isList(b)
+      ? [a.find((one) => !b.includes(one)) ?? b.find((one) => !a.includes(one))]
+      : [a, b];
+  return histories.flatMap(({ history }) =>
+    lacked.flatMap(
+      (value) =>
+        history.operations.find(
+          ({ f, key, input }) => f !== 'read' && key === shown[0]!.key && input === value,
+        ) ?? [],
+    ),
   );
 }

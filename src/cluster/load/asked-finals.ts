@@ -17,9 +17,12 @@ import type { Actor, CallResult } from './actor.ts';
 import type { Finals, FinalsOptions } from './finals.ts';
 import { createMessageActor } from './message-actor.ts';
 
-export interface AskedFinalsOptions extends Omit<FinalsOptions, 'workload' | 'plan' | 'prefix'> {
+interface AskedLoad extends Pick<FinalsOptions, 'cluster' | 'generator'> {
   readonly workload: Pick<MessageWorkload, 'converges' | 'planFinalRead' | 'mayBeFinal'>;
   readonly plan: Pick<LoadPlan, 'settleMs' | 'withinMs' | 'region'>;
+}
+
+export interface Ending extends Pick<FinalsOptions, 'history' | 'process' | 'interrupted'> {
   /** The operations of the clients. */
   readonly done: readonly Operation[];
 }
@@ -32,25 +35,60 @@ const refusals = { most: 5, pauseMs: 50 };
 /** If the nodes need not agree, only so many keys are read. */
 const mostKeys = 20;
 
-export async function askFinalReads(options: AskedFinalsOptions): Promise<Finals> {
-  const { cluster, workload, generator, plan, interrupted } = options;
-  const snapshot = await cluster.freshSnapshot();
-  const actors = cluster.spec.nodes.map((_, client) =>
-    createMessageActor(cluster, snapshot, { client, plan }),
-  );
-  const keys = workload.converges ? generator.keys() : sampleKeys(generator.keys());
-  const reads = keys.map((key) => workload.planFinalRead(key));
-  const none = { isRepaired: false, logs: [], nodes: [], operations: [] };
-  try {
-    const isAgreed = !workload.converges || (await awaitAgreement(actors, reads, options));
-    if (interrupted.aborted) return { ...none, doubt: 'the load was interrupted before its final reads' };
-    const doubt = isAgreed ? null : explainEarlyEnd(snapshot, await cluster.freshSnapshot(), plan.settleMs);
-    if (doubt !== null) return { ...none, doubt };
-    const all = await Promise.all(actors.map((actor, i) => recordReads(actor, i, reads, options)));
-    const nodes = cluster.spec.nodes.filter((_, i) => all[i]!.every(({ outcome }) => outcome === 'ok'));
-    return { ...none, nodes, operations: all.flat(), doubt };
-  } finally {
-    for (const actor of actors) actor.close();
+export class FinalAsker {
+  readonly #load: AskedLoad;
+  /** Set once the nodes have used up their time to agree. With a `doubt`, that may not be their fault. */
+  #difference: { readonly doubt: string | null } | null = null;
+
+  constructor(load: AskedLoad) {
+    this.#load = load;
+  }
+
+  async awaitAgreement(ending: Pick<Ending, 'interrupted' | 'done'>): Promise<boolean> {
+    const { cluster, workload, plan } = this.#load;
+    if (!workload.converges || this.#difference !== null) return this.#difference === null;
+    const first = await cluster.freshSnapshot();
+    if (await this.#ask((actors, reads) => pollAgreement(actors, reads, { ...this.#load, ...ending })))
+      return true;
+    this.#difference = { doubt: explainEarlyEnd(first, await cluster.freshSnapshot(), plan.settleMs) };
+    return false;
+  }
+
+  async readFinals(ending: Ending): Promise<Finals> {
+    const { nodes } = this.#load.cluster.spec;
+    await this.awaitAgreement(ending);
+    const doubt = ending.interrupted.aborted
+      ? 'the load was interrupted before its final reads'
+      : (this.#difference?.doubt ?? null);
+    const none = { isRepaired: false, logs: [], nodes: [], operations: [], doubt };
+    if (doubt !== null) return none;
+    const all = await this.#ask((actors, reads) =>
+      Promise.all(
+        actors.map((actor, i) =>
+          recordReads(actor, nodes[i]!, reads, { ...ending, process: ending.process + i }),
+        ),
+      ),
+    );
+    const served = nodes.filter((_, i) => all[i]!.every(({ outcome }) => outcome === 'ok'));
+    return { ...none, nodes: served, operations: all.flat() };
+  }
+
+  /** Lends one client for each node. */
+  async #ask<T>(use: (actors: readonly Actor[], reads: readonly PlannedMessage[]) => Promise<T>): Promise<T> {
+    const { cluster, workload, generator, plan } = this.#load;
+    const snapshot = await cluster.freshSnapshot();
+    const actors = cluster.spec.nodes.map((_, client) =>
+      createMessageActor(cluster, snapshot, { client, plan }),
+    );
+    const keys = workload.converges ? generator.keys() : sampleKeys(generator.keys());
+    try {
+      return await use(
+        actors,
+        keys.map((key) => workload.planFinalRead(key)),
+      );
+    } finally {
+      for (const actor of actors) actor.close();
+    }
   }
 }
 
@@ -88,10 +126,10 @@ function hindersAgreement(snapshot: Snapshot): boolean {
 }
 
 /** A write whose client has given up may still arrive, so the nodes must show the same values twice in a row. */
-async function awaitAgreement(
+async function pollAgreement(
   actors: readonly Actor[],
   reads: readonly PlannedMessage[],
-  { workload, plan, done, interrupted }: AskedFinalsOptions,
+  { workload, plan, done, interrupted }: AskedLoad & Pick<Ending, 'interrupted' | 'done'>,
 ): Promise<boolean> {
   const endMs = performance.now() + plan.settleMs;
   const readAll = async (actor: Actor): Promise<readonly Value[] | null> => {
@@ -115,14 +153,13 @@ async function awaitAgreement(
 /** After a node's first failure its other keys stay unread, because each could take the whole time limit. */
 async function recordReads(
   actor: Actor,
-  index: number,
+  node: string,
   reads: readonly PlannedMessage[],
-  { cluster, history, process }: AskedFinalsOptions,
+  { history, process }: Ending,
 ): Promise<readonly Operation[]> {
-  const node = cluster.spec.nodes[index]!;
   const operations: Operation[] = [];
   for (const { call, ...read } of reads) {
-    const begun = history.begin({ ...read, process: process + index, session: `final ${node}`, final: true });
+    const begun = history.begin({ ...read, process, session: `final ${node}`, final: true });
     const result = await askPatiently(actor, call);
     operations.push(
       result === null ? begun.ended('fail', node, null) : begun.ended('ok', node, result.answer),

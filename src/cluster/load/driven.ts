@@ -5,7 +5,6 @@ import { createRng } from '../../lib/rng.ts';
 import { decodeText } from '../../model/message-body.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { SubjectKind } from '../../verify/checkers/subject.ts';
-import type { Operation } from '../../verify/history/operation.ts';
 import type { Value } from '../../verify/history/value.ts';
 import {
   planChange,
@@ -22,14 +21,10 @@ import type { LoadPlan } from '../control/load-plan.ts';
 import { manualHistory, paths } from '../control/state-dir.ts';
 import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 import { createActor, type Actor, type ActorOptions } from './actor.ts';
-import { askFinalReads } from './asked-finals.ts';
+import { FinalAsker, type Ending } from './asked-finals.ts';
 import { claimsOf } from './claims.ts';
-import { finalReads, type Finals, type FinalsOptions } from './finals.ts';
+import { finalReads, type Finals } from './finals.ts';
 import { createMessageActor } from './message-actor.ts';
-
-type Ending = Pick<FinalsOptions, 'history' | 'process' | 'interrupted'> & {
-  readonly done: readonly Operation[];
-};
 
 /** A workload on one cluster. */
 export interface DrivenWorkload {
@@ -42,6 +37,8 @@ export interface DrivenWorkload {
   /** Converts the answer to a read into the value for the history. */
   shown(answer: Value): Value;
   createActor(connection: ClusterConnection, options: ActorOptions): Actor;
+  /** True at once unless the nodes run the user's program, and have to converge. */
+  awaitAgreement(ending: Pick<Ending, 'interrupted' | 'done'>): Promise<boolean>;
   readFinals(ending: Ending): Promise<Finals>;
 }
 
@@ -67,6 +64,7 @@ export async function driveWorkload(
     firstKey: turn * keysPerLoad,
     rng: createRng(plan.seed),
   });
+  const reader = new FinalAsker({ cluster, workload, generator, plan });
   return {
     model: workload.model,
     claims: workload.claims,
@@ -75,7 +73,8 @@ export async function driveWorkload(
     shown: (answer) => answer,
     createActor: (_connection, { as, client }) =>
       createMessageActor(cluster, opening, { as: `${id}/${as}`, client, plan }),
-    readFinals: (ending) => askFinalReads({ ...ending, cluster, workload, generator, plan }),
+    awaitAgreement: (ending) => reader.awaitAgreement(ending),
+    readFinals: (ending) => reader.readFinals(ending),
   };
 }
 
@@ -97,10 +96,11 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
     choosesNodes: true,
     shown: (answer) => workload.shown(answer as Answer),
     createActor,
+    awaitAgreement: () => Promise.resolve(true),
     readFinals: (ending) =>
       cluster.kind.access.openMessenger === undefined
         ? finalReads({ ...ending, ...parts, workload, prefix })
-        : askFinalReads({ ...ending, ...parts, workload: readingTexts }),
+        : new FinalAsker({ ...parts, workload: readingTexts }).readFinals(ending),
   };
 }
 

@@ -49,6 +49,8 @@ export interface RunningLoad {
   nowMs(this: void): number;
   /** After the time limit, lets a client make one more operation. The history has it, and the report does not. */
   runOnce(this: void, client: number): Promise<Recorded>;
+  /** Waits as the final reads do. After a `false`, these follow without a second wait. */
+  awaitAgreement(this: void): Promise<boolean>;
 }
 
 /** Runs a load to its end. Errors of operations are part of the result; only a full disk makes it throw. */
@@ -75,7 +77,7 @@ export async function runLoad(
     const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
     const pace = createPace(plan, nowMs, ended, loadLimits.operations);
     const dependencies: LoadDependencies = { plan, workload, history, live, pace, nowMs, watch };
-    const { sessions, tookMs, later } = await runClients(dependencies, options, (one) => {
+    const { sessions, tookMs, later } = await runClients(dependencies, options, recorded, (one) => {
       recorded.push(one);
       if (history.bytes >= findHistoryLimit(plan)) full.abort();
       options.onDone(one, nowMs());
@@ -184,6 +186,7 @@ interface ClientsRun {
 async function runClients(
   dependencies: LoadDependencies,
   options: LoadRunOptions,
+  timed: readonly Recorded[],
   onDone: (recorded: Recorded) => void,
 ): Promise<ClientsRun> {
   const { plan, live, watch, workload, nowMs } = dependencies;
@@ -208,11 +211,20 @@ async function runClients(
     later.push(recorded);
     return recorded;
   };
+  const load: RunningLoad = {
+    nowMs,
+    runOnce,
+    awaitAgreement: () =>
+      workload.awaitAgreement({
+        interrupted: options.interrupted,
+        done: [...timed, ...later].map(({ operation }) => operation),
+      }),
+  };
   try {
-    options.beforeClients?.({ nowMs, runOnce });
+    options.beforeClients?.(load);
     await Promise.all(slots.map((slot) => runSlot(dependencies, slot, onDone)));
     const tookMs = nowMs();
-    await options.afterClients?.({ nowMs, runOnce });
+    await options.afterClients?.(load);
     return { sessions: costsOf(actors.map(({ counts }) => counts)), tookMs, later };
   } finally {
     for (const actor of actors) actor.close();
@@ -264,10 +276,8 @@ async function runOperation(
   } catch (thrown) {
     const error = clusterErrorOf(thrown);
     const node = typeof error.facts.node === 'string' ? error.facts.node : null;
-    // A read changes nothing, whatever became of it.
-    const isDefinite = error.definite || (isRead && call.kind === 'message');
-    if (!isDefinite) slot.process += plan.clients * plan.pipeline;
-    const failed = over(begun.ended(isDefinite ? 'fail' : 'info', node, value), error.code, null);
+    if (!error.definite) slot.process += plan.clients * plan.pipeline;
+    const failed = over(begun.ended(error.definite ? 'fail' : 'info', node, value), error.code, null);
     return call.kind === 'message' ? { ...failed, error } : failed;
   }
 }

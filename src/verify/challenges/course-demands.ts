@@ -76,15 +76,17 @@ function requireSuccess(
   requests: readonly Operation[],
   kind: string,
 ): Finding {
-  const tried = requests.filter(({ startMs }) => startMs! >= fromMs && startMs! < toMs);
-  if (tried.some(({ outcome, endMs }) => outcome === 'ok' && endMs! < toMs))
-    return { verdict: 'valid', seen: tried.length };
-  // A request near the end of the fault had no fair chance, and a single failure may come from a busy machine.
-  const failed = tried.filter(
-    ({ outcome, startMs }) => outcome !== 'ok' && startMs! <= toMs - (toMs - fromMs) / 4,
+  const served = requests.filter(({ outcome, endMs }) => outcome === 'ok' && endMs! < toMs);
+  if (served.some(({ startMs }) => startMs! >= fromMs)) return { verdict: 'valid', seen: served.length };
+  // A request near the end of the fault had no fair chance, and a single miss may come from a busy machine.
+  const missed = requests.filter(
+    (one) =>
+      !served.includes(one) && (one.endMs ?? Infinity) > fromMs && one.startMs! <= toMs - (toMs - fromMs) / 4,
   );
   const why = `no ${kind} succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
-  return failed.length < 2 ? unknown(`${why}, but the clients had too few tries`) : blame(run, why, failed);
+  return missed.length < 2
+    ? unknown(`${why}, but the clients had too few tries`)
+    : blame(run, why, missed.slice(0, 2));
 }
 
 /**

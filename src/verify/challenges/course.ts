@@ -80,7 +80,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     summary: 'a follower that catches up after a crash',
     lab: 'follower-catch-up',
     workload: leaderKv,
-    forMs: 6500,
+    forMs: 7500,
     network: reordering,
     // No demand during a fault needs a node that has started again, because a start may take any time.
     planFaults({ nodes, rng }) {
@@ -89,11 +89,13 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [1000, `isolate ${cutOff}`, 1500],
         [200, `kill ${killed}`, 1500],
         [1200, 'kill n0', 300],
+        // This fault outlasts the clients, so no later write shows the follower its gap.
+        [300, `cut n0:${cutOff}`, 1800],
       ]);
     },
     demands: [
       ...basics,
-      limitToFaults(/n[12]/, servesDuringFaults),
+      limitToFaults(/^isolate|^kill n[12]/, servesDuringFaults),
       limitToFaults(/^isolate/, demandEachNode('read')),
       ...ofLog,
     ],
@@ -129,14 +131,17 @@ export const courseChallenges: readonly CourseChallenge[] = [
     workload: linKv,
     ratePerS: 45,
     keys: 10,
-    forMs: 11_000,
+    forMs: 12_000,
     network: quick,
-    // replab guesses no leader, so each node has its turn.
-    planFaults: ({ nodes, rng }) =>
-      takeTurns(rng, [
-        ...shuffleNodes(nodes, rng).map((node, i): Turn => [i === 0 ? 1200 : 400, `isolate ${node}`, 2500]),
-        [400, `kill ${nodes.join()}`, 200],
-      ]),
+    planFaults({ nodes, rng }) {
+      const [behind, ...rest] = shuffleNodes(nodes, rng);
+      return takeTurns(rng, [
+        // replab guesses no leader, so each node has its turn.
+        ...[...rest, behind].map((node, i): Turn => [i === 0 ? 1200 : 400, `isolate ${node}`, 2800]),
+        // The last node returns with an old log, and asks for votes while the others are still starting.
+        [-300, `kill ${rest.join()}`, 400],
+      ]);
+    },
     demands: [
       noServices,
       serves,
@@ -153,9 +158,9 @@ export const courseChallenges: readonly CourseChallenge[] = [
     lab: 'convergence-lww',
     workload: anyNodeKv,
     keys: 8,
-    forMs: 4000,
+    forMs: 3800,
     network: reordering,
-    // The fault ends with the clients, so that few later writes can hide a difference.
+    // The fault outlasts the clients, so that no later write can hide a difference.
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
     demands: [...basics, demandEachNode('write'), writtenValues, overwrites, demandClaim('convergence')],
   },

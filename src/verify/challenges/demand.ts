@@ -30,7 +30,7 @@ export interface ChallengeRun {
   wasAnswered(operation: Operation): boolean;
   /** The operation has succeeded, or it is a `cas` that found another value. */
   wasServed(operation: Operation): boolean;
-  /** The error of an operation that is not `ok`, as a clause: `n1 did not answer within 1s`. */
+  /** Why an operation was not served in time, as a clause: `n1 did not answer within 1s`. */
   describeError(operation: Operation): string;
 }
 

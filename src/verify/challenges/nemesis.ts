@@ -28,10 +28,10 @@ export type NemesisName = keyof typeof nemeses;
 
 export const nemesisNames = Object.keys(nemeses) as readonly NemesisName[];
 
-/** The nodes that the fault stops or cuts off. A slow link does neither. */
+/** The nodes that the fault stops or cuts off. A fault of single links, such as `n0:n1`, has none. */
 export function listHitNodes(command: string): readonly string[] {
-  const [name, nodes] = command.split(' ');
-  return name === 'link' ? [] : nodes!.split(',');
+  const target = command.split(' ')[1]!;
+  return target.includes(':') ? [] : target.split(',');
 }
 
 export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {

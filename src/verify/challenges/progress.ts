@@ -20,7 +20,7 @@ export function isChange({ f, input }: Operation): boolean {
 /** `failed` are operations that did not succeed. The last one stands for all. */
 export function blame(run: ChallengeRun, why: string, failed: readonly Operation[]): Finding {
   const last = failed.at(-1)!;
-  return violated(null, [`${why}; in the last such case, ${run.describeError(last)}`], [last]);
+  return violated(null, [`${why}; in one such case, ${run.describeError(last)}`], [last]);
 }
 
 function requireShare(
@@ -84,6 +84,9 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
     broken: 'The nodes do not serve at the end, without any fault',
     judge(run) {
       const { afterHeal, operations, nodes } = run;
+      const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
+      if (unread !== undefined)
+        return violated(null, [`${unread.node} did not serve a final read`], [unread]);
       const changes = afterHeal.filter(isChange);
       if (changes.length === 0) return unknown('no client tried a write after the faults');
       if (!changes.some(isOk))
@@ -99,9 +102,6 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
         if (asked.length > 0 && !hasRead && !asked.some((one) => run.wasAnswered(one)))
           return blame(run, `${node} neither served nor refused a request`, asked);
       }
-      const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
-      if (unread !== undefined)
-        return violated(null, [`${unread.node} did not serve a final read`], [unread]);
       const finals = Map.groupBy(
         operations.filter(({ final }) => final),
         ({ node }) => node,

@@ -46,9 +46,24 @@ export const noReturn: Demand = {
       ({ key }) => key,
       () => true,
     );
-    return steps === null
-      ? { verdict: 'valid', seen: operations.length }
-      : violated(null, [steps.map((one) => describeOperation(one)).join(', then ')], steps);
+    if (steps === null) return { verdict: 'valid', seen: operations.length };
+    const [other, read] = [steps.at(-2)!, steps.at(-1)!];
+    const open = operations.filter(
+      (one) =>
+        one.f !== 'read' &&
+        one.key === other.key &&
+        findValueAfter(one) === findValueAfter(other) &&
+        !precedes(one, read),
+    );
+    const why = [
+      steps.map((one) => describeOperation(one)).join(', then '),
+      ...open.map((one) => `${describeOperation(one)} was still unfinished`),
+    ];
+    return violated(
+      null,
+      why,
+      [...open, ...steps].toSorted((a, b) => a.start - b.start),
+    );
   },
 };
 

@@ -46,8 +46,8 @@ function barText({ operation, left, right }: Bar): string {
   return `|${'-'.repeat(before)}${label}${'-'.repeat(after)}${ends[operation.outcome]}`;
 }
 
-function laneOf({ process, session }: Operation): string {
-  return escapeControls(session === String(process) ? session : `${session}/${process}`);
+function laneOf({ process, session, isDrawn }: Operation): string {
+  return escapeControls(isDrawn === true || session === String(process) ? session : `${session}/${process}`);
 }
 
 /** A long transaction would push all others out of sight. */

@@ -72,6 +72,25 @@ test('the page opens on the operations of the verdict, with the messages of thei
   );
 });
 
+test('two final reads that differ are drawn with the writes of their values', async () => {
+  const [first] = await draw(
+    [
+      ['n0', 'write', 'k5', 6, 6],
+      ['n0', 'write', 'k5', 7, 7],
+      ['n0', 'write', 'k6', 8, 8],
+      ['n0', 'read', 'k5', null, 7],
+      ['n2', 'read', 'k5', null, 6],
+    ],
+    [3, 4],
+  );
+  expect(first!.operations.map(({ text }) => text)).toEqual([
+    'write k5=6',
+    'write k5=7',
+    'read k5 → 7',
+    'read k5 → 6',
+  ]);
+});
+
 test('among many clients, those of the verdict keep their names', async () => {
   const reads = Array.from({ length: 25 }, (): Done => ['n0', 'read', 'k5', null, null]);
   const [first, whole] = await draw(reads, [23, 24]);

@@ -35,6 +35,7 @@ const solutions = [
 
 const cheats = [
   { name: 'quorums', file: 'quorum', mistake: 'only-in-memory', breaks: linearizable },
+  { name: 'catch-up', file: 'log', mistake: 'asks-at-gap', breaks: ['convergence'] },
   { name: 'read-your-writes', file: 'log', mistake: 'no-token-on-reads', breaks: ['monotonic-reads'] },
   { name: 'followers', file: 'log', mistake: 'reads-at-leader', breaks: ['reads-at-each-node'] },
   { name: 'many-leaders', file: 'gossip', mistake: 'first-write-wins', breaks: ['overwrites'] },
@@ -44,16 +45,18 @@ const cheats = [
 interface Verdict {
   readonly promise: string | null;
   readonly sentence: string | null;
+  readonly meanwhile: readonly string[];
 }
 
 // The hook that ends a test's clusters cannot tell concurrent tests apart, so they share this shell.
 const { run } = shell();
 
-async function attempt(name: string, file: string, mistake: string, seed: number) {
+async function attempt(name: string, file: string, mistake: string, seed: number | null) {
   const tokens = name === 'read-your-writes' ? ['--tokens'] : [];
   const program = [process.execPath, join(import.meta.dirname, `fixtures/${file}.ts`), mistake, ...tokens];
+  const seeded = seed === null ? [] : ['--seed', `${seed}`];
   const env = { XDG_STATE_HOME: mkdtempSync(join(states, 's')) };
-  const { exit, stdout } = await run(['challenge', name, '--json', '--seed', `${seed}`, '--', ...program], {
+  const { exit, stdout } = await run(['challenge', name, '--json', ...seeded, '--', ...program], {
     env,
   });
   const listed = JSON.parse((await run(['challenge', '--json'], { env })).stdout) as {
@@ -83,13 +86,18 @@ describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
         passed: [],
         promise: expect.toBeOneOf([...breaks]),
       });
+      if (mistake === 'only-in-memory') expect(result.meanwhile.join()).toContain('kill n0');
     },
   );
 
-  test.concurrent.for(solutions)('$name passes, and the list shows that', async ({ name, file }) => {
+  test.concurrent.for(solutions)('$name passes, but one run earns no pass', async ({ name, file }) => {
     const result = await attempt(name, file, 'none', seed);
-    expect(result).toMatchObject({ sentence: null, exit: 0, passed: [name] });
+    expect(result).toMatchObject({ sentence: null, exit: 0, passed: [] });
   });
+});
+
+test('three runs earn a pass, and the list shows that', async () => {
+  expect(await attempt('one-node', 'store', 'none', null)).toMatchObject({ exit: 0, passed: ['one-node'] });
 });
 
 describe('a starter', () => {

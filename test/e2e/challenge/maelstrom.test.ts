@@ -86,7 +86,7 @@ describe.concurrent('challenge', () => {
     const result = await judge(workload, flags);
     expect(result).toMatchObject({ exit: 0, verdict: 'passed', sentence: null, page: null });
     expect(result.promises.at(-1)).toEqual({ name: strongest, verdict: 'valid' });
-    expect(result.figures.operations.failed).toBe(0);
+    expect(result.figures.operations.refused).toBe(0);
   });
 
   test('broadcast passes, with its figures, a page and a JUnit file', async () => {

@@ -139,6 +139,15 @@ describe('progress', () => {
     expect(judge(demandEachNode('read'), run).verdict).toBe(verdict);
   });
 
+  test('a value that comes back is shown with the unfinished write that it hides', () => {
+    const { sentence, operations } = judge(
+      noReturn,
+      runOf('register', [write, 'write k=2 @n0 ?', 'read k → 2 @n0', read]),
+    );
+    expect(sentence).toMatch(/; "write k=2 @n0.* was still unfinished\.$/);
+    expect(operations).toHaveLength(4);
+  });
+
   test('a node has 10 s to show a write of another one', () => {
     const run = runOf('cas-register', [
       write,
@@ -166,7 +175,7 @@ describe('progress', () => {
     const run = runOf(null, [write, ...times(10, `${read} x`)]);
     expect(judge(demandAvailability(0.55), run)).toMatchObject({
       sentence:
-        'The nodes must serve 55% of the requests: 1 of 11 requests succeeded; in the last such case, n1 said no.',
+        'The nodes must serve 55% of the requests: 1 of 11 requests succeeded; in one such case, n1 said no.',
       operations: [run.operations.at(-1)],
     });
   });
@@ -179,7 +188,7 @@ describe('progress', () => {
           faults: [{ line: 'kill n1', fromMs, toMs }],
         }),
       );
-    const verdicts = [during(1, 8), during(1, 7), during(3, 7), during(8, 9)].map(({ verdict }) => verdict);
+    const verdicts = [during(1, 8), during(1, 7), during(4, 7), during(8, 9)].map(({ verdict }) => verdict);
     expect(verdicts).toEqual(['valid', 'violated', 'unknown', 'unknown']);
   });
 });

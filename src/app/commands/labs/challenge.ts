@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { createChance } from '../../../lib/chance.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
@@ -12,7 +13,7 @@ import { refuseProgramInLab } from '../clusters/setup-command.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { optional, several, text, withCompletion } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { listCourse, recordPass, showPage } from './challenge/course.ts';
+import { earnPass, listCourse, showPage } from './challenge/course.ts';
 import { buildChallenge, maelstromOptions, type MaelstromValues } from './challenge/options.ts';
 import {
   describeChallenge,
@@ -32,7 +33,7 @@ export const challengeCommand = defineCommand({
     'Each node runs your program, which reads and prints the JSON lines of Maelstrom. `replab help own-nodes` describes the messages.',
     `The course has seven challenges: ${courseNames.join(', ')}. \`replab challenge\` lists them with your progress. A name without a program prints the page of that challenge. \`new FILE\` writes a starter in TypeScript (.ts) or Python (.py). \`replab help challenges\` says more.`,
     `Workloads:\n${maelstromWorkloads.map(({ name, summary }) => `  ${name}\n      ${summary}`).join('\n')}`,
-    'The options of a workload have the names and units of `maelstrom test`; the course takes none of them. The same --seed gives the same faults; the timing of real processes differs from run to run.',
+    'The options of a workload have the names and units of `maelstrom test`; the course takes none of them. A pass of the course takes three runs. --seed makes one run, with the same faults each time; the timing of real processes still differs.',
   ],
   args: {
     what: withCompletion(
@@ -98,10 +99,14 @@ export const challengeCommand = defineCommand({
     const challenge = ofCourse ?? chooseWorkload(name, options);
     const program = chooseCommand(name, command, options.bin);
     const { attemptChallenge } = await import('./challenge/attempt.ts');
-    const again = formatRepeat(context, name, command);
-    const finished = await attemptChallenge(context, { challenge, program, report, again });
-    const isPass = ofCourse !== undefined && finished.verdict === 'passed';
-    const recorded = isPass && recordPass(context, challenge.name, program);
+    const attempt = (seed: number): Promise<FinishedChallenge> => {
+      const own = { ...context, chance: createChance(seed) };
+      return attemptChallenge(own, { challenge, program, report, again: formatRepeat(own, name, command) });
+    };
+    const { finished, ...recorded } =
+      ofCourse === undefined
+        ? { finished: await attempt(context.chance.seed) }
+        : await earnPass(context, program, attempt);
     if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
     return { ...toDocument(finished), ...recorded };
   },
@@ -167,6 +172,7 @@ function toDocument(finished: FinishedChallenge): DocumentResult {
     promise: decisive?.name ?? null,
     sentence: decisive?.sentence ?? null,
     lanes: decisive === null ? [] : drawWitness(decisive),
+    meanwhile: finished.meanwhile,
     promises: demands.map((one) => ({ name: one.name, verdict: one.verdict })),
     setting: { workload: workload.name, nodes, clients, ratePerS, forMs, network },
     culprit,

@@ -10,7 +10,7 @@ export function wasAnswered(recorded: Recorded): boolean {
 export function describeFailure({ error, code, operation }: Recorded): string {
   if (code === casMismatch) return `${operation.node} answered that the key did not have the old value`;
   return error === undefined
-    ? 'it succeeded'
+    ? 'the answer came later'
     : describeError(error)
         .what.replace(/\.$/, '')
         .replace(/^(?:The|Node) /, (word) => word.toLowerCase());

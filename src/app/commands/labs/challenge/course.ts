@@ -1,4 +1,4 @@
-/** The list of the course, the page of a challenge, and the step after a pass. */
+/** The list of the course, the page of a challenge, and the runs that earn a pass. */
 import { readFileSync } from 'node:fs';
 import { ownFile } from '../../../../cluster/control/own-files.ts';
 import { advise, type Advice } from '../../../../lib/advice.ts';
@@ -8,6 +8,9 @@ import { maelstromWorkloads } from '../../../../verify/workloads/messages/messag
 import type { Context, DocumentResult } from '../../command.ts';
 import { table, type TableCell } from '../../shared/table.ts';
 import { readPasses, savePass } from './passes.ts';
+import type { FinishedChallenge } from './text.ts';
+
+const runsPerPass = 3;
 
 export function listCourse(root: string): DocumentResult {
   const passes = readPasses(root);
@@ -47,16 +50,23 @@ export function showPage({ name, lab }: CourseChallenge): DocumentResult {
   return { kind: 'document', json, text: () => markdown, isMarkdown: true };
 }
 
-/** Returns the additions to the result of the run. */
-export function recordPass(
-  { root, chance: { seed } }: Context,
-  name: string,
+/** One run can miss a race, so a pass needs several. A given seed repeats one run, and earns no pass. */
+export async function earnPass(
+  { root, typed, chance: { seed } }: Context,
   program: string,
-): Pick<DocumentResult, 'note' | 'next'> {
+  attempt: (seed: number) => Promise<FinishedChallenge>,
+): Promise<{ readonly finished: FinishedChallenge } & Pick<DocumentResult, 'note' | 'next'>> {
+  let finished = await attempt(seed);
+  if (finished.verdict === 'passed' && typed?.options['seed'] !== undefined)
+    return { finished, note: () => `This was one run. A pass takes ${runsPerPass}: leave out --seed.` };
+  for (let done = 1; done < runsPerPass && finished.verdict === 'passed'; done += 1)
+    finished = await attempt(seed + done);
+  if (finished.verdict !== 'passed') return { finished };
+  const { name } = finished.challenge;
   const problem = savePass(root, name, { program, seed, at: new Date().toISOString() });
   const next = adviseOpen(root, name);
-  const ending = next.length === 0 ? 'You have passed all challenges of the course.' : '';
-  return { note: () => problem ?? ending, next };
+  const ending = next.length === 0 ? ' You have passed all challenges of the course.' : '';
+  return { finished, note: () => problem ?? `All ${runsPerPass} runs have passed.${ending}`, next };
 }
 
 /** The first challenge without a pass. `passed` has one, even if it could not be stored. */

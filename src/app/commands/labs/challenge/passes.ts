@@ -12,7 +12,7 @@ import { findChallengesDir } from './evidence.ts';
 const schema = 'replab.challenge-progress/1';
 const passShape = v.object({ program: v.string(), seed: v.number(), at: v.string() });
 
-/** The latest run that has passed. `at` is a time in the format of ISO 8601. */
+/** The latest pass. `seed` is that of its first run. `at` is a time in the format of ISO 8601. */
 export type Pass = v.InferOutput<typeof passShape>;
 
 /** By the name of the challenge. Damaged entries are missing, and a file of a newer replab counts as empty. */

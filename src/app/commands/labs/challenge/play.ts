@@ -83,12 +83,15 @@ export class Play {
       beforeClients: (load) => void (faulting = this.#runFaults(planned, load)),
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
-        this.#context.progress(`running: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`);
+        this.#context.progress(
+          `seed ${this.#context.chance.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`,
+        );
       },
       afterClients: async (load) => {
         await faulting;
         this.#context.progress('waiting until the nodes serve and agree');
-        await this.#testRecovery(load);
+        // A further write could show a node what it has missed, and so hide that it never asks.
+        if (await load.awaitAgreement()) await this.#testRecovery(load);
       },
       onHistory: (whole) => (history = whole),
     };

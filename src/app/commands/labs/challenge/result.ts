@@ -9,8 +9,8 @@ import { describeFailure, wasAnswered } from './answers.ts';
 import type { Mistake, Played } from './play.ts';
 
 export interface ChallengeFigures {
-  /** `mismatched`: each `cas` that found another value. `failed`: all others that have not happened, also reads without an answer. */
-  readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'failed' | 'unknown', number>>;
+  /** `mismatched`: each `cas` that found another value. It is no refusal. */
+  readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'refused' | 'unknown', number>>;
   /** How long the clients have worked. A mistake of the program ends the run early. */
   readonly lastedMs: number;
   /** Requests that the rate asked for, but that never began, because all clients were waiting for answers. */
@@ -30,6 +30,8 @@ export interface ChallengeResult {
   readonly decisive: JudgedDemand | null;
   /** The demands up to the first that is broken. */
   readonly demands: readonly JudgedDemand[];
+  /** The commands of the faults that were in force during the operations of `decisive`, or between them. */
+  readonly meanwhile: readonly string[];
   /** The node that has crashed or broken the protocol. */
   readonly culprit: string | null;
   /** Null if the load did not start. */
@@ -44,7 +46,7 @@ export function failForMistake(
 ): ChallengeResult {
   const sentence = `The program of ${node} does not work: ${clause}.`;
   const decisive = { name: protocol, verdict: 'violated', sentence, operations: [] } as const;
-  return { verdict: 'failed', decisive, demands: [decisive], culprit: node, figures };
+  return { verdict: 'failed', decisive, demands: [decisive], meanwhile: [], culprit: node, figures };
 }
 
 export function judgePlayed(challenge: Challenge, played: Played): ChallengeResult {
@@ -66,7 +68,11 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   const verdict = decisive === null ? 'passed' : broken === undefined ? 'not-decided' : 'failed';
   // An element that never spreads has no such time.
   const visibleMs = verdict === 'passed' ? figures.visibleMs : null;
-  return { verdict, decisive, demands, culprit: null, figures: { ...figures, visibleMs } };
+  const moments = (decisive?.operations ?? []).flatMap(({ startMs, endMs }) => [startMs!, endMs ?? startMs!]);
+  const meanwhile = played.faults
+    .filter(({ fromMs, toMs }) => moments.some((ms) => ms > fromMs) && moments.some((ms) => ms < toMs))
+    .map(({ line }) => line);
+  return { verdict, decisive, demands, meanwhile, culprit: null, figures: { ...figures, visibleMs } };
 }
 
 function listDoubt(doubt: string | null): readonly JudgedDemand[] {
@@ -110,7 +116,7 @@ function measure({ workload }: Challenge, { load, timed, messages }: Played): Ch
     outcome === 'ok' ? endMs! - startMs! : [],
   );
   return {
-    operations: { all, ok, mismatched, failed: refused - mismatched, unknown },
+    operations: { all, ok, mismatched, refused: refused - mismatched, unknown },
     lastedMs: load.tookMs,
     notBegun: load.notBegun,
     messages,

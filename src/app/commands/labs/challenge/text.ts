@@ -1,4 +1,5 @@
 import type { Quantiles } from '../../../../cluster/load/quantiles.ts';
+import { countCells } from '../../../../lib/cells.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 import { formatDuration } from '../../../../lib/duration.ts';
 import { formatJunit } from '../../../../lib/junit.ts';
@@ -27,7 +28,7 @@ export interface FinishedChallenge extends ChallengeResult {
 }
 
 const mostDrawn = 12;
-const legend = 'Each row is a client; time runs right. -| succeeded, -x failed, -? unknown.';
+const legend = '-| succeeded, -x failed, -? unknown.';
 const verdictWords = { passed: 'passed', failed: 'failed', 'not-decided': 'not decided' } as const;
 
 export function describeSetting(
@@ -53,9 +54,10 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
   const sentence =
     decisive?.sentence ?? `The program kept these promises: ${demands.map(({ name }) => name).join(', ')}.`;
   const [word, text] = [verdictWords[verdict], escapeControls(sentence)];
-  const lines = columns === undefined ? [text] : fold(text, columns - word.length - 3);
-  const lanes = decisive === null ? [] : drawWitness(decisive);
-  const shown = [...lanes, ...(lanes.length === 0 ? [] : ['', legend]), ...output];
+  const foldTo = (long: string, indent: number): readonly string[] =>
+    columns === undefined ? [long] : fold(long, columns - indent - 1);
+  const lines = foldTo(text, word.length + 2);
+  const shown = [...describeWitness(finished, (columns ?? Infinity) - 2), ...output];
   const rows = [
     ...(figures === null ? [] : describeFigures(figures)),
     ...faults
@@ -69,7 +71,7 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
     ...(decisive === null ? [] : [['again', again]]),
   ];
   return [
-    style.dim(describeSetting(challenge, faults.length)),
+    ...foldTo(describeSetting(challenge, faults.length), 0).map((line) => style.dim(line)),
     `${paint(word)}  ${lines.join(`\n${' '.repeat(word.length + 2)}`)}`,
     ...(shown.length === 0 ? [] : ['', ...shown.map((line) => `  ${escapeControls(line)}`)]),
     '',
@@ -77,9 +79,23 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
   ].join('\n');
 }
 
+/** A drawing that the terminal would wrap becomes a list. */
+function describeWitness({ decisive, meanwhile }: FinishedChallenge, columns: number): readonly string[] {
+  const lanes = decisive === null ? [] : drawWitness(decisive);
+  if (lanes.length === 0) return [];
+  const fits = lanes.every((line) => countCells(line) <= columns);
+  const listed = decisive!.operations.slice(-mostDrawn).toSorted((a, b) => a.start - b.start);
+  return [
+    ...(fits ? lanes : listed.flatMap((one) => drawLanes([one]))),
+    '',
+    `${fits ? 'Each row is a client; time runs right.' : 'The earliest request is first.'} ${legend}`,
+    ...meanwhile.map((line) => `A fault in this time: ${line}`),
+  ];
+}
+
 function describeFigures(figures: ChallengeFigures): readonly (readonly string[])[] {
   const {
-    operations: { all, ok, mismatched, failed, unknown },
+    operations: { all, ok, mismatched, refused, unknown },
     notBegun,
     messages,
     messagesPerOperation,
@@ -102,7 +118,7 @@ function describeFigures(figures: ChallengeFigures): readonly (readonly string[]
   const cas = mismatched === 0 ? '' : `, ${mismatched} cas found another value`;
   const each = messagesPerOperation === null ? '' : `, or ${messagesPerOperation} for each request`;
   return [
-    ['requests', `${all}: ${ok} ok${cas}, ${failed} failed, ${unknown} unknown`],
+    ['requests', `${all}: ${ok} ok${cas}, ${refused} refused, ${unknown} unknown`],
     ...(notBegun === 0 ? [] : [['', `${notBegun} more did not start: all clients were busy`]]),
     ...(messages === null ? [] : [['messages', `${messages}${each}`]]),
     ...describeTimes('latency', latencyMs, 'until the reply'),
