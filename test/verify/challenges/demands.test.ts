@@ -188,7 +188,7 @@ describe('progress', () => {
           faults: [{ line: 'kill n1', fromMs, toMs }],
         }),
       );
-    const verdicts = [during(1, 8), during(1, 7), during(4, 7), during(8, 9)].map(({ verdict }) => verdict);
+    const verdicts = [during(1, 8), during(1, 7), during(3, 6), during(8, 9)].map(({ verdict }) => verdict);
     expect(verdicts).toEqual(['valid', 'violated', 'unknown', 'unknown']);
   });
 });
