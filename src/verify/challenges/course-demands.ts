@@ -78,12 +78,13 @@ function requireSuccess(
 ): Finding {
   const served = requests.filter(({ outcome, endMs }) => outcome === 'ok' && endMs! < toMs);
   if (served.some(({ startMs }) => startMs! >= fromMs)) return { verdict: 'valid', seen: served.length };
-  // A request near the end of the fault had no fair chance, and a single miss may come from a busy machine.
-  const missed = requests.filter(
-    (one) =>
-      !served.includes(one) && (one.endMs ?? Infinity) > fromMs && one.startMs! <= toMs - (toMs - fromMs) / 4,
-  );
+  // A request near the end of the fault had no fair chance. One without an answer may have waited since shortly before it.
+  const marginMs = (toMs - fromMs) / 4;
+  const missed = requests
+    .filter((one) => !served.includes(one))
+    .filter(({ startMs, endMs }) => (endMs ?? startMs! + marginMs) > fromMs && startMs! <= toMs - marginMs);
   const why = `no ${kind} succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
+  // A single miss may come from a busy machine.
   return missed.length < 2
     ? unknown(`${why}, but the clients had too few tries`)
     : blame(run, why, missed.slice(0, 2));

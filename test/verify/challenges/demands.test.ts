@@ -180,6 +180,13 @@ describe('progress', () => {
     });
   });
 
+  test('requests that got no answer long before a fault are no misses in it', () => {
+    const faults = [{ line: 'kill n1', fromMs: 20, toMs: 30 }];
+    expect(judge(servesDuringFaults, runOf(null, times(3, `${write} ?`), { faults })).verdict).toBe(
+      'unknown',
+    );
+  });
+
   test('a write must begin and succeed during each fault', () => {
     const during = (fromMs: number, toMs: number) =>
       judge(
