@@ -214,6 +214,7 @@ class Line {
         timeoutMs: waitMs,
         hasDefaultTimeout: timeoutMs === null,
         chance,
+        isSeedGiven: globals.seed !== undefined,
         last: this.host.last ?? null,
         bound: this.host.bound ?? false,
         startsPrograms: this.host.isOfLab !== true,

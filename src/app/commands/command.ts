@@ -123,6 +123,7 @@ export interface Context {
   readonly hasDefaultTimeout?: boolean;
   /** The source of random choices. It begins at `--seed`, or at a random seed. The result shows the choices. */
   readonly chance: Chance;
+  readonly isSeedGiven?: boolean;
   /** The result of the previous command line in a lab. `expect` can use it as `last`. */
   readonly last: object | null;
   /** Clusters that the command starts end with this process, even if it crashes. */

@@ -83,6 +83,7 @@ describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
       const result = await attempt(name, file, mistake, seed);
       expect(result, result.sentence ?? '').toMatchObject({
         exit: 1,
+        seed,
         passed: [],
         promise: expect.toBeOneOf([...breaks]),
       });

@@ -52,12 +52,12 @@ export function showPage({ name, lab }: CourseChallenge): DocumentResult {
 
 /** One run can miss a race, so a pass needs several. A given seed repeats one run, and earns no pass. */
 export async function earnPass(
-  { root, typed, chance: { seed } }: Context,
+  { root, isSeedGiven, chance: { seed } }: Context,
   program: string,
   attempt: (seed: number) => Promise<FinishedChallenge>,
 ): Promise<{ readonly finished: FinishedChallenge } & Pick<DocumentResult, 'note' | 'next'>> {
   let finished = await attempt(seed);
-  if (finished.verdict === 'passed' && typed?.options['seed'] !== undefined)
+  if (finished.verdict === 'passed' && isSeedGiven === true)
     return { finished, note: () => `This was one run. A pass takes ${runsPerPass}: leave out --seed.` };
   for (let done = 1; done < runsPerPass && finished.verdict === 'passed'; done += 1)
     finished = await attempt(seed + done);
