@@ -130,6 +130,12 @@ describe('a mistake', () => {
   const starts = shell();
 });
 
+test('up gets the error of a program that has ended before up has connected', async () => {
+  const env = { NODE_OPTIONS: `--import "${join(import.meta.dirname, 'fixtures/late-connect.ts')}"` };
+  const { exit, stderr } = await shell().run(['up', '--nodes', '1', '--program', 'true'], { env });
+  expect([exit, stderr]).toEqual([8, expect.stringContaining('a node must read its input')]);
+});
+
 test('kept data run their program again, and no child outlives a killed supervisor', async () => {
   const own = await cluster('--program', program, '--nodes', '1');
   await own.ok('put', 'x', '1');

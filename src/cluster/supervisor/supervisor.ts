@@ -4,6 +4,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError, describeError, summarizeError } from '../control/errors/errors.ts';
 import { endProcesses } from '../control/leftovers.ts';
 import type { Methods } from '../control/message.ts';
+import { within } from '../control/poll.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { paths, removeClusterDir } from '../control/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
@@ -63,6 +64,8 @@ type Progress = (line: string) => void;
 
 /** The supervisor checks this often that its directory still exists. A check takes some microseconds. */
 const lookMs = 1000;
+/** After a failed start, the launcher has this long to ask for the error. */
+const askMs = 5000;
 
 /** One cluster, from its claim to its end. */
 export class Supervisor implements Life {
@@ -77,6 +80,7 @@ export class Supervisor implements Life {
   #server: ControlServer | null = null;
   #look: NodeJS.Timeout | null = null;
   #up: Promise<void> | null = null;
+  readonly #isAsked = Promise.withResolvers<void>();
   #lost: ReplabError | null = null;
   #goingDown: Promise<Methods['down']['result']> | null = null;
 
@@ -115,6 +119,7 @@ export class Supervisor implements Life {
 
   /** Resolves when the cluster is ready. Rejects when it could not get ready and is down again. */
   ready(progress: Progress): Promise<void> {
+    this.#isAsked.resolve();
     return this.#listening(progress, this.#up ?? Promise.resolve());
   }
 
@@ -147,6 +152,8 @@ export class Supervisor implements Life {
       const { record, kept, keptConfig: config } = this.claim;
       if (kept && config !== record.now.spec.config)
         record.tryChange({ spec: { ...record.now.spec, config: config ?? {} } });
+      // A program can fail before the launcher has connected, and the end of the cluster removes the socket.
+      await within(this.#isAsked.promise, askMs);
       await this.down(kept, () => {});
       throw lost ?? why;
     }
