@@ -10,22 +10,21 @@ import { shell } from '../../e2e/replab.ts';
 import { read } from '../../house/sources.ts';
 import { tempDir } from '../../support/until.ts';
 
-test.for(courseChallenges)(
-  '$name has a page, a lab, and faults that begin while clients work',
-  async (challenge) => {
-    const { name, summary, lab, nodes, forMs } = challenge;
-    expect(labNames(ownLabs())).toContain(lab);
-    expect(read('docs/challenges.md')).toContain(`| \`${name}\` | ${summary} | ${lab} |`);
-    const page = await shell().ok('challenge', name);
-    expect(page).toMatch(
-      new RegExp(`^Messages$[^]*^Faults$[^]*^Demands$[^]*^Hints$[^]*lab run ${lab}\``, 'm'),
-    );
-    for (let seed = 0; seed < 100; seed += 1) {
-      const faults = challenge.planFaults({ nodes: nodesUpTo(nodes, 0), forMs, rng: createRng(seed) });
-      expect(Math.max(...faults.map((one) => one.atMs))).toBeLessThan(forMs);
-    }
-  },
-);
+test.for(courseChallenges)('$name has a page, a lab, and faults that end in time', async (challenge) => {
+  const { name, summary, lab, nodes, forMs } = challenge;
+  expect(labNames(ownLabs())).toContain(lab);
+  expect(read('docs/challenges.md')).toContain(`| \`${name}\` | ${summary} | ${lab} |`);
+  const page = await shell().ok('challenge', name);
+  expect(page).toMatch(new RegExp(`^Messages$[^]*^Faults$[^]*^Demands$[^]*^Hints$[^]*lab run ${lab}\``, 'm'));
+  for (let seed = 0; seed < 100; seed += 1) {
+    const faults = challenge.planFaults({ nodes: nodesUpTo(nodes, 0), forMs, rng: createRng(seed) });
+    expect(Math.max(...faults.map((one) => one.atMs))).toBeLessThan(forMs);
+    const ends = faults.map((one) => one.atMs + one.forMs);
+    // In these two, no write may follow the last fault.
+    if (name === 'catch-up' || name === 'many-leaders') expect(ends.pop()).toBeGreaterThanOrEqual(forMs);
+    expect(Math.max(...ends)).toBeLessThanOrEqual(forMs);
+  }
+});
 
 test.for([
   ['failover --rate 1 -- true', '--rate does not fit: failover always has the same setting'],

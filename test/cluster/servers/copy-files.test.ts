@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyFiles } from '../../../src/cluster/servers/copy-files.ts';
@@ -14,4 +14,5 @@ test('a relative link in a copy works without the original, and a named pipe is 
   await copyFiles(from, to);
   rmSync(from, { recursive: true });
   expect(readFileSync(join(to, 'current'), 'utf8')).toBe('entries');
+  expect(readdirSync(to).toSorted()).toEqual(['current', 'log.7']);
 });

@@ -60,10 +60,11 @@ async function attempt(name: string, file: string, mistake: string, seed: number
     env,
   });
   const listed = JSON.parse((await run(['challenge', '--json'], { env })).stdout) as {
-    readonly challenges: readonly { readonly name: string; readonly passed: object | null }[];
+    readonly challenges: readonly { readonly name: string; readonly passed: { seed: number } | null }[];
   };
   const passed = listed.challenges.filter((one) => one.passed !== null).map((one) => one.name);
-  return { exit, passed, ...(JSON.parse(stdout) as Verdict) };
+  const firstSeed = listed.challenges.find((one) => one.name === name)!.passed?.seed;
+  return { exit, passed, firstSeed, ...(JSON.parse(stdout) as Verdict) };
 }
 
 const states = tempDir();
@@ -98,7 +99,8 @@ describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
 });
 
 test('three runs earn a pass, and the list shows that', async () => {
-  expect(await attempt('one-node', 'store', 'none', null)).toMatchObject({ exit: 0, passed: ['one-node'] });
+  const result = await attempt('one-node', 'store', 'none', null);
+  expect(result).toMatchObject({ exit: 0, passed: ['one-node'], seed: result.firstSeed! + 2 });
 });
 
 describe('a starter', () => {

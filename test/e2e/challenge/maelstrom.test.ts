@@ -199,7 +199,7 @@ describe('on a running cluster', () => {
     expect((await say(['load', 'pn-counter'])).stderr).toContain('replab reset');
   });
 
-  test('the status has the time of the last hop, so that a backlog of messages is not taken for a bug', async () => {
+  test('the status has the time of the last hop', async () => {
     const { ok, json } = await up('g-set');
     await ok('link', 'n0:n1', '--delay', '1200ms');
     await until(

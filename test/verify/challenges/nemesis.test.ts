@@ -16,6 +16,7 @@ test.for([1000, 20_000, 100_000])('in %i ms each kind occurs, one fault at a tim
     for (const [i, fault] of faults.entries()) {
       expect(fault.forMs).toBeLessThanOrEqual(13_000);
       expect(fault.atMs + fault.forMs).toBeLessThanOrEqual(faults[i + 1]?.atMs ?? forMs);
+      expect(fault.begin).toMatch(/^(?:partition n\d(?:,n\d)?|kill n\d|pause n\d)$/);
     }
   }
 });
