@@ -24,8 +24,8 @@ interface EpisodeFacts {
 /** The command at the start of an episode, and the one at its end if the fault does not end by itself. */
 type Episode = (facts: EpisodeFacts) => readonly [begin: string, end?: string];
 
-function pickSome({ nodes, rng }: EpisodeFacts, most: number): string {
-  return nodes.slice(0, 1 + rng.below(most)).join();
+function pickSome({ nodes, rng }: EpisodeFacts, max: number): string {
+  return nodes.slice(0, 1 + rng.below(max)).join();
 }
 
 const ofOneProcess: readonly Episode[] = [

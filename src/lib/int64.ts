@@ -1,7 +1,7 @@
 /** Signed 64-bit integers as decimal text, with the rules of Redis: no plus sign, no leading zeros, no -0. */
 const decimal = /^(?:0|-?[1-9]\d{0,18})$/;
-const least = -(2n ** 63n);
-const greatest = 2n ** 63n - 1n;
+const min = -(2n ** 63n);
+const max = 2n ** 63n - 1n;
 
 export type Sum =
   | { readonly ok: true; readonly value: string }
@@ -23,5 +23,5 @@ function parse(text: string): bigint | null {
 }
 
 function inRange(value: bigint): boolean {
-  return value >= least && value <= greatest;
+  return value >= min && value <= max;
 }

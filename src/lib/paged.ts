@@ -57,22 +57,22 @@ interface DropOptions {
   /** No list has a value twice, so the shared pages need no search for further copies. */
   readonly areUnique?: boolean;
   /** The number of lines that may wait for their twin at a time. */
-  readonly mostOpen?: number;
+  readonly maxOpen?: number;
 }
 
 /** Leaves out the values that both lists have equally often. Of all others, it keeps each copy, in the order of its list. */
 export function dropCommon<T>(
   left: Paged<T>,
   right: Paged<T>,
-  { areUnique = false, mostOpen = 100_000 }: DropOptions = {},
+  { areUnique = false, maxOpen = 100_000 }: DropOptions = {},
 ): Sides<readonly T[]> {
   if (left === right) return [[], []];
   const all = [listPages(left), listPages(right)] as const;
   const own = [subtractPages(all[0], all[1]), subtractPages(all[1], all[0])] as const;
   // Lists in quite different orders leave too many lines open. They then take several rounds, each for a part of the lines.
-  const rounds = Math.ceil(Math.max(left.length, right.length) / mostOpen);
+  const rounds = Math.ceil(Math.max(left.length, right.length) / maxOpen);
   const unequal = new Set(
-    findUnequal(own, () => true, mostOpen) ??
+    findUnequal(own, () => true, maxOpen) ??
       Array.from({ length: rounds }, (_, round) =>
         findUnequal(own, (line) => hash48(line) % rounds === round, Infinity)!,
       ).flat(),
@@ -97,12 +97,12 @@ function subtractPages(pages: readonly Page[], others: readonly Page[]): readonl
 
 /**
  * Reads on in one side until a page ends with a line that the other side has not shown yet, so that a line soon meets its
- * twin. Null if more than `mostOpen` lines wait.
+ * twin. Null if more than `maxOpen` lines wait.
  */
 function findUnequal(
   sides: Sides<readonly Page[]>,
   counts: (line: string) => boolean,
-  mostOpen: number,
+  maxOpen: number,
 ): readonly string[] | null {
   const surplus = new Map<string, number>();
   let [left, right, isLeft] = [0, 0, true];
@@ -117,7 +117,7 @@ function findUnequal(
       isAhead = sum * step > 0;
     }
     if (isAhead) isLeft = !isLeft;
-    if (surplus.size > mostOpen) return null;
+    if (surplus.size > maxOpen) return null;
   }
   return [...surplus.keys()];
 }

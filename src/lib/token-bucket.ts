@@ -9,10 +9,10 @@ export class TokenBucket {
   #at: number;
 
   /** The bucket begins full. `now` and all later times are ms of one clock. */
-  constructor(perS: number, most: number, now: number) {
+  constructor(perS: number, maxTokens: number, now: number) {
     this.perS = perS;
-    this.#maxTokens = most;
-    this.#tokens = most;
+    this.#maxTokens = maxTokens;
+    this.#tokens = maxTokens;
     this.#at = now;
   }
 

@@ -15,7 +15,7 @@ export interface DroppedRow {
 /** The changes in an old leader's log after the fork. */
 export interface DroppedTail {
   readonly count: number;
-  /** The first `mostDroppedRows`, in the order of the log. */
+  /** The first `maxDroppedRows`, in the order of the log. */
   readonly rows: readonly DroppedRow[];
   /** Why there may be more, as a clause; null if `count` is exact. */
   readonly unknown: string | null;
@@ -32,8 +32,8 @@ export interface FailoverDrop extends DroppedTail {
   readonly acknowledged: 'yes' | 'no' | 'perhaps';
 }
 
-const mostDroppedRows = 10_000;
-const mostCharacters = 200;
+const maxDroppedRows = 10_000;
+const maxCharacters = 200;
 
 export function createUnknownTail(unknown: string): DroppedTail {
   return { count: 0, rows: [], unknown };
@@ -46,7 +46,7 @@ export class TailBuilder {
 
   add(decode: () => DroppedRow): void {
     this.#count += 1;
-    if (this.#count > mostDroppedRows) return;
+    if (this.#count > maxDroppedRows) return;
     const row = decode();
     const values = Object.entries(row.values).map(([name, text]) => [name, text && shorten(text)] as const);
     this.#rows.push({ ...row, values: Object.fromEntries(values) });
@@ -58,5 +58,5 @@ export class TailBuilder {
 }
 
 function shorten(text: string): string {
-  return text.length > mostCharacters ? `${text.slice(0, mostCharacters).toWellFormed()}…` : text;
+  return text.length > maxCharacters ? `${text.slice(0, maxCharacters).toWellFormed()}…` : text;
 }

@@ -11,10 +11,10 @@ const remarks = {
   no: ' that still waited for --sync, so no promise broke',
 } as const;
 
-/** Empty if it is known that nothing was dropped. `most`: the number of rows to show of each kind. */
+/** Empty if it is known that nothing was dropped. `max`: the number of rows to show of each kind. */
 export function describeDrops(
   drops: readonly FailoverDrop[],
-  most: number,
+  max: number,
   width: number,
   style: Style,
 ): readonly string[] {
@@ -22,10 +22,10 @@ export function describeDrops(
     const own = drops.filter((one) => one.acknowledged === acknowledged && one.count > 0);
     if (own.length === 0) return [];
     const total = own.reduce((sum, one) => sum + one.count, 0);
-    const least = own.some(({ unknown }) => unknown !== null) ? 'at least ' : '';
-    const head = `${least}${count(total, acknowledged === 'no' ? 'change' : 'committed change')}${remarks[acknowledged]}${nameFailovers(own)}`;
+    const atLeast = own.some(({ unknown }) => unknown !== null) ? 'at least ' : '';
+    const head = `${atLeast}${count(total, acknowledged === 'no' ? 'change' : 'committed change')}${remarks[acknowledged]}${nameFailovers(own)}`;
     const rows = own.flatMap((one) => one.rows);
-    const shown = pickRows(rows, most);
+    const shown = pickRows(rows, max);
     return [
       ...fold(head, width).map((line) => style[acknowledged === 'yes' ? 'bad' : 'caution'](line)),
       ...shown.map((row) => `  ${shortenToCells(describeRow(row), width - 3)}`),
@@ -44,11 +44,11 @@ function nameFailovers(drops: readonly FailoverDrop[]): string {
 }
 
 /** Each table and action gets its turn, so that a thousand inserts do not hide one delete. */
-function pickRows(rows: readonly DroppedRow[], most: number): readonly DroppedRow[] {
+function pickRows(rows: readonly DroppedRow[], max: number): readonly DroppedRow[] {
   const ranked = [...Map.groupBy(rows, ({ action, table }) => `${action} ${table}`).values()]
     .flatMap((group) => [...group.entries()])
     .toSorted(([a], [b]) => a - b);
-  const picked = new Set(ranked.slice(0, most).map(([, row]) => row));
+  const picked = new Set(ranked.slice(0, max).map(([, row]) => row));
   return rows.filter((row) => picked.has(row));
 }
 

@@ -4,10 +4,10 @@ import type { HealthFinding } from '../replication/observer.ts';
  * Shortens a long list of problems: keeps those of the first nodes, and replaces the others by the number of their
  * nodes.
  */
-export function fewFindings(findings: readonly HealthFinding[], mostNodes: number): readonly HealthFinding[] {
+export function fewFindings(findings: readonly HealthFinding[], maxNodes: number): readonly HealthFinding[] {
   const wrong = findings.filter(({ level, node }) => level !== 'good' && node !== null);
   const nodes = [...new Set(wrong.map(({ node }) => node))];
-  const others = nodes.slice(mostNodes);
+  const others = nodes.slice(maxNodes);
   // A single other node stays, because its name is no longer than the number.
   if (others.length < 2) return findings;
   const isOther = ({ node }: HealthFinding): boolean => node !== null && others.includes(node);

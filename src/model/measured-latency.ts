@@ -3,7 +3,7 @@ import type { Rng } from '../lib/rng.ts';
 /** A Pareto distribution with an exponential tail, in ms. */
 export interface LatencyMixture {
   readonly paretoShare: number;
-  readonly leastMs: number;
+  readonly minMs: number;
   readonly alpha: number;
   readonly lambdaPerMs: number;
 }
@@ -16,21 +16,21 @@ export interface MeasuredLatency {
   readonly other: LatencyMixture;
 }
 
-const ssd = { paretoShare: 0.9122, leastMs: 0.235, alpha: 10, lambdaPerMs: 1.66 };
+const ssd = { paretoShare: 0.9122, minMs: 0.235, alpha: 10, lambdaPerMs: 1.66 };
 
 /** Table 3 of Bailis et al., Probabilistically Bounded Staleness for Practical Partial Quorums, 2012. */
 export const measuredLatencies = {
   ssd: { summary: 'Voldemort at LinkedIn, on SSDs', write: ssd, other: ssd },
   disk: {
     summary: 'Voldemort at LinkedIn, on spinning disks',
-    write: { paretoShare: 0.38, leastMs: 1.05, alpha: 1.51, lambdaPerMs: 0.183 },
+    write: { paretoShare: 0.38, minMs: 1.05, alpha: 1.51, lambdaPerMs: 0.183 },
     other: ssd,
   },
   ymmr: {
     summary: 'Riak at Yammer',
     // The paper prints alpha as 3.35, but its results follow from the 3.5 in the authors' simulator.
-    write: { paretoShare: 0.939, leastMs: 3, alpha: 3.5, lambdaPerMs: 0.0028 },
-    other: { paretoShare: 0.982, leastMs: 1.5, alpha: 3.8, lambdaPerMs: 0.0217 },
+    write: { paretoShare: 0.939, minMs: 3, alpha: 3.5, lambdaPerMs: 0.0028 },
+    other: { paretoShare: 0.982, minMs: 1.5, alpha: 3.8, lambdaPerMs: 0.0217 },
   },
 } as const satisfies Record<string, MeasuredLatency>;
 
@@ -38,10 +38,7 @@ export type MeasuredName = keyof typeof measuredLatencies;
 
 export const measuredNames = Object.keys(measuredLatencies) as readonly MeasuredName[];
 
-export function drawLatencyMs(
-  { paretoShare, leastMs, alpha, lambdaPerMs }: LatencyMixture,
-  rng: Rng,
-): number {
+export function drawLatencyMs({ paretoShare, minMs, alpha, lambdaPerMs }: LatencyMixture, rng: Rng): number {
   const uniform = 1 - rng.next();
-  return rng.chance(paretoShare) ? leastMs * uniform ** (-1 / alpha) : -Math.log(uniform) / lambdaPerMs;
+  return rng.chance(paretoShare) ? minMs * uniform ** (-1 / alpha) : -Math.log(uniform) / lambdaPerMs;
 }

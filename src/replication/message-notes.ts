@@ -51,12 +51,12 @@ export interface CarriedWrite {
 
 /** A note has the keys and values of a message only if the message has at most this many writes. */
 export const fewWrites = 4;
-export const mostNoteCharacters = 64;
+export const maxNoteCharacters = 64;
 
 export function shortenForNote<T extends string | null>(text: T): T | string {
-  if (text === null || text.length <= mostNoteCharacters) return text;
+  if (text === null || text.length <= maxNoteCharacters) return text;
   // Half of an emoji is no character.
-  return `${text.slice(0, mostNoteCharacters).replace(/[\uD800-\uDBFF]$/, '')}…`;
+  return `${text.slice(0, maxNoteCharacters).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }
 
 /** `x = 1`, or `delete x`. */

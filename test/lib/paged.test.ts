@@ -16,7 +16,7 @@ test('dropCommon keeps each copy of the values that two lists have in different 
       ];
       const isUnequal = (value: unknown): boolean => countIn(left, value) !== countIn(right, value);
       const expected = [left.filter(isUnequal), right.filter(isUnequal)];
-      expect(dropCommon(packSmall(left), packSmall(right), { mostOpen })).toEqual(expected);
+      expect(dropCommon(packSmall(left), packSmall(right), { maxOpen: mostOpen })).toEqual(expected);
       expect(dropCommon(left, packSmall(right))).toEqual(expected);
     }),
     { numRuns: 15 },

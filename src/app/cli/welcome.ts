@@ -12,7 +12,7 @@ const introduction =
   'replab is a replication lab for your terminal. Learn how replication works, break a cluster, or test your own program against failovers.';
 
 /** A terminal has 24 rows by default, and the next prompt needs one of them. */
-const mostRows = 23;
+const maxRows = 23;
 
 /** Longer names are cut, so that a cluster takes one row of 80 columns. */
 const nameWidth = 34;
@@ -54,7 +54,7 @@ export function welcomeText(
     '',
     ...fold(typedAs('`replab help` lists the main commands.', called), width),
   ];
-  const room = mostRows - rowsOf([...before, ...after], width);
+  const room = maxRows - rowsOf([...before, ...after], width);
   return [
     ...before.with(0, before[0]!.replace('replab', style.bold('replab'))),
     ...(clusters === null

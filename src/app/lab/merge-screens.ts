@@ -22,11 +22,11 @@ export function joinProse(screens: readonly StepScreen[]): readonly StepScreen[]
   return joined;
 }
 
-/** Merges the shortest neighbours before the answer, until it is on screen number `most` or earlier. */
-export function limitScreens(screens: readonly StepScreen[], most: number): readonly StepScreen[] {
+/** Merges the shortest neighbours before the answer, until it is on screen number `max` or earlier. */
+export function limitScreens(screens: readonly StepScreen[], max: number): readonly StepScreen[] {
   const merged = [...screens];
   const rows = screens.map(countScreenRows);
-  for (let answer = screens.findIndex(({ isAnswer }) => isAnswer); answer >= most; answer -= 1) {
+  for (let answer = screens.findIndex(({ isAnswer }) => isAnswer); answer >= max; answer -= 1) {
     const pairs = rows.slice(0, answer - 1).map((own, i) => own + rows[i + 1]!);
     const at = pairs.indexOf(Math.min(...pairs));
     merged.splice(at, 2, mergeTwo(merged[at]!, merged[at + 1]!));

@@ -24,9 +24,9 @@ export interface ChapterPlan {
 }
 
 /** The answer to a question is on this screen after it, or earlier. */
-const mostToAnswer = 3;
+const maxToAnswer = 3;
 /** More commands without a comment between them become several steps. */
-const mostCommands = 6;
+const maxCommands = 6;
 
 /** Divides each chapter into screens. It needs no run, so the run knows where to observe the cluster. */
 export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
@@ -81,7 +81,7 @@ function planChapter(chapter: Chapter): ChapterPlan {
     intro: listProse(before.slice(0, first)),
     opening: joinProse(before.slice(first, end)),
     lead: listProse(before.slice(end)),
-    screens: limitScreens(joinProse(markAnswer(after)), mostToAnswer),
+    screens: limitScreens(joinProse(markAnswer(after)), maxToAnswer),
   };
 }
 
@@ -210,7 +210,7 @@ class ScreenCutter {
       return false;
     const shown = items.filter((item) => item.kind === 'command' && !item.isFolded).length;
     // A reset would wipe out what the picture of this step has to show.
-    return isTold || this.#takes === 'checks' || shown >= mostCommands || nameOfCommand(command) === 'reset';
+    return isTold || this.#takes === 'checks' || shown >= maxCommands || nameOfCommand(command) === 'reset';
   }
 
   #beginStep(): void {

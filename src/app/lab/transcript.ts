@@ -32,7 +32,7 @@ export interface LabEnding {
   readonly predictions: readonly (number | null)[];
 }
 
-const mostOutputLetters = 4000;
+const maxOutputLetters = 4000;
 
 /** Remembers what each line of a lab has done, for the page of the run. All maps are by the line in the lab's file. */
 export class LabTranscript {
@@ -149,7 +149,7 @@ export class LabTranscript {
     return {
       text,
       comment,
-      output: said.length > mostOutputLetters ? `${said.slice(0, mostOutputLetters)}…` : said,
+      output: said.length > maxOutputLetters ? `${said.slice(0, maxOutputLetters)}…` : said,
       result: verdict === 'passed' ? 'ok' : verdict,
       tone: toneOf(verdict),
       during: { ...ran.during, timeline: 0 },

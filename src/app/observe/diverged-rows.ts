@@ -3,7 +3,7 @@ import type { Row } from '../../replication/entry.ts';
 import type { SeenCopy, SeenKey } from './observation.ts';
 
 /** The rows of tables that differ between nodes, in the form of keys such as `users 1 name`. */
-export function listDivergedRows({ nodes }: ClusterDiff, most: number): readonly SeenKey[] {
+export function listDivergedRows({ nodes }: ClusterDiff, max: number): readonly SeenKey[] {
   const compared = nodes.flatMap((one) => (one.state === 'unknown' ? [] : [one]));
   const byNode = compared.map(({ node, tables = [] }) => {
     const rows = tables.filter(({ key }) => key !== null);
@@ -13,8 +13,8 @@ export function listDivergedRows({ nodes }: ClusterDiff, most: number): readonly
       rows: new Map(rows.map((one) => [nameRow(one), one])),
     };
   });
-  const all = new Map(byNode.flatMap(({ rows }) => [...rows].slice(0, most)));
-  return [...all].slice(0, most).flatMap(([name, first]) =>
+  const all = new Map(byNode.flatMap(({ rows }) => [...rows].slice(0, max)));
+  return [...all].slice(0, max).flatMap(([name, first]) =>
     (first.kind === 'values' ? first.columns : [null]).map((column): SeenKey => {
       const copies = byNode.flatMap(({ node, rows, isComparable }) => {
         const own = rows.get(name);

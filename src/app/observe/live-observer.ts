@@ -10,7 +10,7 @@ import { ClusterObserver, stampContents } from './observe-cluster.ts';
 
 /** The largest share of a core that looking may take, and the limits of the pause between two looks. */
 const share = 0.1;
-const pauseMs = { least: 500, most: 2000 } as const;
+const pauseMs = { min: 500, max: 2000 } as const;
 /** A command writes two lines to its history. This wait lets one look see both. */
 const settleMs = 40;
 
@@ -87,7 +87,7 @@ export class LiveObserver {
     if (seen !== null && !this.#stopping.signal.aborted) this.#listener.seen(seen);
     // The wait for a slow node must not lengthen the pause too.
     const { user, system } = process.cpuUsage(used);
-    this.#lookIn(Math.min(pauseMs.most, Math.max(pauseMs.least, (user + system) / 1000 / share)));
+    this.#lookIn(Math.min(pauseMs.max, Math.max(pauseMs.min, (user + system) / 1000 / share)));
   }
 
   /** A read changes no snapshot. The watcher ends at its first event, because a load causes fifty a second. */

@@ -17,14 +17,14 @@ import { nameVersion, type Result } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { dotOfPosition } from '../../replication/version-vector.ts';
 import { identifyCopy, type SeenCopy, type SeenKey } from './observation.ts';
-import { listTableCells, mostTableRows, type ReadTable } from './table-rows.ts';
+import { listTableCells, maxTableRows, type ReadTable } from './table-rows.ts';
 
 /** The number of keys in an observation. */
-export const mostSeenKeys = 10;
+export const maxSeenKeys = 10;
 /** The number of each node's first keys among which more keys are chosen. */
 const pageKeys = 48;
 /** Some engines sort all their keys for one page, so a larger node is not searched. */
-const mostSearched = 20_000;
+const maxSearched = 20_000;
 /** No fault of the proxy affects these reads, so only an overloaded node takes longer. */
 const answerMs = 3000;
 
@@ -71,7 +71,7 @@ export async function readNodeValues(
       const pages = readers.filter(({ id }) => homes?.includes(id) ?? true);
       return new Set(pages.map(({ page }) => page.get(key))).size > 1;
     });
-    const keys = [...new Set([...wanted, ...differing, ...found])].slice(0, mostSeenKeys);
+    const keys = [...new Set([...wanted, ...differing, ...found])].slice(0, maxSeenKeys);
     const read = await Promise.all(
       keys.map(async (key): Promise<SeenKey> => {
         const [shard, homes] = [shardOf(key, spec.shards), findHomes(key)];
@@ -114,7 +114,7 @@ async function readKnownValues(
   const newest = nodes.flatMap(({ pairs }) => pairs.toReversed()).toSorted((a, b) => a[2] - b[2]);
   const found = reason === 'chosen' ? [] : [...new Set(newest.map(([key]) => key))];
   const differing = found.filter((key) => new Set(printed.map(({ byKey }) => byKey.get(key)?.[1])).size > 1);
-  return [...new Set([...wanted, ...differing, ...found])].slice(0, mostSeenKeys).map((key) => {
+  return [...new Set([...wanted, ...differing, ...found])].slice(0, maxSeenKeys).map((key) => {
     const copies = nodes.map(({ id, source, byKey }): readonly [NodeId, SeenCopy] => {
       const [, value, ageMs] = byKey.get(key) ?? [];
       const values = value == null ? [] : [value];
@@ -182,7 +182,7 @@ class ValueReader {
   }
 
   async search(): Promise<void> {
-    if ((this.#view.keys ?? 0) > mostSearched) return;
+    if ((this.#view.keys ?? 0) > maxSearched) return;
     const result = await this.#ask({ kind: 'scan', after: null, limit: pageKeys }, { local: true });
     if (result?.kind === 'page') this.page = new Map(result.pairs);
   }
@@ -219,10 +219,10 @@ class ValueReader {
     const listed = await (this.#tables ??= this.#ask({ kind: 'tables' }, { local: true }));
     const shape = listed?.kind === 'tables' ? listed.tables.find((one) => one.name === name) : undefined;
     if (shape === undefined || shape.key.length === 0 || !/^\w+$/.test(name)) return null;
-    const sql = `SELECT * FROM ${name} LIMIT ${mostTableRows + 1}`;
+    const sql = `SELECT * FROM ${name} LIMIT ${maxTableRows + 1}`;
     const result = await this.#ask({ kind: 'query', sql }, { local: true });
     const found = result?.kind === 'sql' ? result.statements[0] : undefined;
-    if (found === undefined || found.rows.length > mostTableRows) return null;
+    if (found === undefined || found.rows.length > maxTableRows) return null;
     return { node: this.id, shape: { ...shape, columns: found.columns }, rows: found.rows };
   }
 

@@ -12,7 +12,7 @@ import { isNamed } from '../../replication/events/event.ts';
 import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
-import { listReadable, mostSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
+import { listReadable, maxSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
 import {
   identifyCopy,
   listHomeCopies,
@@ -43,9 +43,9 @@ export async function observeCluster(
 }
 
 /** Conflicts are searched for so many keys, because each search reads all nodes. */
-const mostConflictKeys = 4;
+const maxConflictKeys = 4;
 /** The keys of single commands leave room for some keys that differ. */
-const mostUsedKeys = mostSeenKeys - 3;
+const maxUsedKeys = maxSeenKeys - 3;
 
 /** Looks at a cluster again and again, and repeats a costly read only if its result can have changed. */
 export class ClusterObserver {
@@ -79,7 +79,7 @@ export class ClusterObserver {
     const addsKeys = chosen.length === 0;
     const diff = addsKeys ? await this.#compare(snapshot) : null;
     const wanted = addsKeys
-      ? [...listUsedKeys(single).slice(0, mostUsedKeys), ...listDivergedKeys(diff)]
+      ? [...listUsedKeys(single).slice(0, maxUsedKeys), ...listDivergedKeys(diff)]
       : chosen;
     const search = {
       reason: addsKeys ? 'used' : 'chosen',
@@ -96,7 +96,7 @@ export class ClusterObserver {
     // The messages come directly after the values, so that both show the same moment.
     const traffic = this.#options.traffic?.read();
     this.#searches &&= !values.some(isLargeFind);
-    const keys = [...(diff === null ? [] : listDivergedRows(diff, mostSeenKeys)), ...values];
+    const keys = [...(diff === null ? [] : listDivergedRows(diff, maxSeenKeys)), ...values];
     const conflicts = await this.#readConflicts(
       snapshot,
       values.map(({ key }) => key),
@@ -141,7 +141,7 @@ export class ClusterObserver {
     );
     if (rules.regional === undefined || !hasAny) return [];
     const conflicts: ListedConflict[] = [];
-    for (const key of keys.slice(0, mostConflictKeys)) {
+    for (const key of keys.slice(0, maxConflictKeys)) {
       const found = await orUnknown(
         rules.regional.readConflicts({ ...snapshot, nodes }, { key, cluster: this.#cluster, progress() {} }),
       );

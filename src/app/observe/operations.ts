@@ -32,14 +32,14 @@ export function readLoadOperations(dir: string, life: string): readonly SeenOper
     .slice(-keptOperations.load);
 }
 
-/** The first line of a file, and at most `most` of the whole lines in its last `bytes`. */
-function readEnds(path: string, bytes: number, most: number): readonly string[] {
+/** The first line of a file, and at most `max` of the whole lines in its last `bytes`. */
+function readEnds(path: string, bytes: number, max: number): readonly string[] {
   return tryOr(() => {
     const tail = readFileEnd(path, 0, bytes).bytes.toString().split('\n').slice(1, -1);
     const [header = ''] = readFilePart(path, headerBytes, () => 0)
       .bytes.toString()
       .split('\n');
-    return [header, ...tail.slice(-most)];
+    return [header, ...tail.slice(-max)];
   }, []);
 }
 

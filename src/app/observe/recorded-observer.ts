@@ -10,7 +10,7 @@ import type { PlacedWrite } from '../../replication/mode-page.ts';
 import { isNamed } from '../../replication/events/event.ts';
 import { RecordedTraffic } from './motion/recorded-traffic.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
-import { mostSeenKeys } from './node-values.ts';
+import { maxSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
 import { listUsedKeys } from './observe-cluster.ts';
 import { keptOperations, parseOperations } from './operations.ts';
@@ -40,10 +40,10 @@ export class RecordedObserver {
     const snapshot = snapshots[Math.max(0, countUntil(snapshots, nowMs) - 1)]!;
     const past = all.slice(0, countUntil(all, nowMs));
     const reset = past.findLastIndex(({ name }) => name === 'reset');
-    const takeLast = (operations: readonly SeenOperation[], most: number): readonly SeenOperation[] => {
+    const takeLast = (operations: readonly SeenOperation[], max: number): readonly SeenOperation[] => {
       const end = countBefore(operations.length, (i) => operations[i]!.startMs > nowMs);
       return operations
-        .slice(Math.max(0, end - most), end)
+        .slice(Math.max(0, end - max), end)
         .filter(({ startMs }) => startMs >= (past[reset]?.tMs ?? 0))
         .map((one) => (one.answer !== null && one.answer.endMs > nowMs ? { ...one, answer: null } : one));
     };
@@ -52,7 +52,7 @@ export class RecordedObserver {
       (a, b) => a.startMs - b.startMs,
     );
     const keys = listUsedKeys(single)
-      .slice(0, mostSeenKeys)
+      .slice(0, maxSeenKeys)
       .map((key) => ({
         key,
         shard: shardOf(key, shardCount(snapshot)),

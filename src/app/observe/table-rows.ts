@@ -11,7 +11,7 @@ export interface ReadTable extends Pick<StatementResult, 'rows'> {
 }
 
 /** A picture has no room for more, so the rows of a larger table are not drawn. */
-export const mostTableRows = 10;
+export const maxTableRows = 10;
 
 /** The cells of a table in the form of keys such as `users 1 name`. The only column beside the key is not named. */
 export function listTableCells(tables: readonly ReadTable[]): readonly SeenKey[] {

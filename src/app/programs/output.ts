@@ -51,14 +51,14 @@ export function nameFailure({ exit, output, afterTrap = output }: CapturedRun, c
 /** The first error since the trap, the last one, and then the lines from the trap on. Without a trap, the last lines. */
 export function excerptOutput(
   { output, afterTrap }: Pick<CapturedRun, 'output' | 'afterTrap'>,
-  most: number,
+  max: number,
   cleanOutput = '',
 ): readonly string[] {
   const lines = [...new Set(listLines(afterTrap ?? output))];
   const errors = findErrorLines(lines, cleanOutput);
   const rest = afterTrap === undefined ? [...lines.keys()].toReversed() : lines.keys();
   const kept = [...new Set([...errors.slice(0, 1), ...errors.slice(-1), ...rest])]
-    .slice(0, most)
+    .slice(0, max)
     .toSorted((a, b) => a - b);
   return kept.map((at, index) => {
     const gap = at > (kept[index - 1] ?? -1) + 1 ? '… ' : '';

@@ -85,9 +85,9 @@ export class Series {
     return this.#startTogether(Infinity, prepareJob);
   }
 
-  /** As `start`, but may leave the jobs beyond `most` to `startNext`. */
-  startFirst(most: number): Promise<void> {
-    return this.#startTogether(most);
+  /** As `start`, but may leave the jobs beyond `max` to `startNext`. */
+  startFirst(max: number): Promise<void> {
+    return this.#startTogether(max);
   }
 
   /** Adds the cluster of the next job. Returns false if each job has one, or if `stop` ends the start. */
@@ -103,12 +103,12 @@ export class Series {
     }
   }
 
-  async #startTogether(most: number, prepareJob?: (at: number) => PrepareData): Promise<void> {
+  async #startTogether(max: number, prepareJob?: (at: number) => PrepareData): Promise<void> {
     const names = this.#clusterNames;
     const start = async (name: string, at: number): Promise<void> =>
       void this.clusters.push(await this.#host.start(name, prepareJob?.(at)));
     // A set-up may build the program, so it must run beside neither another nor a server.
-    if (this.#options.setup === null) await awaitAll(names.slice(0, most).map(start));
+    if (this.#options.setup === null) await awaitAll(names.slice(0, max).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);
     this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
   }

@@ -9,7 +9,7 @@ import type { CountedTimeline, TimelineRequest } from './timeline.ts';
 
 /** The run of a cluster, or of one of its loads. `lab-page.ts` has the run of a lab. */
 export function describeClusterRun(
-  { recording, load, fromMs, toMs }: Omit<TimelineRequest, 'most' | 'check'>,
+  { recording, load, fromMs, toMs }: Omit<TimelineRequest, 'maxDrawn' | 'check'>,
   log: { readonly commands: readonly LoggedCommand[]; readonly isComplete: boolean },
   timelines: readonly CountedTimeline[],
 ): PageRun {

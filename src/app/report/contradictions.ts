@@ -55,7 +55,7 @@ const explainedClaims: Readonly<Record<StaleRead['kind'], readonly ClaimName[]>>
   plain: ['linearizable', 'staleness'],
 };
 
-const mostTold = 5;
+const maxTold = 5;
 
 /** One stale read violates many claims. So claims that have the same story and standing become one entry. */
 export function listWitnessed(findings: Findings): readonly Witnessed[] {
@@ -110,7 +110,7 @@ function tellBriefly(
 
 /** Tells only the last of many operations, because those show the contradiction. */
 function tellInOrder(operations: readonly Operation[]): string {
-  const told = operations.slice(-mostTold);
+  const told = operations.slice(-maxTold);
   const left = operations.length - told.length;
   const deeds = told.map((one, i) =>
     i === 0 ? sayDeed(one) : `${sayGap(told[i - 1]!, one)} ${sayDeed(one)}`,

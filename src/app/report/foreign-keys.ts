@@ -8,7 +8,7 @@ import type { History } from '../../verify/history/operation.ts';
 import { readHistory } from '../../verify/history/read-history.ts';
 
 /** Each search finds one key, and reads the whole history. */
-const mostSearches = 50;
+const maxSearches = 50;
 
 /**
  * Removes the keys that clients outside a history have written. A checker sees one history, so it would call their
@@ -32,7 +32,7 @@ export function removeForeignKeys(
   let own = removeKeys(recorded, keys);
   // The keys of a load are its own, so a value that it has not written is a real finding there.
   if (name !== manualHistory) return { own, keys: [...keys] };
-  for (let i = 0; i < mostSearches; i += 1) {
+  for (let i = 0; i < maxSearches; i += 1) {
     const key = findKeyFromElsewhere(own.history);
     if (key === null) break;
     own = removeKeys(recorded, keys.add(key));

@@ -19,14 +19,14 @@ type Told = readonly [RecordedMessage, TellingMessage];
 type MessagesOf = ReadonlyMap<TimedOperation, readonly RecordedMessage[]>;
 
 /** Some rules compare all pairs of operations, and a diagram with more has no room for labels. */
-const mostOperations = 500;
+const maxOperations = 500;
 
 /** Only the messages of single commands get labels. Those of a load are too many to read. */
 export function findTellingMessages(
   all: readonly TimedOperation[],
   messages: readonly RecordedMessage[],
 ): ReadonlyMap<RecordedMessage, TellingMessage> {
-  const typed = all.filter(({ historyName }) => historyName === manualHistory).slice(-mostOperations);
+  const typed = all.filter(({ historyName }) => historyName === manualHistory).slice(-maxOperations);
   const byId = new Map(typed.map((one) => [`${one.history} ${one.operation.id}`, one]));
   const messagesOf = new Map(typed.map((one): [TimedOperation, RecordedMessage[]] => [one, []]));
   for (const message of messages) {

@@ -99,7 +99,7 @@ export function nameReads(operations: readonly TimedOperation[]): 'read' | 'requ
   return operations.every(({ operation }) => isClientAction(operation.f)) ? 'read' : 'request';
 }
 
-const mostClientLanes = 16;
+const maxClientLanes = 16;
 const otherClients = 'other clients';
 
 /** Commands without `--as` share a lane, and so do the final reads of a load. */
@@ -122,8 +122,8 @@ export function listClientLanes(
   const listNames = (own: readonly TimedOperation[]): readonly string[] =>
     [...new Set(own.map(({ operation }) => nameClient(operation)))].toSorted(compareNames);
   const all = listNames(operations);
-  const kept = [...new Set([...listNames(witnesses), ...all])].slice(0, mostClientLanes - 1);
-  const names = all.length <= mostClientLanes ? all : [...kept.toSorted(compareNames), otherClients];
+  const kept = [...new Set([...listNames(witnesses), ...all])].slice(0, maxClientLanes - 1);
+  const names = all.length <= maxClientLanes ? all : [...kept.toSorted(compareNames), otherClients];
   const indexes = new Map(names.map((name, i) => [name, i]));
   return { names, findLane: (operation) => indexes.get(nameClient(operation)) ?? names.length - 1 };
 }
@@ -135,7 +135,7 @@ function compareNames(a: string, b: string): number {
 }
 
 export const outcomeWords = { ok: 'ok', fail: 'refused', info: 'unknown' } as const;
-const mostLetters = 200;
+const maxLetters = 200;
 
 export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane' | 'node'> {
   const { operation, historyName, fromMs, toMs, kind, loss, isStale } = timed;
@@ -150,7 +150,7 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
     toMs,
     kind,
     keys: listKeys(operation),
-    text: clipText(labelOperation(operation), mostLetters),
+    text: clipText(labelOperation(operation), maxLetters),
     remark: remarkOn(timed),
     outcome: outcomeWords[outcome],
     loss,

@@ -5,13 +5,13 @@ import { isClientAction, onlyKey, stepsOf, type KeyStep } from '../../verify/his
 import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
 import { clipText } from '../page/wording.ts';
 
-const mostLetters = 40;
-const mostElements = 4;
+const maxLetters = 40;
+const maxElements = 4;
 
 /** `Alice` for `--as alice`, and `u3` for a user of a load. Null: the client has no name. */
 export function namePerson({ session, process, final }: Operation): string | null {
   if (final || session === String(process)) return null;
-  return clipText(/^\p{Ll}+$/u.test(session) ? beginSentence(session) : session, mostLetters);
+  return clipText(/^\p{Ll}+$/u.test(session) ? beginSentence(session) : session, maxLetters);
 }
 
 export function sayValue(value: Value): string {
@@ -19,10 +19,10 @@ export function sayValue(value: Value): string {
   if (value === 'nothing') return '"nothing"';
   // Commands store numbers as texts, and a reader does not care.
   if (typeof value === 'string')
-    return /^\d{1,20}$/.test(value) ? value : printValue(clipText(value, mostLetters));
+    return /^\d{1,20}$/.test(value) ? value : printValue(clipText(value, maxLetters));
   const parts = isSiblings(value) ? value.siblings : isList(value) ? value : null;
-  if (parts === null) return clipText(printValue(value), mostLetters);
-  const last = [...(parts.length > mostElements ? ['…'] : []), ...parts.slice(-mostElements).map(sayValue)];
+  if (parts === null) return clipText(printValue(value), maxLetters);
+  const last = [...(parts.length > maxElements ? ['…'] : []), ...parts.slice(-maxElements).map(sayValue)];
   return isList(value) ? `[${last.join(' ')}]` : last.join(' and ');
 }
 
@@ -32,7 +32,7 @@ export function listSteps(operation: Operation): readonly KeyStep[] {
 }
 
 export function sayKey({ key }: { readonly key: string | null }): string {
-  return key === onlyKey ? 'the value' : clipText(key ?? 'several keys', mostLetters);
+  return key === onlyKey ? 'the value' : clipText(key ?? 'several keys', maxLetters);
 }
 
 /** `740 ms`, `1.5 s` or `45 min`. */

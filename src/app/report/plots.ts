@@ -8,8 +8,8 @@ import type { TimedOperation } from './operations.ts';
 type Points = Plot['series'][number]['points'];
 
 /** A plot has at most this many points in each series. */
-const mostSlots = 200;
-const mostGaugeSlots = 1000;
+const maxSlots = 200;
+const maxGaugeSlots = 1000;
 /** With fewer operations, a rate per second would only show the length of a slot. */
 const fewestForRates = 200;
 
@@ -19,10 +19,10 @@ class Slots {
   readonly #range: TimeRange;
   readonly #count: number;
 
-  constructor(range: TimeRange, most: number) {
-    const leastMs = Math.max(10, (range.toMs - range.fromMs) / most);
-    const power = 10 ** Math.floor(Math.log10(leastMs));
-    this.lengthMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= leastMs)!;
+  constructor(range: TimeRange, max: number) {
+    const minMs = Math.max(10, (range.toMs - range.fromMs) / max);
+    const power = 10 ** Math.floor(Math.log10(minMs));
+    this.lengthMs = [1, 2, 5, 10].map((factor) => factor * power).find((ms) => ms >= minMs)!;
     this.#range = range;
     this.#count = Math.max(1, Math.ceil((range.toMs - range.fromMs) / this.lengthMs));
   }
@@ -47,7 +47,7 @@ class Slots {
 /** The plots of throughput, latency and anomalies. `operations` are those of clients, without final reads. */
 export function plotOperations(operations: readonly TimedOperation[], range: TimeRange): readonly Plot[] {
   if (operations.length === 0) return [];
-  const slots = new Slots(range, mostSlots);
+  const slots = new Slots(range, maxSlots);
   const withOutcome = (outcome: string): readonly TimedOperation[] =>
     operations.filter(({ operation }) => operation.outcome === outcome);
   const done = withOutcome('ok');
@@ -129,8 +129,8 @@ export function plotGauge(gauge: Gauge, snapshots: readonly Snapshot[], range: T
 
 /** Keeps the highest and the last point of each slot, so that no peak disappears. */
 function thinOut(points: Points, range: TimeRange): Points {
-  if (points.length <= mostGaugeSlots) return points;
-  const slots = new Slots(range, mostGaugeSlots / 2);
+  if (points.length <= maxGaugeSlots) return points;
+  const slots = new Slots(range, maxGaugeSlots / 2);
   return [...Map.groupBy(points, ([ms]) => slots.indexOf(ms)).values()].flatMap((own) => {
     const highest = own.reduce((best, point) => ((point[1] ?? -1) > (best[1] ?? -1) ? point : best));
     return [...new Set([highest, own.at(-1)!])];

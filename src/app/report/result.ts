@@ -51,7 +51,7 @@ type News = readonly [tone: Tone, text: string] | null;
 
 const tonesWorstFirst: readonly Tone[] = ['bad', 'warn', 'good', 'plain'];
 /** A further sentence has to fit into this, so that a slide has two lines at most. */
-const mostLetters = 230;
+const maxLetters = 230;
 
 /** The first of the results with the worst tone. */
 export function chooseWorstResult(results: readonly PageResult[]): PageResult | undefined {
@@ -66,7 +66,7 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
   let text = '';
   for (const sentence of new Set(news.map((one) => one.text))) {
     // A shorter sentence must not take the place of worse news.
-    if (text !== '' && text.length + sentence.length > mostLetters) break;
+    if (text !== '' && text.length + sentence.length > maxLetters) break;
     text = `${text} ${sentence}`.trim();
   }
   return { text, tone: chooseWorstResult(news)!.tone };
@@ -163,16 +163,16 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
     ];
   }
   const confirmed = part.operations.filter(isConfirmed);
-  const least = confirmed.every(({ history }) => part.settled.has(history)) ? '' : 'at least ';
+  const atLeast = confirmed.every(({ history }) => part.settled.has(history)) ? '' : 'at least ';
   const share = `${printAmount(lost.length)} of ${printCount(confirmed.length, 'confirmed write')}`;
-  return ['bad', `${least}${share} ${areLost(lost.length)}`];
+  return ['bad', `${atLeast}${share} ${areLost(lost.length)}`];
 }
 
 function tellDrops({ drops = [] }: RunEvidence): News {
   const total = drops.reduce((sum, { count }) => sum + count, 0);
-  const least = drops.every(({ isExact }) => isExact) ? '' : 'at least ';
+  const atLeast = drops.every(({ isExact }) => isExact) ? '' : 'at least ';
   const who = drops.filter(({ count }) => count > 0).length > 1 ? 'failovers' : 'a failover';
-  return total === 0 ? null : ['bad', `${who} dropped ${least}${printCount(total, 'committed change')}`];
+  return total === 0 ? null : ['bad', `${who} dropped ${atLeast}${printCount(total, 'committed change')}`];
 }
 
 function sayLoss({ operation, conflict, loss }: TimedOperation): string {

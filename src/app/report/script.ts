@@ -4,7 +4,7 @@ import { quoteLiterally, toOctalBytes } from '../../lib/shell-words.ts';
 
 /** Shorter pauses are only the time that a shell needs to start the next command. */
 const shortestPauseMs = 500;
-const mostLines = 200;
+const maxLines = 200;
 
 /** Control characters stand only within single quotes. `printf` makes them in every sh, which `$'…'` does not. */
 function writeCommand(line: string, input: LoggedCommand['input']): string {
@@ -24,14 +24,14 @@ export function writeRepeatScript(logged: readonly LoggedCommand[], isComplete: 
     (one) => run === undefined || one === run || one.beganMs < run.beganMs || one.beganMs > run.endedMs,
   );
   if (commands.length === 0) return [];
-  const lines = commands.slice(0, mostLines).flatMap(({ line, input, beganMs, endedMs }, i) => {
+  const lines = commands.slice(0, maxLines).flatMap(({ line, input, beganMs, endedMs }, i) => {
     const nextMs = commands[i + 1]?.beganMs ?? endedMs;
     const overlaps = nextMs < endedMs;
     const pauseMs = nextMs - (overlaps ? beganMs : endedMs);
     const pause = pauseMs < shortestPauseMs ? [] : [`sleep ${(pauseMs / 1000).toFixed(1)}`];
     return [`${writeCommand(line, input)}${overlaps ? ' &' : ''}`, ...pause];
   });
-  return isComplete && commands.length <= mostLines
+  return isComplete && commands.length <= maxLines
     ? lines
     : [...lines, '# More commands ran, which are not listed.'];
 }

@@ -30,7 +30,7 @@ export interface TimelineRequest extends TimeRange {
   /** The id of the one load whose operations the timeline shows; null: all histories. */
   readonly load: string | null;
   /** The diagram has at most this many operations, as many messages, and as many events. */
-  readonly most: number;
+  readonly maxDrawn: number;
   /** The checkers, or the contradictions that a verdict has found in the only history. */
   readonly check: CheckRecorded | readonly Witnessed[];
 }
@@ -224,7 +224,11 @@ function clip<T extends TimeRange>(ranges: readonly T[], { fromMs, toMs }: TimeR
 type NodeEvent = Omit<PageEvent, 'lane'> & { readonly node: string | null };
 
 /** If there is too much, keeps the operations of findings, and all that is near to a finding, a fault or an election. */
-function chooseDrawn({ most, fromMs }: TimelineRequest, all: TimelineContents, events: readonly NodeEvent[]) {
+function chooseDrawn(
+  { maxDrawn, fromMs }: TimelineRequest,
+  all: TimelineContents,
+  events: readonly NodeEvent[],
+) {
   const witnesses = new Set(
     [...all.judged].flatMap(([history, findings]) =>
       listWitnessed(findings).flatMap(({ lines }) => lines.map((line) => `${history} ${line}`)),
@@ -240,19 +244,19 @@ function chooseDrawn({ most, fromMs }: TimelineRequest, all: TimelineContents, e
       .map((one) => one.fromMs),
   ];
   const drawn = {
-    operations: chooseNearest(all.operations, most, moments, (one) => ({
+    operations: chooseNearest(all.operations, maxDrawn, moments, (one) => ({
       atMs: one.fromMs,
       rank: isWitness(one) ? 0 : one.loss === null ? 2 : 1,
     })),
-    messages: chooseNearest(all.messages, most, moments, ({ sentMs }) => ({ atMs: sentMs, rank: 0 })),
-    events: chooseNearest(events, most, moments, ({ atMs, kind }) => ({
+    messages: chooseNearest(all.messages, maxDrawn, moments, ({ sentMs }) => ({ atMs: sentMs, rank: 0 })),
+    events: chooseNearest(events, maxDrawn, moments, ({ atMs, kind }) => ({
       atMs,
       rank: kind === 'detail' ? 1 : 0,
     })),
   };
   const shares = (['operations', 'messages', 'events'] as const).flatMap((name) => {
     const total = { ...all, events }[name].length;
-    return total > most ? [`${most} of ${total} ${name}`] : [];
+    return total > maxDrawn ? [`${maxDrawn} of ${total} ${name}`] : [];
   });
   const note = `The diagram has ${shares.join(' and ')}: those that are nearest to a fault, an election or a finding. The totals and the plots count all. \`replab report\` with --from and --to draws a shorter time completely.`;
   return {

@@ -5,7 +5,7 @@ import { chooseNearest } from './choose-drawn.ts';
 import { programNote } from './timeline.ts';
 
 /** More messages leave no room for their labels. Those of no write would hide the others, so they get fewer places. */
-const mostMessages = { all: 32, ofNoWrite: 12 };
+const maxMessages = { all: 32, ofNoWrite: 12 };
 /** An operation without an answer has no end. The messages of this time may show why. */
 const unansweredMs = 1000;
 
@@ -25,7 +25,7 @@ export function isolateWitness(whole: Timeline): readonly Timeline[] {
   const linked = near.filter((one) => one.operations.length > 0).length;
   const messages = chooseNearest(
     near,
-    Math.min(mostMessages.all, linked + mostMessages.ofNoWrite),
+    Math.min(maxMessages.all, linked + maxMessages.ofNoWrite),
     moments,
     (one) => ({
       atMs: one.sentMs,

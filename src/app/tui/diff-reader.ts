@@ -7,7 +7,7 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 
 /** The largest share of the time that reading the keys of all nodes may take. */
 const share = 0.1;
-const leastPauseMs = 1000;
+const minPauseMs = 1000;
 
 export interface DiffReader {
   /**
@@ -38,7 +38,7 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
     }
     if (stopped) return;
     onRead(diff);
-    const pauseMs = Math.max(leastPauseMs, (performance.now() - begun) / share);
+    const pauseMs = Math.max(minPauseMs, (performance.now() - begun) / share);
     timer = setTimeout(() => {
       busy = false;
       const next = waiting;

@@ -56,15 +56,15 @@ function runsOf(all: readonly Laned[]): readonly EventRow[] {
   return rows;
 }
 
-const mostKeys = 5;
+const maxKeys = 5;
 
 function describeDiscards(events: EventRow['events']): string {
   const discards = events.filter(isNamed('discarded'));
   const acknowledged = discards.filter(({ fields }) => fields.acknowledged === true).length;
   const harm = acknowledged === 0 ? '' : ` (${acknowledged} acknowledged)`;
   const keys = [...new Set(discards.flatMap(({ fields: { key } }) => key || []))];
-  const more = keys.length > mostKeys ? ` and ${keys.length - mostKeys} more` : '';
-  const named = keys.length === 0 ? '' : `: ${keys.slice(0, mostKeys).join(', ')}${more}`;
+  const more = keys.length > maxKeys ? ` and ${keys.length - maxKeys} more` : '';
+  const named = keys.length === 0 ? '' : `: ${keys.slice(0, maxKeys).join(', ')}${more}`;
   return `${events[0].node} discarded ${count(events.length, 'entry')}${harm}${named}`;
 }
 

@@ -39,10 +39,10 @@ export interface ScreenFrame {
 }
 
 /** The smallest size for tables. A smaller screen has one line for each node. */
-const least: Size = { columns: 60, rows: 15 };
+const minSize: Size = { columns: 60, rows: 15 };
 
 export function isSmall({ columns, rows }: Size): boolean {
-  return columns < least.columns || rows < least.rows;
+  return columns < minSize.columns || rows < minSize.rows;
 }
 
 /** Makes the whole screen. The result never has more lines or columns than the screen. */
@@ -171,14 +171,14 @@ function saidLine(scene: Scene, columns: number): Line {
   }
 }
 
-const mostSaid = 6;
+const maxSaidLines = 6;
 
 /** At most six lines of a command's answer, and always the advice on what to do next. */
 function saidLines(scene: Scene, columns: number): readonly Line[] {
   const { state, glyphs } = scene;
   if (state.input.kind === 'ask') {
     const question: Line = [['alarm', ` ${safe(state.input.question, scene.ascii)} `]];
-    const lines = wrapLine(question, columns - 7, mostSaid, glyphs.more);
+    const lines = wrapLine(question, columns - 7, maxSaidLines, glyphs.more);
     return [...lines.slice(0, -1), justify(lines.at(-1)!, ['y / n '], columns, glyphs.more)];
   }
   const said = saidLine(scene, columns);
@@ -188,7 +188,7 @@ function saidLines(scene: Scene, columns: number): readonly Line[] {
   const advice = adviceOf(scene);
   const whole: Line = [...said, ...advice];
   if (widthOfLine(whole) <= columns) return [whole];
-  return [...wrapLine(said, columns, mostSaid, glyphs.more), ...(advice.length === 0 ? [] : [advice])];
+  return [...wrapLine(said, columns, maxSaidLines, glyphs.more), ...(advice.length === 0 ? [] : [advice])];
 }
 
 function saidSpans({ command, level, text }: Said, ascii: boolean): Line {

@@ -30,9 +30,9 @@ export interface SeenNodeView {
 }
 
 /** The number of events that a screen has; older ones are dropped. */
-export const mostEvents = 2000;
+export const maxEvents = 2000;
 export const bucketMs = 500;
-const mostBuckets = 240;
+const maxBuckets = 240;
 const rateMs = 2000;
 
 export const noHistory: ScreenHistory = {
@@ -61,12 +61,12 @@ export function remember(history: ScreenHistory, snapshot: Snapshot): ScreenHist
 /** Moves the time forward without a new snapshot. The lag of each node stays the same. */
 export function advance(history: ScreenHistory, tMs: number): ScreenHistory {
   const bucket = Math.max(history.bucket, Math.floor(tMs / bucketMs));
-  const steps = history.bucket < 0 ? 0 : Math.min(mostBuckets, bucket - history.bucket);
+  const steps = history.bucket < 0 ? 0 : Math.min(maxBuckets, bucket - history.bucket);
   if (steps === 0) return { ...history, bucket };
   const lag = new Map(
     [...history.lag].map(([id, lags]) => {
       const again = Array.from({ length: steps }, () => history.newestLag.get(id) ?? null);
-      return [id, lags.concat(again).slice(-mostBuckets)] as const;
+      return [id, lags.concat(again).slice(-maxBuckets)] as const;
     }),
   );
   return { ...history, bucket, lag };
@@ -106,9 +106,9 @@ function withLag(
 ): readonly (number | null)[] {
   const newest = isFirst ? null : (lags.at(-1) ?? null);
   // Keeps the largest lag of the bucket, so that no peak is lost between two frames.
-  const most = behind === null || newest === null ? (behind ?? newest) : Math.max(newest, behind);
-  if (lags.length === 0) return [most];
-  return lags.at(-1) === most ? lags : lags.with(lags.length - 1, most);
+  const maxLag = behind === null || newest === null ? (behind ?? newest) : Math.max(newest, behind);
+  if (lags.length === 0) return [maxLag];
+  return lags.at(-1) === maxLag ? lags : lags.with(lags.length - 1, maxLag);
 }
 
 function seenOf(node: NodeView, tMs: number): readonly (readonly [NodeId, SeenNodeView])[] {

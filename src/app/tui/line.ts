@@ -35,7 +35,7 @@ const segmenter = new Intl.Segmenter();
 export function clip(text: string, width: number, mark: string): string {
   if (widthOf(text) <= width) return text;
   if (width <= 0) return '';
-  const pieces = piecesOf(text.slice(0, mostUnits(width)));
+  const pieces = piecesOf(text.slice(0, maxUnits(width)));
   return pieces.slice(0, fitting(pieces, width - 1)).join('') + mark;
 }
 
@@ -46,7 +46,7 @@ export function clip(text: string, width: number, mark: string): string {
 export function clipStart(text: string, width: number, mark: string): string {
   if (widthOf(text) <= width) return text;
   if (width <= 0) return '';
-  const pieces = piecesOf(text.slice(-mostUnits(width))).toReversed();
+  const pieces = piecesOf(text.slice(-maxUnits(width))).toReversed();
   return (
     mark +
     pieces
@@ -57,7 +57,7 @@ export function clipStart(text: string, width: number, mark: string): string {
 }
 
 /** The length up to which a text is split into pieces. A value can have megabytes, but only its first part fits. */
-function mostUnits(width: number): number {
+function maxUnits(width: number): number {
   return 32 * (width + 1);
 }
 
@@ -133,13 +133,13 @@ export function clipLine(line: Line, width: number, mark: string): Line {
 }
 
 /**
- * Breaks a line that does not fit into at most `most` lines, between words. The last line is cut if it is still too
+ * Breaks a line that does not fit into at most `max` lines, between words. The last line is cut if it is still too
  * long.
  */
-export function wrapLine(line: Line, width: number, most: number, mark: string): readonly Line[] {
+export function wrapLine(line: Line, width: number, max: number, mark: string): readonly Line[] {
   const lines: Line[] = [];
   let rest = line;
-  while (lines.length < most - 1 && widthOfLine(rest) > width) {
+  while (lines.length < max - 1 && widthOfLine(rest) > width) {
     const end = breakOf(lineText(clipLine(rest, width + 1, '')));
     // A very long word is cut. To break the line before it would leave half of the line empty.
     if (end <= width / 2) break;

@@ -5,14 +5,14 @@ import type { Observation } from '../observe/observation.ts';
 import { isSamePhase } from '../observe/motion/phases.ts';
 import { rateLastsMs } from './picture/travel.ts';
 import type { SeenCluster } from './scene.ts';
-import { mostHappenings, SlowMotion } from './slow-motion.ts';
+import { maxHappenings, SlowMotion } from './slow-motion.ts';
 
 /** A live screen has to return to the present soon, so it plays faster than a lab. */
 const speed = 1.4;
 /** A message that takes longer moves too slowly to need quick frames. */
 const longestMoveMs = 15_000;
 /** More messages than these come from a load, and links only count them. */
-const mostMoving = 8;
+const maxMoving = 8;
 
 /**
  * The motion of `watch`. Writes move along slow links in real time. A single command, or a fault that ends, is over too
@@ -32,7 +32,7 @@ export class LiveMotion {
     if (!this.#isOn || before === undefined || !hasNews(before, now)) return;
     const film = Film.between(before, now);
     const commands = film?.happenings.filter(({ kind }) => kind === 'answer').length ?? 0;
-    const isShort = film !== null && commands <= 1 && film.happenings.length <= mostHappenings;
+    const isShort = film !== null && commands <= 1 && film.happenings.length <= maxHappenings;
     this.#playing = isShort ? { motion: new SlowMotion(film), beganMs: nowMs } : null;
   }
 
@@ -56,7 +56,7 @@ export class LiveMotion {
       ({ message, state, place }) =>
         state === 'moving' && place < 1 && traffic.atMs + lookAgeMs - message.sentMs < longestMoveMs,
     );
-    return moment !== undefined || (moving.length > 0 && moving.length <= mostMoving);
+    return moment !== undefined || (moving.length > 0 && moving.length <= maxMoving);
   }
 
   /** A rate on a link needs one more frame, in which it is gone. */

@@ -10,7 +10,7 @@ import { isSameEpisode, type Observation } from '../observe/observation.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
-import { advance, isMoving, mostEvents, noHistory, remember } from './history.ts';
+import { advance, isMoving, maxEvents, noHistory, remember } from './history.ts';
 import { paste, press } from './input.ts';
 import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
@@ -108,7 +108,7 @@ export class ScreenModel {
     const reads = view === 'events' && scroll > 0 && !zoomed && !paused;
     const rows = (): number => (reads ? eventRows(this.#seen.events, filter).length : 0);
     const before = rows();
-    const all = [...this.#seen.events, ...events].slice(-mostEvents);
+    const all = [...this.#seen.events, ...events].slice(-maxEvents);
     this.#seen = { ...this.#seen, events: all };
     if (reads) this.#state = { ...this.#state, scroll: Math.max(1, scroll + rows() - before) };
   }

@@ -20,7 +20,7 @@ export const motionFrameMs = 60;
 const filmMs = 2400;
 const beatMs = 400;
 /** More happenings than these would pass too fast to be seen. */
-export const mostHappenings = 24;
+export const maxHappenings = 24;
 
 /** `REPLAB_MOTION=off` lets nothing move by itself. */
 export function wantsMotion(env: NodeJS.ProcessEnv): boolean {
@@ -125,9 +125,9 @@ function sharesWrite(
 /** A long film plays its last commands. One command with very many messages plays its first ones. */
 function listBeats(happenings: readonly Happening[]): readonly Beat[] {
   const starts = happenings.flatMap(({ kind }, i) => (i === 0 || kind === 'request' ? [i] : []));
-  const first = starts.find((i) => happenings.length - i <= mostHappenings) ?? starts.at(-1)!;
+  const first = starts.find((i) => happenings.length - i <= maxHappenings) ?? starts.at(-1)!;
   const beats: Beat[] = [];
-  for (let i = first; i < Math.min(happenings.length, first + mostHappenings); i += 1) {
+  for (let i = first; i < Math.min(happenings.length, first + maxHappenings); i += 1) {
     const [one, open] = [happenings[i]!, beats.at(-1)];
     if (open !== undefined && travelsWith(one, happenings.slice(open.from, i)))
       beats[beats.length - 1] = { ...open, to: i + 1 };

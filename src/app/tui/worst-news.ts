@@ -26,7 +26,7 @@ export function sortByHarm<T extends News>(findings: readonly T[]): readonly T[]
   return findings.toSorted((a, b) => rankHarm(a) - rankHarm(b));
 }
 
-const leastCells = 20;
+const minCells = 20;
 
 function abridge({ text, brief }: News): string {
   return brief ?? text;
@@ -56,6 +56,6 @@ export function fitFindings(
   if (widthOf(join(shown)) <= width) return join(shown);
   // A text without a short form gives up its end, so that the count has room.
   const room = width - widthOf(join([ellipsis]));
-  const mayCut = findings[0]!.brief === undefined && room >= leastCells;
+  const mayCut = findings[0]!.brief === undefined && room >= minCells;
   return mayCut ? join([takeCells(shown[0]!, room) + ellipsis]) : shown[0]!;
 }

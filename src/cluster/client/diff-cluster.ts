@@ -27,7 +27,7 @@ export type KeyValues = string | readonly string[] | null;
 
 type KeyWithValues = readonly [key: string, values: KeyValues];
 
-const mostSampled = 1000;
+const maxSampled = 1000;
 
 /** The first thousand keys that exist, sorted. */
 export function sampleKeys<T>(
@@ -38,13 +38,13 @@ export function sampleKeys<T>(
   for (const [key, stored] of pairs) {
     const values = show(stored);
     if (values !== null) sample.push([key, values]);
-    if (sample.length === mostSampled) break;
+    if (sample.length === maxSampled) break;
   }
   return sample.toSorted(([a], [b]) => compareText(a, b));
 }
 
 /** If all nodes agree on all keys, `placed` lists them only if there are at most this many. */
-export const mostEqualKeys = 100;
+export const maxEqualKeys = 100;
 
 /** A key, and its versions on the nodes that keep it. */
 export interface PlacedKey {

@@ -21,7 +21,7 @@ interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const leastPauseMs = 25;
+const minPauseMs = 25;
 
 /**
  * Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. `waitedMs` can be too long
@@ -44,7 +44,7 @@ export async function waitFor<Reason>(
     previous = { snapshot, missing, rounds, waitedMs: Math.round(performance.now() - began) };
     return previous;
   };
-  const pauseMs = keepsShortPause ? leastPauseMs : growingPause(leastPauseMs);
+  const pauseMs = keepsShortPause ? minPauseMs : growingPause(minPauseMs);
   return await pollUntil(look, {
     pauseMs,
     withinMs: Math.min(withinMs, cutoffAtMs - began),

@@ -17,7 +17,7 @@ export interface LoggedCommand {
 }
 
 /** A script with more commands is of no use to a reader. */
-const mostBytes = 64 * 1024;
+const maxBytes = 64 * 1024;
 
 function findFile(dir: string): string {
   return join(dir, 'logs', 'commands.ndjson');
@@ -28,7 +28,7 @@ export function appendToCommandLog(dir: string, command: LoggedCommand): void {
   try {
     if (readRecord(dir).type !== 'record') return;
     const size = statSync(findFile(dir), { throwIfNoEntry: false })?.size ?? 0;
-    if (size < mostBytes) appendFileSync(findFile(dir), `${JSON.stringify(command)}\n`, { mode: 0o600 });
+    if (size < maxBytes) appendFileSync(findFile(dir), `${JSON.stringify(command)}\n`, { mode: 0o600 });
   } catch {
     // The disk may be full or read-only.
   }
@@ -43,7 +43,7 @@ export function readCommandLog(dir: string): {
   if (text === null) return { commands: [], isComplete: false };
   const lines = text.trimEnd().split('\n');
   const commands = lines.flatMap(parseCommand).toSorted((a, b) => a.beganMs - b.beganMs);
-  return { commands, isComplete: Buffer.byteLength(text) < mostBytes && commands.length === lines.length };
+  return { commands, isComplete: Buffer.byteLength(text) < maxBytes && commands.length === lines.length };
 }
 
 function parseCommand(text: string): readonly LoggedCommand[] {

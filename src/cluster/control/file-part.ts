@@ -6,20 +6,20 @@ export interface FilePart {
   readonly start: number;
 }
 
-/** Reads at most `most` bytes of a file that may grow meanwhile. `findStart` chooses their place from its size. */
-export function readFilePart(path: string, most: number, findStart: (size: number) => number): FilePart {
+/** Reads at most `max` bytes of a file that may grow meanwhile. `findStart` chooses their place from its size. */
+export function readFilePart(path: string, max: number, findStart: (size: number) => number): FilePart {
   const file = openSync(path, 'r');
   try {
     const { size } = fstatSync(file);
     const start = Math.max(0, findStart(size));
-    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(most, size - start)));
+    const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(max, size - start)));
     return { bytes: buffer.subarray(0, readSync(file, buffer, 0, buffer.length, start)), start };
   } finally {
     closeSync(file);
   }
 }
 
-/** The bytes of a file from `from` on, or the last `most` of them. */
-export function readFileEnd(path: string, from: number, most: number): FilePart {
-  return readFilePart(path, most, (size) => Math.max(from, size - most));
+/** The bytes of a file from `from` on, or the last `max` of them. */
+export function readFileEnd(path: string, from: number, max: number): FilePart {
+  return readFilePart(path, max, (size) => Math.max(from, size - max));
 }

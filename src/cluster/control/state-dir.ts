@@ -278,11 +278,11 @@ function removedPath(dir: string): string {
   return join(dirname(dir), `.${basename(dir)}~removed`);
 }
 
-const mostRemovals = 1000;
+const maxRemovals = 1000;
 
 /** If another process deletes in the same tree, `rmSync` stops at the first missing file without an error. */
 export function removeTree(path: string): void {
-  for (let tries = 0; tries < mostRemovals; tries += 1) {
+  for (let tries = 0; tries < maxRemovals; tries += 1) {
     rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
     if (!existsSync(path)) return;
   }

@@ -31,9 +31,9 @@ const pauseMs = 300;
 /** On a slower link, a few hops and repeats may need all the quiet time. */
 const slowHopMs = quietMs / 10;
 /** A right node may refuse a request now and then. */
-const refusals = { most: 5, pauseMs: 50 };
+const refusals = { max: 5, pauseMs: 50 };
 /** If the nodes need not agree, only so many keys are read. */
-const mostKeys = 20;
+const maxKeys = 20;
 
 export class FinalAsker {
   readonly #load: AskedLoad;
@@ -94,7 +94,7 @@ export class FinalAsker {
 
 /** Takes keys of every age, because only old keys show that a crash has lost data. */
 function sampleKeys(keys: readonly string[]): readonly string[] {
-  const stride = Math.ceil(keys.length / mostKeys);
+  const stride = Math.ceil(keys.length / maxKeys);
   return keys.filter((_, i) => (keys.length - 1 - i) % stride === 0);
 }
 
@@ -176,7 +176,7 @@ async function askPatiently(actor: Actor, call: PlannedMessage['call']): Promise
       return await actor.call(call);
     } catch (error) {
       if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
-      if (error.code !== 'program-refused' || tries > refusals.most) return null;
+      if (error.code !== 'program-refused' || tries > refusals.max) return null;
     }
     await wait(refusals.pauseMs);
   }

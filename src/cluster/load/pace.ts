@@ -38,11 +38,11 @@ export function createPace(
   }: Pick<LoadPlan, 'ratePerS' | 'forMs' | 'ops' | 'clients' | 'pipeline'>,
   nowMs: () => number,
   signal: AbortSignal,
-  most: number,
+  max: number,
 ): Pace {
   const slots = clients * pipeline;
   const turns = Array.from({ length: slots }, (_, slot) => slot);
-  const limit = Math.min(ops ?? most, most);
+  const limit = Math.min(ops ?? max, max);
   const endMs = forMs ?? Infinity;
   let begun = 0;
   let notBegun = 0;

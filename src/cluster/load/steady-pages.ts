@@ -4,7 +4,7 @@ import type { FinalPage } from '../../verify/history/value.ts';
 
 type Pages = readonly (FinalPage | null)[];
 
-const mostRepeats = 3;
+const maxRepeats = 3;
 
 /**
  * Reads a page for each node of the readings. A write whose client has given up can take effect between the reads of
@@ -23,7 +23,7 @@ export async function readSteadyPages(
   };
   let pages = await readAll();
   for (let repeats = 0; differ(pages); repeats += 1) {
-    if (repeats === mostRepeats) return null;
+    if (repeats === maxRepeats) return null;
     const settled = new Set((await planAgain()).flatMap(({ nodes }) => nodes));
     const before = pages;
     pages = await readAll();

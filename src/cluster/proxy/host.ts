@@ -27,12 +27,12 @@ import { createProxyReads, type ProxyReads } from './read-check-host.ts';
 export interface Proxy {
   /**
    * Binds a listener for each link. Returns the ports on 127.0.0.1 by link name. When
-   * clients have more than `mostClients` connections (default 10,000) on all links together, the quietest one is
+   * clients have more than `maxClients` connections (default 10,000) on all links together, the quietest one is
    * closed. The first call sets this limit, and says where the proxy records.
    */
   open(
     links: readonly OpenLink[],
-    mostClients?: number,
+    maxClients?: number,
     recording?: RecordingTarget,
   ): Promise<Readonly<Record<string, number>>>;
   /**
@@ -125,7 +125,7 @@ export async function startProxy({
 
   await ready.promise;
   return {
-    open: (links, mostClients = 10_000, recording) => ask('open', { links, mostClients, recording }),
+    open: (links, maxClients = 10_000, recording) => ask('open', { links, maxClients, recording }),
     openEntrances: (places, waitMs, speaksResp = true) =>
       ask('openEntrances', { places, waitMs, speaksResp }),
     openHubs: (node, services, options) => ask('openHubs', { node, services, ...options }),

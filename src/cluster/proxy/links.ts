@@ -58,9 +58,9 @@ export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
   const judgeLink = (link: Link): boolean => judgeFlows(link, faults, hits, timers);
 
   return {
-    async open({ links: ids, mostClients, recording }) {
+    async open({ links: ids, maxClients, recording }) {
       recorder ??= recording && new LinkRecorder(recording);
-      clients ??= new Crowd(mostClients);
+      clients ??= new Crowd(maxClients);
       const shared = { timers, clients, commits, gate, counts, upstreamOf };
       assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));

@@ -99,11 +99,11 @@ export interface ProxyCounters {
 
 /** The requests that the host can send to the worker. */
 export interface ProxyMethods {
-  /** Returns the ports by link name. `mostClients` limits the connections of clients, on all links together. */
+  /** Returns the ports by link name. `maxClients` limits the connections of clients, on all links together. */
   open: {
     params: {
       readonly links: readonly OpenLink[];
-      readonly mostClients: number;
+      readonly maxClients: number;
       readonly recording?: RecordingTarget | undefined;
     };
     result: Readonly<Record<string, number>>;

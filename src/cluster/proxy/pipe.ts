@@ -230,8 +230,8 @@ export class Pipe implements Timed, ShapedStreamHost {
   /** Moves bytes from the queue into `shaped` as far as bandwidth and room allow, then the source's FIN or RST. */
   #fillShaped(shaped: ShapedStream, now: number): void {
     const { waiting, inFlight } = this.#link.room();
-    const most = this.#sink !== null && isBlocked(this.#sink) ? waiting : inFlight;
-    while (shaped.ready && shaped.bytes < most) {
+    const max = this.#sink !== null && isBlocked(this.#sink) ? waiting : inFlight;
+    while (shaped.ready && shaped.bytes < max) {
       const block = this.#queue.shift();
       if (block === null) break;
       this.#shapedScanner ??= block.start;

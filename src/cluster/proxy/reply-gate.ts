@@ -13,7 +13,7 @@ const waits = [
 const lastWaitMs = 50;
 /** A connection that many requests share may never be quiet. After this time, the gate waits only for the server. */
 const longestMs = 1000;
-const mostBytes = 16 * 2 ** 20;
+const maxBytes = 16 * 2 ** 20;
 
 interface GatedConnection {
   /** The server has not finished all requests that the proxy has got. */
@@ -51,7 +51,7 @@ export class ReplyGate {
     }
     if (this.#kept.push(bytes) === 1) this.#sinceMs = performance.now();
     this.#keptBytes += bytes.length;
-    if (isArmed && this.#keptBytes <= mostBytes) this.#wait();
+    if (isArmed && this.#keptBytes <= maxBytes) this.#wait();
     else this.settle();
   }
 

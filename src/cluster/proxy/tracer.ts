@@ -8,9 +8,9 @@ import { maxControlLineBytes } from '../control/message.ts';
 /** A page travels in one line of the control socket. */
 const pageBytes = maxControlLineBytes - 128 * 1024;
 /** For the commits, and again for the other steps, so that many reads push out no commit. */
-const mostBytes = 40 * 2 ** 20;
+const maxBytes = 40 * 2 ** 20;
 /** After so many characters, hashes stand for the values of commits. That bounds the reader's memory. */
-const mostSpelledChars = 4 * 2 ** 20;
+const maxSpelledChars = 4 * 2 ** 20;
 
 interface Entry {
   readonly step: TraceStep;
@@ -47,7 +47,7 @@ export class Tracer implements CommitListener {
     const bytes = Buffer.byteLength(JSON.stringify(step)) + 1;
     const holds = step.type === 'trap' || (step.type === 'sent' && mayHideRows(step.statement));
     const total = (this.#bytes[step.type === 'sent' ? 'others' : 'commits'] += bytes);
-    if (total > mostBytes || bytes > pageBytes) {
+    if (total > maxBytes || bytes > pageBytes) {
       if (step.type === 'commit') this.#unlisted += 1;
       return;
     }
@@ -88,7 +88,7 @@ export class Tracer implements CommitListener {
   #complete(step: TraceStep, connection: WatchedConnection): TraceStep {
     if (!('commit' in step)) return step;
     this.#spelledChars += step.commit.spelledWrites?.join().length ?? 0;
-    const commit = this.#spelledChars > mostSpelledChars ? hashSpelledWrites(step.commit) : step.commit;
+    const commit = this.#spelledChars > maxSpelledChars ? hashSpelledWrites(step.commit) : step.commit;
     return { ...step, commit, releasedAt: this.#releasedAt.get(connection) };
   }
 }

@@ -11,7 +11,7 @@ export interface BlindTime {
 }
 
 /** The journal of a live process is at most this late: one quiet round of probes, with a margin. */
-const mostLateUs = 3_000_000;
+const maxLateUs = 3_000_000;
 
 /** `events` are those of this node and those of the whole cluster. */
 export function findBlindTimes(
@@ -36,7 +36,7 @@ export function findBlindTimes(
     else if (endUs > fromUs) {
       const silentUs = Math.min(endUs, (events.at(-1)?.tMs ?? 0) * 1000) - fromUs;
       const isPaused = between.some(({ name }) => name === 'paused' || name === 'up');
-      blind.push({ fromUs, toUs: endUs, isFailure: silentUs > mostLateUs && !isPaused });
+      blind.push({ fromUs, toUs: endUs, isFailure: silentUs > maxLateUs && !isPaused });
     }
   }
   return blind;

@@ -26,14 +26,14 @@ export interface FollowedTraffic extends NodeTraffic {
 }
 
 /** Each look handles all waiting messages again. More than these wait on a link only under load. */
-export const mostWaiting = 200;
+export const maxWaiting = 200;
 
 /** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
 export class TrafficFollower {
   readonly nowMs: () => number;
   readonly #dir: string;
   readonly #notes: MessageNotes | undefined;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   readonly #tails = new Map<string, JournalTail>();
   #journals = new Map<NodeId, readonly Batch<NodeJournalRecord>[]>();
   #losses: readonly LossRecord[] = [];
@@ -41,18 +41,18 @@ export class TrafficFollower {
   #fullLinks: ReadonlySet<string> = new Set();
 
   /** Null for a cluster of a release without recordings. One look reads at most `mostBytes`, and skips older records. */
-  static open(dir: string, mostBytes: number): TrafficFollower | null {
+  static open(dir: string, maxBytes: number): TrafficFollower | null {
     const read = readRecord(dir);
     if (read.type !== 'record' || read.record.recording === undefined) return null;
     const { spec, recording } = read.record;
-    return new TrafficFollower(dir, findMode(spec.mode)?.notes, createAxisClock(recording.zeroMs), mostBytes);
+    return new TrafficFollower(dir, findMode(spec.mode)?.notes, createAxisClock(recording.zeroMs), maxBytes);
   }
 
-  constructor(dir: string, notes: MessageNotes | undefined, nowMs: () => number, mostBytes: number) {
+  constructor(dir: string, notes: MessageNotes | undefined, nowMs: () => number, maxBytes: number) {
     this.#dir = dir;
     this.#notes = notes;
     this.nowMs = nowMs;
-    this.#mostBytes = mostBytes;
+    this.#maxBytes = maxBytes;
   }
 
   /** Returns at least the traffic since `fromMs`. Later calls do not return what had ended before it. */
@@ -60,7 +60,7 @@ export class TrafficFollower {
     const atMs = this.nowMs();
     const files = findJournals(this.#dir);
     const ids = [...files.keys()].filter(isNodeName);
-    const share = this.#mostBytes / Math.max(1, ids.length);
+    const share = this.#maxBytes / Math.max(1, ids.length);
     for (const id of ids) {
       const added = this.#readBatches<NodeJournalRecord>(id, files.get(id)!, share);
       this.#journals.set(id, [...(this.#journals.get(id) ?? []), ...added]);
@@ -80,10 +80,10 @@ export class TrafficFollower {
     return { messages, answers, atMs, wholeFromMs, fullLinks };
   }
 
-  #readBatches<R>(name: string, files: readonly JournalFile[], mostBytes: number): readonly Batch<R>[] {
+  #readBatches<R>(name: string, files: readonly JournalFile[], maxBytes: number): readonly Batch<R>[] {
     const tail = this.#tails.get(name) ?? new JournalTail();
     this.#tails.set(name, tail);
-    const { lines, hasSkipped } = tail.read(files, mostBytes);
+    const { lines, hasSkipped } = tail.read(files, maxBytes);
     const batches = lines.flatMap((line) => parseBatch<R>(line) ?? []);
     if (hasSkipped)
       this.#wholeFromUs = Math.max(this.#wholeFromUs, batches[0]?.fromUs ?? this.nowMs() * 1000);
@@ -98,10 +98,10 @@ export class TrafficFollower {
     );
     const links = [...Map.groupBy(waiting, ({ from, to }) => `${from} ${to}`)];
     this.#fullLinks = new Set(
-      links.flatMap(([link, own]) => (own.length > mostWaiting || this.#fullLinks.has(link) ? link : [])),
+      links.flatMap(([link, own]) => (own.length > maxWaiting || this.#fullLinks.has(link) ? link : [])),
     );
     const keptUs = new Set(
-      links.flatMap(([, own]) => own.slice(0, mostWaiting).map(({ sentMs }) => Math.round(sentMs * 1000))),
+      links.flatMap(([, own]) => own.slice(0, maxWaiting).map(({ sentMs }) => Math.round(sentMs * 1000))),
     );
     const isKept = (us: number): boolean => us >= fromUs || keptUs.has(us);
     const thin = (batch: Batch<NodeJournalRecord>): readonly Batch<NodeJournalRecord>[] => {
@@ -125,11 +125,11 @@ class JournalTail {
   /** The whole lines that were added, or the newest `mostBytes` of them. */
   read(
     files: readonly JournalFile[],
-    mostBytes: number,
+    maxBytes: number,
   ): { readonly lines: readonly Buffer[]; readonly hasSkipped: boolean } {
     const [number, offset] = [this.#number, this.#offset];
     const parts: (readonly Buffer[])[] = [];
-    let left = Math.floor(mostBytes);
+    let left = Math.floor(maxBytes);
     for (const file of files.filter((one) => one.number >= number).toReversed()) {
       const from = file.number === number ? offset : 0;
       const { bytes, start } = tryOr(() => readFileEnd(file.path, from, left), {

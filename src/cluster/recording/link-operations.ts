@@ -12,8 +12,8 @@ interface Unconfirmed {
 }
 
 /** Limits that keep the work for each acknowledgement small, even if all of them are lost or a node is stuck. */
-const mostRepeated = 100;
-const mostEarly = 2000;
+const maxRepeated = 100;
+const maxEarly = 2000;
 const noOperations: readonly OperationRef[] = [];
 
 /** Links messages to the operations of clients. It must get the messages in the order of sending. */
@@ -76,8 +76,8 @@ export class OperationLinker {
     while ((waiting[arrived]?.arrivedUs ?? Infinity) <= sentUs) arrived += 1;
     const isConfirmed = ({ mark }: Unconfirmed): boolean => mark[1] <= upTo;
     const here = waiting.slice(0, arrived);
-    if (arrivedUs !== null || end !== 'dropped' || arrived > mostRepeated) {
-      const early = here.filter((one) => !isConfirmed(one)).slice(-mostEarly);
+    if (arrivedUs !== null || end !== 'dropped' || arrived > maxRepeated) {
+      const early = here.filter((one) => !isConfirmed(one)).slice(-maxEarly);
       waiting.splice(0, arrived, ...early);
     }
     return here.filter(isConfirmed).map(({ ref }) => ref);

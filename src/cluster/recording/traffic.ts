@@ -52,7 +52,7 @@ export interface NodeAnswer {
 
 export type NodeJournals = ReadonlyMap<NodeId, readonly Batch<NodeJournalRecord>[]>;
 
-const mostWrites = 32;
+const maxWrites = 32;
 
 export function listTraffic(
   journals: NodeJournals,
@@ -86,7 +86,7 @@ export function listTraffic(
       ...(confirms && { confirms }),
       ...(serves && { serves }),
       count: all.length,
-      writes: all.slice(-mostWrites),
+      writes: all.slice(-maxWrites),
       ...(all[0]?.mark && { runs: listRuns(all) }),
     };
     return [passing];

@@ -14,7 +14,7 @@ import { findCacheRoot, openCacheDir } from './cache-root.ts';
 import type { DirImage } from './dir-image.ts';
 
 /** The drafts of killed processes count too, so they leave in their turn. */
-const mostFiles = 6;
+const maxFiles = 6;
 const sumBytes = 4;
 
 export function readCachedImage(name: string): DirImage | null {
@@ -59,7 +59,7 @@ async function makeRoom(cache: string): Promise<void> {
     .map((name) => join(cache, name))
     .map((path) => ({ path, usedMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
     .toSorted((a, b) => b.usedMs - a.usedMs);
-  for (const { path } of files.slice(mostFiles - 1)) await rm(path, { force: true });
+  for (const { path } of files.slice(maxFiles - 1)) await rm(path, { force: true });
 }
 
 /** `serialize` writes an object only once, and the three databases of a new PostgreSQL have the same files. */

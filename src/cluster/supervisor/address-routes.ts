@@ -49,8 +49,8 @@ export class AddressRoutes {
     // A missed probe must not send reads to the leader, where they would never be stale.
     const busy = this.#followers.filter((id) => states.get(id) === 'running' && replicas[id] === undefined);
     this.#followers = [ready, peers, busy].find((some) => some.length > 0) ?? [];
-    const least = Math.min(...this.#followers.map(this.#distanceTo));
-    const nearest = this.#followers.filter((id) => this.#distanceTo(id) === least);
+    const minDistance = Math.min(...this.#followers.map(this.#distanceTo));
+    const nearest = this.#followers.filter((id) => this.#distanceTo(id) === minDistance);
     return {
       nodes: nearest.length > 0 ? nearest : writers,
       spreads: true,

@@ -77,9 +77,9 @@ export async function createCluster(
   const runner = await hosting.loadRunner(record, installation, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
-  const mostClients = clientsFor(record.now.nodes.length);
+  const maxClients = clientsFor(record.now.nodes.length);
   const recorder = new ClusterRecorder(dir, record, isRecorded, engine);
-  const opened = await proxy.open(listLinks(record.now, engine), mostClients, recorder.targetOf('proxy'));
+  const opened = await proxy.open(listLinks(record.now, engine), maxClients, recorder.targetOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   proxy.onNotice((notice) => logCommitNotice(events, notice));
   const reaper = startClusterReaper(dir, record, hosting);
@@ -98,7 +98,7 @@ export async function createCluster(
     shutDown: (order: ShutDownOrder, by: NodeId): void =>
       nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
-    init: (node: NodeId, disk: DiskId): NodeInit => nodeInit(cluster, mostClients, node, disk),
+    init: (node: NodeId, disk: DiskId): NodeInit => nodeInit(cluster, maxClients, node, disk),
   };
   const createNode = (id: NodeId): ManagedNode => new ManagedNode(id, world);
   const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
@@ -149,7 +149,7 @@ function observeCluster(
 
 function nodeInit(
   { record, dir, roster, recorder }: RunningCluster,
-  mostClients: number,
+  maxClients: number,
   self: NodeId,
   disk: DiskId,
 ): NodeInit {
@@ -167,7 +167,7 @@ function nodeInit(
     mode: spec.mode,
     options: spec.options,
     durability: spec.durability,
-    mostClients,
+    mostClients: maxClients,
     recording: recorder.targetOf('node'),
     // When the whole cluster starts, one damaged store must not stop all the other nodes.
     auditFirst: phase === 'ready',

@@ -143,7 +143,7 @@ export class Loads {
   #nextId(): string {
     const histories = paths.histories(this.#world.dir);
     makePrivateDir(histories);
-    this.#last ??= readdirSync(histories).reduce((most, name) => Math.max(most, numberIn(name)), 0);
+    this.#last ??= readdirSync(histories).reduce((max, name) => Math.max(max, numberIn(name)), 0);
     this.#last += 1;
     return `l${this.#last}`;
   }

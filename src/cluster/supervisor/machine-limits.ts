@@ -30,33 +30,33 @@ export function refuseTooLowLimits(nodes: number, limits: MachineLimits = readLi
 
 /** The open files of the supervisor for each client. The proxy has one connection to the client and one to the node. */
 const filesPerClient = 2;
-const mostClients = 10_000;
+const maxClients = 10_000;
 /** The reserve in `filesFor` has room for this many clients. */
 const fewestClients = 16;
 
 /** The largest number of clients that a cluster of that many nodes can serve at a time. */
 export function clientsFor(nodes: number, { openFiles }: MachineLimits = readLimits()): number {
-  if (openFiles === null) return mostClients;
+  if (openFiles === null) return maxClients;
   const left = Math.floor((openFiles - filesFor(nodes)) / filesPerClient);
-  return Math.min(mostClients, Math.max(fewestClients, left));
+  return Math.min(maxClients, Math.max(fewestClients, left));
 }
 
 /** Throws `too-many-clients` if a load has more clients than the cluster can serve. */
 export function refuseTooManyClients(clients: number, nodes: number, limits = readLimits()): void {
-  const most = clientsFor(nodes, limits);
-  if (clients <= most) return;
+  const max = clientsFor(nodes, limits);
+  if (clients <= max) return;
   const needed = filesFor(nodes) + filesPerClient * clients;
-  throw new ReplabError('too-many-clients', { clients, most, openFiles: limits.openFiles, needed });
+  throw new ReplabError('too-many-clients', { clients, most: max, openFiles: limits.openFiles, needed });
 }
 
 /** The number of nodes in the largest cluster that these limits allow. */
-export function mostNodes({ openFiles, processes }: MachineLimits): number {
+export function maxNodesFor({ openFiles, processes }: MachineLimits): number {
   const fits = (nodes: number): boolean =>
     (openFiles === null || openFiles >= filesFor(nodes)) &&
     (processes === null || processes >= processesFor(nodes));
-  let most = maxNodes;
-  while (most > 0 && !fits(most)) most -= 1;
-  return most;
+  let max = maxNodes;
+  while (max > 0 && !fits(max)) max -= 1;
+  return max;
 }
 
 /**

@@ -12,7 +12,7 @@ import { noAddressConnections } from '../../model/address.ts';
 
 const mebibyte = 1024 * 1024;
 /** The limits on disk. The nodes share theirs; the proxy has its limit for each of two journals. */
-const mostBytes = { snapshots: 32 * mebibyte, nodes: 192 * mebibyte, proxy: 8 * mebibyte };
+const maxBytes = { snapshots: 32 * mebibyte, nodes: 192 * mebibyte, proxy: 8 * mebibyte };
 /** After a round or an event the recorder waits this long, because the command behind it often takes a snapshot. */
 const settleMs = 10;
 /** With more links, their traffic is recorded less often: it changes all the time, and links grow with n². */
@@ -46,7 +46,7 @@ export class ClusterRecorder {
     this.axisMs = createAxisClock(zeroMs);
     this.#isClosed = !isOn;
     this.#record = record;
-    this.#target = { dir: paths.recording(dir), zeroMs, mostBytes: mostBytes.snapshots };
+    this.#target = { dir: paths.recording(dir), zeroMs, mostBytes: maxBytes.snapshots };
     this.#journal = new LineJournal(this.#target, snapshotJournal);
     try {
       makePrivateDir(this.#target.dir);
@@ -58,7 +58,7 @@ export class ClusterRecorder {
 
   /** Undefined if messages are not recorded. */
   targetOf(writer: 'node' | 'proxy'): RecordingTarget | undefined {
-    const share = writer === 'node' ? mostBytes.nodes / this.#record.now.nodes.length : mostBytes.proxy;
+    const share = writer === 'node' ? maxBytes.nodes / this.#record.now.nodes.length : maxBytes.proxy;
     return this.#recordsMessages ? { ...this.#target, mostBytes: share } : undefined;
   }
 

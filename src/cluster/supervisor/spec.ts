@@ -127,13 +127,13 @@ function usage(message: string): ReplabError {
   return new ReplabError('usage', { message, command: 'up' });
 }
 
-/** The settings with their numbers limited to `most`, then to one less, and so on. */
-function listSmaller(settings: ModeOptions, most: number): readonly ModeOptions[] {
-  return Array.from({ length: most }, (_, i) =>
+/** The settings with their numbers limited to `max`, then to one less, and so on. */
+function listSmaller(settings: ModeOptions, max: number): readonly ModeOptions[] {
+  return Array.from({ length: max }, (_, i) =>
     Object.fromEntries(
       Object.entries(settings).map(([name, value]) => [
         name,
-        Number(value) > most - i ? String(most - i) : value,
+        Number(value) > max - i ? String(max - i) : value,
       ]),
     ),
   );

@@ -5,8 +5,8 @@ import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { noAddressConnections } from '../../model/address.ts';
 
 /** The shortest interval. People cannot see more, and a number from the socket must not keep the supervisor busy. */
-const leastEveryMs = 50;
-const mostEveryMs = 60_000;
+const minIntervalMs = 50;
+const maxIntervalMs = 60_000;
 
 /**
  * Sends a snapshot at once, and another one when something has changed. It looks for changes after each round of the
@@ -18,7 +18,7 @@ export async function watchCluster(
   everyMs: number,
   { item, lagging, signal }: MethodCall<'watch'>,
 ): Promise<Record<string, never>> {
-  const paceMs = Math.min(mostEveryMs, Math.max(leastEveryMs, everyMs));
+  const paceMs = Math.min(maxIntervalMs, Math.max(minIntervalMs, everyMs));
   let due = Promise.withResolvers<void>();
   const wake = (): void => due.resolve();
   const ends = [world.sampler.watch(wake), world.events.subscribe(wake)];

@@ -2,7 +2,7 @@ import { MysqlPeer } from '../../wire/mysql/packets.ts';
 import { mysqlCommands as commands, MysqlFields, mysqlReplies } from '../../wire/mysql/protocol.ts';
 import type { MysqlRawRows } from '../../wire/mysql/reads/answer.ts';
 import type { MysqlRepeat } from '../../wire/mysql/reads/repeatable.ts';
-import { mostAnswerBytes } from '../../wire/reads/read.ts';
+import { maxAnswerBytes } from '../../wire/reads/read.ts';
 import { MysqlError, type MysqlConnection } from './connection.ts';
 
 export interface MysqlRawResult extends MysqlRawRows {
@@ -54,7 +54,7 @@ export class MysqlRawSession {
   /** The messages before the next EOF packet; null if they are too long. */
   async #readGroup(): Promise<Uint8Array[] | null> {
     const messages: Uint8Array[] = [];
-    for (let bytes = 0; bytes <= mostAnswerBytes; bytes += 4 + messages.at(-1)!.length) {
+    for (let bytes = 0; bytes <= maxAnswerBytes; bytes += 4 + messages.at(-1)!.length) {
       const message = await this.#readMessage();
       if (message[0] === mysqlReplies.end && message.length < 9) return messages;
       messages.push(message);

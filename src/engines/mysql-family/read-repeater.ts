@@ -18,7 +18,7 @@ import { MysqlConnection, MysqlError } from './connection.ts';
 import { MysqlRawSession, type MysqlRawResult } from './raw-session.ts';
 import { pickSql, quoteMysqlName, quoteMysqlText } from './sql-text.ts';
 
-const mostConnections = 8;
+const maxConnections = 8;
 const turnMs = 20_000;
 
 const setLimits = `SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, ${pickSql('max_statement_time = 5', 'max_execution_time = 5000')}`;
@@ -28,7 +28,7 @@ const askAboutSnapshot = `SELECT CURRENT_USER(),
 
 /** Repeats the suspect reads of replicas at this server. Each has its own session, so no setting or lock outlasts it. */
 export class MysqlReadRepeater {
-  readonly #lanes = Array.from({ length: mostConnections }, () => ({ turns: new SerialQueue(), load: 0 }));
+  readonly #lanes = Array.from({ length: maxConnections }, () => ({ turns: new SerialQueue(), load: 0 }));
 
   /** The user of `endpoint` is that of programs, which has no right to steer the server. */
   repeat(endpoint: Endpoint, read: MysqlSuspectRead): Promise<Repeated> {

@@ -109,9 +109,9 @@ export class PgConnection {
   /** Sends messages of the extended protocol and a Sync. The answer is null if it has more than `mostBytes`. */
   async sendMessages(
     messages: Uint8Array,
-    mostBytes: number,
+    maxBytes: number,
   ): Promise<Pick<PgAnswer, 'error'> & Pick<PgRawRequest, 'answer'>> {
-    const request = new PgRawRequest(messages, mostBytes);
+    const request = new PgRawRequest(messages, maxBytes);
     const { error } = await this.#submit(request);
     return { error, answer: request.answer };
   }

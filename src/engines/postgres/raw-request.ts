@@ -9,9 +9,9 @@ export class PgRawRequest implements pg.Submittable {
   readonly #chunks: Buffer[] = [];
   #room: number;
 
-  constructor(messages: Uint8Array, mostBytes: number) {
+  constructor(messages: Uint8Array, maxBytes: number) {
     this.#messages = messages;
-    this.#room = mostBytes;
+    this.#room = maxBytes;
   }
 
   /** Null if it is too long. */

@@ -17,7 +17,7 @@ interface OpenRequest {
   answer(answer: PortAnswer): void;
 }
 
-const mostUsers = 10_000;
+const maxUsers = 10_000;
 
 export function isClientName(name: string): boolean {
   return /^c\d+$/.test(name);
@@ -40,7 +40,7 @@ export class ProgramClients {
     const client = { name: `c${this.#count}`, lastId: 0 };
     this.#count += 1;
     if (user !== undefined) this.#users.set(user, client);
-    if (this.#users.size > mostUsers) this.#users.delete(this.#users.keys().next().value!);
+    if (this.#users.size > maxUsers) this.#users.delete(this.#users.keys().next().value!);
     return client;
   }
 

@@ -9,7 +9,7 @@ import { quoteStart } from '../../lib/controls.ts';
 /** A line on standard error that begins with this tells replab the state of the node. */
 export const stateMark = 'replab:';
 
-const mostAnswers = 1000;
+const maxAnswers = 1000;
 const writeReplies: ReadonlySet<unknown> = new Set(['write_ok', 'cas_ok', 'add_ok', 'broadcast_ok']);
 
 interface Field {
@@ -71,7 +71,7 @@ export class KnownState {
     const key = request.key === undefined ? 'read' : decodeText(request.key);
     this.#answers.delete(key);
     this.#answers.set(key, { value: shown === null ? null : decodeText(shown), atMs: performance.now() });
-    if (this.#answers.size > mostAnswers) this.#answers.delete(this.#answers.keys().next().value!);
+    if (this.#answers.size > maxAnswers) this.#answers.delete(this.#answers.keys().next().value!);
   }
 
   report(): Told & Pick<CustomStatus, 'keys' | 'digest' | 'isOutdated'> {

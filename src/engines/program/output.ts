@@ -96,8 +96,8 @@ function readLimited(
     onLine(line) {
       const now = performance.now();
       if (lines.take(now) && bytes.take(now, line.length)) return onLine(line);
-      const most = `${linesPerS.toLocaleString('en-US')} lines or ${bytesPerS / mebibyte} MiB`;
-      end(`it printed more than ${most} a second on ${name}, such as ${quoteStart(line)}`);
+      const limit = `${linesPerS.toLocaleString('en-US')} lines or ${bytesPerS / mebibyte} MiB`;
+      end(`it printed more than ${limit} a second on ${name}, such as ${quoteStart(line)}`);
     },
     onTooLong: (start) =>
       end(

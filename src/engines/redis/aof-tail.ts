@@ -28,7 +28,7 @@ interface Server {
 
 /** These change no key, and the stream and the file differ in them. */
 const notWrites = /^(?:select|multi|exec|ping|replconf|s?publish)$/i;
-const mostMarks = 100_000;
+const maxMarks = 100_000;
 /** The files of these versions were compared with real writes. Valkey also claims a version of Redis. */
 const knownVersions = /^(?:Redis (?:7\.\d+|8\.[0-8])|Valkey (?:[78]\.\d+|9\.[01]))\./;
 
@@ -62,7 +62,7 @@ export class AofMarks {
       (reply) => (this.#delaysWrites = listItems(reply).map(readScalar).includes('everysec')),
       () => {},
     );
-    if (this.#marks.length === mostMarks) this.#marks.splice(0, mostMarks / 2);
+    if (this.#marks.length === maxMarks) this.#marks.splice(0, maxMarks / 2);
     this.#marks.push({
       offset,
       countsBase: info.get('aof_base_size') !== '0',

@@ -17,7 +17,7 @@ interface LinePiece {
 }
 
 /** An escape has at most four characters, so a valid line can be cut at one of this many neighbouring places. */
-const mostCuts = 8;
+const maxCuts = 8;
 
 /** Moves past an array of bulk strings. Returns the first one, or null if the array is invalid or cut off. */
 export function skipRespCommand(cursor: DumpCursor): string | null {
@@ -75,7 +75,7 @@ function* listWordParts(
 ): Generator<readonly string[] | null, void, void> {
   // The letter stands for the word so far, after the quote that is still open.
   for (let [from, before] = [at, 'x ']; from < end;) {
-    const window = file.read(from, Math.min(end, from + pieceBytes + mostCuts));
+    const window = file.read(from, Math.min(end, from + pieceBytes + maxCuts));
     const piece: LinePiece | null =
       from + window.length === end
         ? { words: splitCliLine(before + window), bytes: window.length, next: '' }
@@ -88,7 +88,7 @@ function* listWordParts(
 
 /** Cuts near the end of the window, but not inside an escape or right after a closing quote. Null if the line is invalid. */
 function cutPiece(before: string, window: string): LinePiece | null {
-  for (let bytes = window.length - 1; bytes >= window.length - mostCuts; bytes -= 1) {
+  for (let bytes = window.length - 1; bytes >= window.length - maxCuts; bytes -= 1) {
     const text = before + window.slice(0, bytes);
     let backslashes = 0;
     while (text.at(-1 - backslashes) === '\\') backslashes += 1;

@@ -96,22 +96,22 @@ export function* listSpans(text: string, grammar: SqlGrammar, options?: ScanOpti
 }
 
 /** The first tokens of code, which tell the kind of a statement. All but quoted names are in lower case. */
-export function listWords(text: string, { lexicon }: SqlGrammar, most = Infinity): readonly string[] {
+export function listWords(text: string, { lexicon }: SqlGrammar, max = Infinity): readonly string[] {
   const words: string[] = [];
-  for (const lexer = new SqlLexer(text, lexicon); words.length < most && lexer.next();)
+  for (const lexer = new SqlLexer(text, lexicon); words.length < max && lexer.next();)
     if (lexer.isCode || lexer.isCut)
       words.push(lexer.kind === 'name' ? lexer.token : lexer.token.toLowerCase());
   return words;
 }
 
 /** The start of a statement in one spelling, for patterns: in lower case, with single spaces, without comments and quotes of names. */
-export function outlineSql(text: string, { lexicon }: SqlGrammar, mostChars: number): string {
+export function outlineSql(text: string, { lexicon }: SqlGrammar, maxChars: number): string {
   let outline = '';
-  for (const lexer = new SqlLexer(text, lexicon); outline.length < mostChars && lexer.next();) {
+  for (const lexer = new SqlLexer(text, lexicon); outline.length < maxChars && lexer.next();) {
     if (lexer.kind === 'name')
       // A quoted name needs no space behind a keyword.
-      outline += (/\w/.test(outline.at(-1) ?? '') ? ' ' : '') + lexer.token.slice(1, -1).slice(0, mostChars);
-    else if (lexer.isCode) outline += lexer.token.slice(0, mostChars);
+      outline += (/\w/.test(outline.at(-1) ?? '') ? ' ' : '') + lexer.token.slice(1, -1).slice(0, maxChars);
+    else if (lexer.isCode) outline += lexer.token.slice(0, maxChars);
     else if (outline !== '' && !outline.endsWith(' ')) outline += ' ';
   }
   return outline.trimEnd().toLowerCase();

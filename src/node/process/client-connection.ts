@@ -114,9 +114,9 @@ export class ClientConnection implements Requester, Guest, Holder {
     this.#reset('too-many-clients');
   }
 
-  /** Ends the connection with an error, because the node already serves `most` clients. */
-  refuse(most: number): void {
-    const why = `it serves ${most} clients at a time, and all of them wait for an answer`;
+  /** Ends the connection with an error, because the node already serves `max` clients. */
+  refuse(max: number): void {
+    const why = `it serves ${max} clients at a time, and all of them wait for an answer`;
     this.#fail('too-many-clients', formatOverload(this.#options.node, why));
     this.#flushSoon();
   }
@@ -324,8 +324,8 @@ function toPrintable(text: string): string {
   return text.slice(0, 64).replaceAll(/[^ -~]/g, '?');
 }
 
-function findArityError({ name, arity: [least, most] }: RespCommand, count: number): string | null {
-  return count < least || count > most
+function findArityError({ name, arity: [min, max] }: RespCommand, count: number): string | null {
+  return count < min || count > max
     ? `ERR wrong number of arguments for '${name.toLowerCase()}' command`
     : null;
 }

@@ -18,7 +18,7 @@ export interface ClientPortOptions {
   /** Decides when requests may be taken. */
   readonly gate: RequestGate;
   /** The largest number of connections at a time. */
-  readonly mostClients: number;
+  readonly maxClients: number;
   /** See `Mode.keepsOrder`. */
   readonly keepsOrder: boolean;
   nextRequestId(): RequestId;
@@ -44,8 +44,8 @@ export class ClientPort {
 
   constructor(options: ClientPortOptions) {
     this.#options = options;
-    const { counters, gate, node, mostClients } = options;
-    this.#connections = new Crowd(mostClients);
+    const { counters, gate, node, maxClients } = options;
+    this.#connections = new Crowd(maxClients);
     this.#memory = new ClientMemory(this.#connections);
     this.requests = Array.from(
       { length: node.shards },
@@ -98,7 +98,7 @@ export class ClientPort {
 
   #accept(socket: Socket, node: ServedNode): void {
     this.#connectionIds += 1;
-    const { counters, mostClients, keepsOrder } = this.#options;
+    const { counters, maxClients, keepsOrder } = this.#options;
     const order = new KeyOrder();
     const connection = new ClientConnection({
       id: this.#connectionIds,
@@ -118,7 +118,7 @@ export class ClientPort {
         if (this.#stopping && this.#connections.size === 0) this.#drained.resolve();
       },
     });
-    if (!this.#connections.join(connection)) connection.refuse(mostClients);
+    if (!this.#connections.join(connection)) connection.refuse(maxClients);
   }
 
   #submit(from: ClientConnection, route: number | 'every', submitted: Submitted): void {

@@ -21,7 +21,7 @@ const queueLimitBytes: Readonly<Record<Lane, number>> = {
 };
 /** The size of one write. It has several frames, because a write costs more than a frame. */
 const writeBytes = 64 * 1024;
-const backoffMs = { least: 50, most: 500 };
+const backoffMs = { min: 50, max: 500 };
 /** After a connection that lasted this long, the backoff starts again at its minimum. */
 const stableMs = 1000;
 
@@ -220,9 +220,9 @@ export class LaneSender {
     // If this node has closed the connection itself, its messages may still arrive.
     if (this.#firstUs !== null && !this.#closed) recorder?.noteBroken(to, lane, this.#firstUs, this.#lastUs!);
     this.#firstUs = null;
-    const cap = Math.min(backoffMs.most, backoffMs.least * 2 ** this.#failures);
+    const cap = Math.min(backoffMs.max, backoffMs.min * 2 ** this.#failures);
     this.#failures = Math.min(this.#failures + 1, 16);
-    this.#notBefore = now + this.#options.rng.between(Math.max(backoffMs.least, cap / 2), cap);
+    this.#notBefore = now + this.#options.rng.between(Math.max(backoffMs.min, cap / 2), cap);
     if (this.#queue.size > 0) this.#dialWhenDue();
   }
 }

@@ -70,7 +70,7 @@ export class RunningNode {
       node: this.#createServedNode(),
       counters: this.#counters,
       gate: this.#throttle,
-      mostClients: init.mostClients ?? 10_000,
+      maxClients: init.mostClients ?? 10_000,
       keepsOrder: mode.keepsOrder,
       nextRequestId,
       onRequest: (shard) => this.#hosts[shard]?.wake(),

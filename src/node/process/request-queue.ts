@@ -48,7 +48,7 @@ interface RequesterQueue {
 }
 
 /** The largest number of requests of one client in a row. Their replies then leave in one write. */
-const mostInARow = 16;
+const maxInARow = 16;
 
 /** The client requests that wait for a turn. Those of one client stay in order; clients are served in turn. */
 export class RequestQueue implements Source {
@@ -118,7 +118,7 @@ export class RequestQueue implements Source {
         const queued = queue.requests.shift()!;
         this.#served += 1;
         if (queue.requests.size === 0) this.#queues.delete(queue.requester);
-        else if (this.#served < mostInARow && !this.#gate.hasLimit) this.#serve(queue);
+        else if (this.#served < maxInARow && !this.#gate.hasLimit) this.#serve(queue);
         else this.#makeReady(queue);
         this.#open.set(queued.id, queued);
         this.#gate.pass(queued.since);

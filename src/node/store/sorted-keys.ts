@@ -2,7 +2,7 @@ import { findBoundary } from '../../lib/sorted.ts';
 import { compareText } from '../../lib/text.ts';
 
 /** After this much, the list is dropped: it has many keys that are gone, or nobody reads it. */
-const mostAddedCharacters = 512 * 1024;
+const maxAddedCharacters = 512 * 1024;
 
 /** The keys of a changing set in order, and maybe some that have left it. A repeated scan sorts only the new keys. */
 export class SortedKeys {
@@ -20,7 +20,7 @@ export class SortedKeys {
     this.#keys.push(key);
     this.#isSorted = false;
     this.#addedCharacters += key.length + 1;
-    if (this.#addedCharacters <= mostAddedCharacters) return;
+    if (this.#addedCharacters <= maxAddedCharacters) return;
     this.#keys = null;
     this.#addedCharacters = 0;
   }

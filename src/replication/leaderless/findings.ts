@@ -78,10 +78,10 @@ function findRefusals(
     .filter(({ fewest }) => fewest < Infinity)
     .toSorted((a, b) => a.fewest - b.fewest);
   if (refusing.length === 0) return [];
-  const most = refusing.at(-1)!.fewest;
+  const max = refusing.at(-1)!.fewest;
   const names = refusing.length >= all ? 'every node' : someOf(refusing.map(({ id }) => id));
   const verb = refusing.length > 1 && refusing.length < all ? 'refuse' : 'refuses';
-  const reach = `${most === refusing[0]!.fewest ? '' : 'at most '}${most} of ${n} replicas can be reached`;
+  const reach = `${max === refusing[0]!.fewest ? '' : 'at most '}${max} of ${n} replicas can be reached`;
   const brief = `${names} ${verb} ${operations.what}${n === all ? '' : ' of some keys'}`;
   const text = `${brief}: ${reach}, and ${operations.why}`;
   return [

@@ -53,7 +53,7 @@ export function copiesRequired(sync: SyncRule, members: number): Copies {
 }
 
 /** The least number of disks that have a write when it is acknowledged, including the leader's. */
-export function leastCopies(
+export function minCopies(
   { sync, onSyncLost }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost'>,
   members: number,
 ): number {

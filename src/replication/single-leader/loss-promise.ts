@@ -1,5 +1,5 @@
 import { majorityOf } from '../quorum.ts';
-import { leastCopies } from './ack-rule.ts';
+import { minCopies } from './ack-rule.ts';
 import type { SingleLeaderSettings } from './settings.ts';
 
 /**
@@ -12,7 +12,7 @@ export function mayLoseWrites(
   { sync, onSyncLost, failover }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost' | 'failover'>,
   memberCount: number,
 ): boolean {
-  const copies = leastCopies({ sync, onSyncLost }, memberCount);
+  const copies = minCopies({ sync, onSyncLost }, memberCount);
   const choosers = failover === 'quorum' ? majorityOf(memberCount) : 1;
   return copies + choosers <= memberCount;
 }

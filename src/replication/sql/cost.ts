@@ -12,10 +12,10 @@ export interface CostlyNames {
 }
 
 /** In all statements of a request that walk a table. */
-const mostScans = 8;
-const mostScanTokens = 400;
+const maxScans = 8;
+const maxScanTokens = 400;
 /** In a request with its parameters. A scan may work on each of them once for every row. */
-const mostScanCharacters = 4096;
+const maxScanCharacters = 4096;
 
 /** Joins, windows, common tables, patterns and `||`. */
 const costlyWords = ['join', 'over', 'with', 'like', 'glob', '|'];
@@ -42,7 +42,7 @@ export function findCostlyNames(
     const rest = tokens.slice(tokens.findIndex((token) => isKeyword(token, 'on')) + 2);
     const leadsOn = (token: SqlToken): boolean =>
       isKeyword(token, 'from', 'update', 'in') || notPlain.has(dropQuotes(token.text));
-    return rest.length > mostScanTokens || hasCostlyStep(rest) || rest.some(leadsOn);
+    return rest.length > maxScanTokens || hasCostlyStep(rest) || rest.some(leadsOn);
   };
   return { always: tablesOf(costly), inWrites: tablesOf(triggers.filter(isCostlyTrigger)) };
 }
@@ -73,9 +73,9 @@ export function mayRunLong({ sql, params = [] }: SqlText, { always, inWrites }: 
     return (
       loops.length > 1 ||
       copiesRows ||
-      scans > mostScans ||
-      scanTokens > mostScanTokens ||
-      sql.length + JSON.stringify(params).length > mostScanCharacters ||
+      scans > maxScans ||
+      scanTokens > maxScanTokens ||
+      sql.length + JSON.stringify(params).length > maxScanCharacters ||
       hasSeveralSources(tokens)
     );
   });

@@ -6,8 +6,8 @@ import { isList } from '../history/value.ts';
 import type { ChallengeRun, Demand } from './demand.ts';
 
 /** With fewer tries than this, a lack of successes may be bad luck. */
-export const leastTries = 10;
-const leastShare = 0.1;
+export const minTries = 10;
+const minShare = 0.1;
 
 export function isOk({ outcome }: Operation): boolean {
   return outcome === 'ok';
@@ -36,7 +36,7 @@ function requireShare(
   const done = operations.filter(isDone).length;
   if (done > 0 && done / operations.length >= share) return { verdict: 'valid', seen: done };
   const why = `${done} of ${operations.length} ${of} succeeded`;
-  if (operations.length === 0 || (share < 1 && operations.length < leastTries)) return unknown(`only ${why}`);
+  if (operations.length === 0 || (share < 1 && operations.length < minTries)) return unknown(`only ${why}`);
   return blame(
     run,
     why,
@@ -56,16 +56,16 @@ export const serves: Demand = {
   name: 'serves',
   broken: 'The nodes serve too few requests',
   judge(run) {
-    if (run.timed.length < leastTries)
+    if (run.timed.length < minTries)
       return unknown(
-        `the clients made ${count(run.timed.length, 'request')}, and a verdict needs ${leastTries}`,
+        `the clients made ${count(run.timed.length, 'request')}, and a verdict needs ${minTries}`,
       );
     const wasServed = (one: Operation): boolean => run.wasServed(one);
     const kinds = Map.groupBy(run.timed, (one) =>
       one.f === 'txn' && !isChange(one) ? 'read-only txn' : one.f,
     );
     return findWorst([
-      requireShare(run, run.timed, Math.min(leastShare, 0.5 / run.nodes.length), 'requests', wasServed),
+      requireShare(run, run.timed, Math.min(minShare, 0.5 / run.nodes.length), 'requests', wasServed),
       ...[...kinds].map(([f, own]) => requireShare(run, own, 0, `requests of the kind \`${f}\``, wasServed)),
     ]);
   },

@@ -8,7 +8,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { quietMs } from '../workloads/messages/message-workload.ts';
 import type { Demand } from './demand.ts';
-import { findWorst, isOk, leastTries } from './progress.ts';
+import { findWorst, isOk, minTries } from './progress.ts';
 
 /** The reads of a counter do not say whose additions they show. */
 export const exchangesMessages: Demand = {
@@ -36,7 +36,7 @@ export const remembers: Demand = {
     if (done.some(showsOther)) return { verdict: 'valid', seen: done.length };
     const missed = listMissedWrites(subject!, done, done);
     const why = 'no read showed the write of another transaction';
-    return missed.length < leastTries ? unknown(why) : violated(null, [why], chooseWitness(subject!, missed));
+    return missed.length < minTries ? unknown(why) : violated(null, [why], chooseWitness(subject!, missed));
   },
 };
 
@@ -68,8 +68,8 @@ export const replicates: Demand = {
       if (missed.length === 0) return { verdict: 'valid', seen: 0 };
       const why = `no read at ${node} showed a write that another node had taken`;
       const after = `${count(missed.length, 'read')} came after such a write`;
-      if (missed.length < leastTries) return unknown(`${why}, but only ${after}`);
-      const firstMs = missed.reduce((least, [write]) => Math.min(least, write.endMs!), Infinity);
+      if (missed.length < minTries) return unknown(`${why}, but only ${after}`);
+      const firstMs = missed.reduce((min, [write]) => Math.min(min, write.endMs!), Infinity);
       // A node may send its writes only every few seconds.
       return reads.at(-1)!.startMs! - firstMs < quietMs
         ? unknown(

@@ -112,9 +112,9 @@ function checkOrders(
 /** Finds an element that a list shows before one of its causes. */
 function findReversedCause(order: HappensBefore, { reader, shown }: View): Finding | null {
   /** By chain: the element so far that comes after the most operations of this chain, and their number. */
-  const most = new Map<number, { readonly count: number; readonly by: ChainNode }>();
+  const maxByChain = new Map<number, { readonly count: number; readonly by: ChainNode }>();
   for (const write of shown) {
-    const before = most.get(write.chain);
+    const before = maxByChain.get(write.chain);
     if (before !== undefined && before.count > write.index) {
       const way = order.explainOrder(write, before.by);
       const [a, b] = [formatValue(before.by.step.value), formatValue(write.step.value)];
@@ -122,7 +122,7 @@ function findReversedCause(order: HappensBefore, { reader, shown }: View): Findi
       return violated(null, [why, ...way.why], [...way.operations, reader.operation]);
     }
     order.countsBefore(write).forEach((count, chain) => {
-      if (count > (most.get(chain)?.count ?? 0)) most.set(chain, { count, by: write });
+      if (count > (maxByChain.get(chain)?.count ?? 0)) maxByChain.set(chain, { count, by: write });
     });
   }
   return null;

@@ -127,11 +127,11 @@ function tallyOf(
       counts.set(element, number);
       return copyName(element, number);
     });
-    const most = (element: string): number => (kind === 'set' ? 1 : (writes.get(element)?.length ?? 1));
-    const extra = [...counts].find(([element, count]) => count > most(element));
+    const maxCount = (element: string): number => (kind === 'set' ? 1 : (writes.get(element)?.length ?? 1));
+    const extra = [...counts].find(([element, count]) => count > maxCount(element));
     if (extra !== undefined) {
       const [element, count] = extra;
-      const why = `${describeOperation(read)} shows ${element} ${count} times, and it can be there ${most(element)} times at most`;
+      const why = `${describeOperation(read)} shows ${element} ${count} times, and it can be there ${maxCount(element)} times at most`;
       figures.duplicated += 1;
       finding ??= violated('duplicate element', [why], [read]);
     }

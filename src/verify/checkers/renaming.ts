@@ -178,13 +178,13 @@ function* renameRead(
   sources: Renamed['sources'],
   inRealTime: boolean,
 ): Generator<KeyStep> {
-  const namesOf = (value: Value, least: number): readonly Value[] => {
+  const namesOf = (value: Value, min: number): readonly Value[] => {
     const all = sources(step.key, value)!;
     const { begun = [], later = [] } = Object.groupBy(all, ({ write, index: at }) =>
       (write === read ? at < index : write === null || write.start < read.end) ? 'begun' : 'later',
     );
     const names = [...(isCollection(kind) ? begun : begun.toReversed()), ...later].map(({ name }) => name);
-    return inRealTime ? names.slice(0, Math.max(begun.length, least)) : names;
+    return inRealTime ? names.slice(0, Math.max(begun.length, min)) : names;
   };
   if (!isCollection(kind)) {
     for (const name of namesOf(step.kind === 'cas' ? step.from : step.value, 1)) {

@@ -48,7 +48,7 @@ export function searchKeys(
   model: KeyModel,
   initial: Value,
   outOfTime: OutOfTime,
-  mostRemembered = memoryMax,
+  maxRemembered = memoryMax,
 ): DeadEnd | Exclude<SearchResult, 'no'> {
   const running = new Set(keys.map((taken) => new Search(taken, model, model.initial(initial))));
   const postponed: (readonly TakenStep[])[] = [];
@@ -66,7 +66,7 @@ export function searchKeys(
       if (answer === 'no') return search.deadEnd;
       if (answer === 'out of time') return answer;
       if (answer === 'yes') end(search);
-      if (remembered <= mostRemembered) continue;
+      if (remembered <= maxRemembered) continue;
       const largest = [...running].reduce((a, b) => (b.remembered > a.remembered ? b : a));
       if (running.size === 1) result = 'out of memory';
       else postponed.push(largest.deadEnd.taken);

@@ -33,7 +33,7 @@ export interface StaleRead<O = Operation> {
 type IsLost = (write: Operation) => boolean;
 
 /** A load can have very many stale reads, so each is compared only with the last reads of its client. */
-const mostEarlier = 8;
+const maxEarlier = 8;
 
 /** Null: stale reads have no meaning for this history, or the time is up. Throws HistoryMistake. */
 export function findStaleReads(
@@ -123,7 +123,7 @@ function createClassifier(
     if (isMissedToo(last)) return { kind: 'own', read, missed: last };
     const end = findBoundary(own, ({ start }) => start < read.start);
     const ahead = own
-      .slice(Math.max(0, end - mostEarlier), end)
+      .slice(Math.max(0, end - maxEarlier), end)
       .filter((one) => precedes(one, read) && hasPassed(one, missed));
     const before = ahead.findLast(({ key }) => key === read.key) ?? ahead.at(-1);
     if (before === undefined) return { kind: 'plain', read, missed };

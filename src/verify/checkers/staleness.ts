@@ -121,9 +121,9 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
       const horizons = ancestry.horizonsOf(version, operation);
       let [missed, first] = [0, Infinity];
       for (const [chain, tree] of ended) {
-        const { count, least } = tree.after(horizons[chain]!);
+        const { count, min } = tree.after(horizons[chain]!);
         missed += count;
-        first = Math.min(first, least);
+        first = Math.min(first, min);
       }
       looks.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[first]!));
     }
@@ -207,7 +207,7 @@ function figuresOf(looks: readonly JudgedRead[]): Figures {
     reads: looks.length,
     stale: stale.length,
     ...(staleFinal > 0 && { staleFinal }),
-    versionsMax: stale.reduce((most, { missed }) => Math.max(most, missed), 0),
+    versionsMax: stale.reduce((max, { missed }) => Math.max(max, missed), 0),
     staleMsMedian: at(0.5),
     staleMsP99: at(0.99),
     visibleMs: timed ? (at(1) ?? 0) : null,
@@ -221,7 +221,7 @@ function countSiblings({ kind, operations }: Subject): Figures {
   );
   return {
     readsWithSiblings: counts.filter((count) => count > 1).length,
-    siblingsMax: counts.reduce((most, count) => Math.max(most, count), 0),
+    siblingsMax: counts.reduce((max, count) => Math.max(max, count), 0),
   };
 }
 
@@ -232,31 +232,31 @@ function countSiblings({ kind, operations }: Subject): Figures {
 class Tree {
   readonly #numbers: readonly number[];
   readonly #counts: Int32Array;
-  readonly #least: Float64Array;
+  readonly #min: Float64Array;
 
   constructor(numbers: readonly number[]) {
     this.#numbers = numbers.toSorted((a, b) => a - b);
     this.#counts = new Int32Array(numbers.length + 1);
-    this.#least = new Float64Array(numbers.length + 1).fill(Infinity);
+    this.#min = new Float64Array(numbers.length + 1).fill(Infinity);
   }
 
   add(number: number, label: number): void {
     for (let i = this.#fromEnd(number); i < this.#counts.length; i += i & -i) {
       this.#counts[i]! += 1;
-      this.#least[i] = Math.min(this.#least[i]!, label);
+      this.#min[i] = Math.min(this.#min[i]!, label);
     }
   }
 
-  after(number: number): { readonly count: number; readonly least: number } {
+  after(number: number): { readonly count: number; readonly min: number } {
     let count = 0;
-    let least = Infinity;
+    let min = Infinity;
     const greater =
       this.#numbers.length - countBefore(this.#numbers.length, (i) => this.#numbers[i]! > number);
     for (let i = greater; i > 0; i -= i & -i) {
       count += this.#counts[i]!;
-      least = Math.min(least, this.#least[i]!);
+      min = Math.min(min, this.#min[i]!);
     }
-    return { count, least };
+    return { count, min };
   }
 
   /** The index of a number in the tree. The greatest number has index 1. */

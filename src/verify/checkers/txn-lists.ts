@@ -99,7 +99,7 @@ function orderOf(list: ListSteps, before: readonly Value[]): Order | Finding {
   const { key, reads, writers, appended } = list;
   const first: Stretch = { writer: null, from: 0, until: before.length, readers: new Set() };
   if (reads.length === 0) return { elements: before, shownBy: null, stretches: [first] };
-  const longest = reads.reduce((most, one) => (one.elements.length > most.elements.length ? one : most));
+  const longest = reads.reduce((best, one) => (one.elements.length > best.elements.length ? one : best));
   const { elements, reader } = longest;
   const bad = findDisorder(key, longest, reads) ?? findMissingInitial(key, reads, before);
   if (bad !== null) return bad;

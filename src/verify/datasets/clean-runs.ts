@@ -45,8 +45,8 @@ interface CleanData {
   readonly only?: DataChoice;
 }
 
-const mostSentences = 20;
-const mostNames = 8;
+const maxSentences = 20;
+const maxNames = 8;
 
 /** The data that two runs without a fault have left, as the measure for other runs of the same program. */
 export class CleanRuns {
@@ -148,12 +148,12 @@ export class CleanRuns {
       verdict: direction === null ? 'differs' : direction === 'more' ? 'twice' : 'absent',
       differences: [
         ...excess.map(({ sentence }) => sentence),
-        ...ordered.slice(0, mostSentences).map((one) => describeDifference(one, countPeers)),
-      ].slice(0, mostSentences),
+        ...ordered.slice(0, maxSentences).map((one) => describeDifference(one, countPeers)),
+      ].slice(0, maxSentences),
       count,
       places: [...new Set([...excess.map(({ name }) => name), ...ordered.map(namePlace)])].slice(
         0,
-        mostSentences,
+        maxSentences,
       ),
     };
   }
@@ -163,7 +163,7 @@ export class CleanRuns {
     if (changes.length === 0)
       return this.#reportUnread(this.#unread) ?? { verdict: 'equal', differences: [], count: 0 };
     const isProven = counted !== undefined && changes.some(({ isProof }) => isProof);
-    const shown = changes.slice(0, mostSentences);
+    const shown = changes.slice(0, maxSentences);
     return {
       verdict: isProven ? (counted === 'more' ? 'twice' : 'absent') : 'differs',
       differences: shown.map(({ sentence }) => sentence),
@@ -215,7 +215,7 @@ export class CleanRuns {
   #reportUnread(unread: Dataset['unread']): Comparison | null {
     const sentences = this.#describeUnread(unread);
     if (sentences.length === 0) return null;
-    return { verdict: 'unknown', differences: sentences.slice(0, mostSentences), count: sentences.length };
+    return { verdict: 'unknown', differences: sentences.slice(0, maxSentences), count: sentences.length };
   }
 
   #describeUnread(unread: Dataset['unread']): readonly string[] {
@@ -245,7 +245,7 @@ function isNewTime(difference: DataDifference, written: ReadonlySet<string>): bo
 export function describeLeftOut(leftOut: readonly LeftOut[]): readonly string[] {
   return Object.entries(leftOutReasons).flatMap(([reason, title]) => {
     const names = leftOut.filter((one) => one.reason === reason).map(({ name }) => escapeControls(name));
-    const rest = names.length > mostNames ? ` and ${names.length - mostNames} more` : '';
-    return names.length === 0 ? [] : [`${title}: ${names.slice(0, mostNames).join(', ')}${rest}`];
+    const rest = names.length > maxNames ? ` and ${names.length - maxNames} more` : '';
+    return names.length === 0 ? [] : [`${title}: ${names.slice(0, maxNames).join(', ')}${rest}`];
   });
 }

@@ -21,23 +21,23 @@ export const clockLikeTexts: RegExp =
   /(?<!\d)(?:\d{4}-\d\d-\d\d(?:[T:-]\d\d){0,3}|\d\d?(?::\d\d){1,2}(?!:\d)|\d{8}[T_-]\d{6}|\d{6,14})(?!\d)/g;
 
 /** The search for pairs is quadratic, and a short scenario reads the clock far less often. */
-const mostReadings = 1000;
+const maxReadings = 1000;
 
 /** The clock-like texts of a run and of a clean run that are as far apart as the clock has moved. */
 export function findClockReadings(found: string, clean: string, span: ClockSpan): ReadonlySet<string> {
   const [here, there] = [found, clean].map((all) =>
     [...new Set(all.match(clockLikeTexts))]
       .flatMap((text) => readClock(text, span) ?? [])
-      .slice(0, mostReadings),
+      .slice(0, maxReadings),
   );
   const readings = new Set<string>();
   for (const then of there!) {
-    const mostMs = findLongestStep(then, span);
+    const maxMs = findLongestStep(then, span);
     for (const now of here!) {
       // An interval that was added twice looks like a time just after midnight.
       if (now.ms === 2 * then.ms) continue;
       const stepMs = now.form === 'time' ? modulo(now.ms - then.ms, dayMs) : now.ms - then.ms;
-      if (now.form === then.form && stepMs > 0 && stepMs <= mostMs) readings.add(now.text).add(then.text);
+      if (now.form === then.form && stepMs > 0 && stepMs <= maxMs) readings.add(now.text).add(then.text);
     }
   }
   return readings;

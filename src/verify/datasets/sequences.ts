@@ -106,7 +106,7 @@ function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readon
   const byNumber = Map.groupBy(numbered, ([number]) => Number(number));
   return [...readCounters(written)].flatMap(([counter, now]) => {
     const [old = 0, then = 0] = [before!.get(counter), expected!.get(counter)];
-    if (then <= old || now < then || now - old > mostIds) return [];
+    if (then <= old || now < then || now - old > maxIds) return [];
     const isShifted = now > then;
     const namesKey = byNumber.get(now)?.some(({ 0: number, index, input: name }) => {
       const twin = name.slice(0, index) + then + name.slice(index + number.length);
@@ -117,7 +117,7 @@ function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readon
   });
 }
 
-const mostIds = 100_000;
+const maxIds = 100_000;
 const sequenceNames = /[:.](?:id|seq|sequence)$|(?:^|[:.])next(?:\w*[_-]id|\w*Id|id)$/;
 
 /** The keys that hold a small whole number. */

@@ -8,7 +8,7 @@ import { onlyErases, type DataLook, type TracedRun } from './traced-run.ts';
 import { ValueChanges } from './value-changes.ts';
 
 /** The program waits during a look, within its own timeouts, and a clean run keeps all its looks. */
-const most = { looks: 500, looksAfterTrap: 4, valuesOfLook: 200_000, values: 1_000_000 };
+const limits = { looks: 500, looksAfterTrap: 4, valuesOfLook: 200_000, values: 1_000_000 };
 
 interface FollowedWrite {
   readonly pattern: string;
@@ -36,16 +36,16 @@ export class LookPlan {
   constructor(start: Dataset, clean?: readonly TracedRun[]) {
     this.#start = start;
     this.#changes = new ValueChanges(clean ?? []);
-    this.#allowedLooks = clean === undefined ? most.looks : 0;
+    this.#allowedLooks = clean === undefined ? limits.looks : 0;
   }
 
   /** Takes the next steps, and returns what to read now; null if nothing. */
   follow(steps: readonly TraceStep[]): DataChoice | null {
     this.#steps += steps.length;
     const isWanted = steps.map((step) => this.#take(step)).includes(true);
-    if (!isWanted || this.looks.length >= most.looks || this.#values > most.values) return null;
+    if (!isWanted || this.looks.length >= limits.looks || this.#values > limits.values) return null;
     const only: DataChoice = (name) => this.#written.mayHave(name);
-    return countValues(this.#start, only) <= most.valuesOfLook ? only : null;
+    return countValues(this.#start, only) <= limits.valuesOfLook ? only : null;
   }
 
   add(data: Dataset): void {
@@ -69,7 +69,7 @@ export class LookPlan {
     this.#unseen.push(commit);
     if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
-      this.#allowedLooks = most.looksAfterTrap;
+      this.#allowedLooks = limits.looksAfterTrap;
       this.#trapped = { pattern: commit.pattern, places: new WrittenPlaces([commit]) };
     } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.places.add(commit);
     else if (

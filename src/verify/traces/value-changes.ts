@@ -71,7 +71,7 @@ export class ValueChanges {
 
 /** Takes the values of each use of a statement in each clean run. One use proves little: its random value may be equal in both. */
 export function findRandomIndexes(runs: readonly (readonly (readonly string[])[])[]): ReadonlySet<number> {
-  const length = runs.flat().reduce((most, values) => Math.max(most, values.length), 0);
+  const length = runs.flat().reduce((max, values) => Math.max(max, values.length), 0);
   const indexes = Array.from({ length }, (_, at) => at);
   return new Set(indexes.filter((at) => !haveSameItems(runs, (values) => values[at] ?? '')));
 }

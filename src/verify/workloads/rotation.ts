@@ -11,14 +11,14 @@ export interface Rotation {
   all(): readonly string[];
 }
 
-export function createRotation(name: (number: number) => string, slots: number, most: number): Rotation {
+export function createRotation(name: (number: number) => string, slots: number, max: number): Rotation {
   const keys = Array.from({ length: slots }, (_, slot) => name(slot));
   const live = keys.map((key) => ({ key, count: 0 }));
   return {
     at: (slot) => live[slot]!.key,
     put(slot) {
       const one = live[slot]!;
-      if (one.count === most) {
+      if (one.count === max) {
         one.key = name(keys.length);
         one.count = 0;
         keys.push(one.key);

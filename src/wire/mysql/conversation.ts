@@ -9,9 +9,9 @@ import { MysqlRequest } from './request.ts';
 import type { MysqlSchemaClock } from './session.ts';
 import { chooseMysqlSteps } from './steps.ts';
 
-const mostGathered = 8 * 2 ** 20;
+const maxGathered = 8 * 2 ** 20;
 /** While the open requests of a pipeline take more memory, the client waits. */
-const mostRequestBytes = 16 * 2 ** 20;
+const maxRequestBytes = 16 * 2 ** 20;
 /** With these, a replica or a tool for change capture asks for the binary log or a clone. */
 const replicationCommands: ReadonlySet<number | undefined> = new Set([0x12, 0x15, 0x1e, 0x20]);
 const none = new Uint8Array(0);
@@ -47,7 +47,7 @@ export class MysqlConversation implements Conversation {
     if (this.#isOver) return 0;
     const { requestBytes, wantsFile } = this.#exchange.replies;
     const waiting = this.#chunk.length - this.#at + this.#later.length;
-    return waiting + (requestBytes > mostRequestBytes && !wantsFile ? requestBytes : 0);
+    return waiting + (requestBytes > maxRequestBytes && !wantsFile ? requestBytes : 0);
   }
 
   get isBusy(): boolean {
@@ -175,7 +175,7 @@ export class MysqlConversation implements Conversation {
     if (!this.#isCommand && this.#stage === 'session') return 'streamed';
     if (this.#steps !== null || replies.current !== undefined) return null;
     server.nextNumber = client.number;
-    if (client.length <= mostGathered) return 'gathered';
+    if (client.length <= maxGathered) return 'gathered';
     this.#host.noteUnread('a query is longer than 8 MiB');
     return 'streamed';
   }

@@ -26,7 +26,7 @@ const fixedBytes: typeof integerBytes = {
   [types.double]: 8,
   [types.null]: 0,
 };
-const mostValues = 10_000;
+const maxValues = 10_000;
 
 /** The index at which the text of a COM_QUERY begins, behind its attributes. */
 export function skipMysqlAttributes(payload: Uint8Array): number {
@@ -102,7 +102,7 @@ function readValues(
 function readBulk(fields: MysqlFields, prepared: MysqlPrepared): readonly string[] {
   if (fields.readInt(2) & 0x80) prepared.types = readTypes(fields, prepared.parameterCount, false);
   const values: string[] = [];
-  while (!fields.isAtEnd && values.length < mostValues && prepared.types.length > 0)
+  while (!fields.isAtEnd && values.length < maxValues && prepared.types.length > 0)
     for (const type of prepared.types) {
       const indicator = fields.readInt(1);
       values.push(indicator === 0 ? readMysqlValue(fields, type) : indicator === 1 ? 'null' : 'default');

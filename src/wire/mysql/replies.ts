@@ -22,8 +22,8 @@ const unanswered: ReadonlySet<number> = new Set([
 ]);
 /** With this number, an error of MariaDB is only a report of progress. */
 const progressReport = 0xffff;
-const mostHeldBytes = 65_536;
-const mostHiddenBytes = 16 * 2 ** 20;
+const maxHeldBytes = 65_536;
+const maxHiddenBytes = 16 * 2 ** 20;
 
 /** Matches the messages of the server to requests. It gives the client those that it shows, in the client's form. */
 export class MysqlReplies {
@@ -184,7 +184,7 @@ export class MysqlReplies {
     request.answer?.add(payload, length);
     if (request.view !== 'hidden') return this.#limitHeld();
     request.rowBytes += payload.length + 64;
-    if (request.rowBytes > mostHiddenBytes) return void (request.errno = unnumberedMysqlError);
+    if (request.rowBytes > maxHiddenBytes) return void (request.errno = unnumberedMysqlError);
     const row: string[] = [];
     for (const fields = new MysqlFields(payload); !fields.isAtEnd;) row.push(readUtf8(fields.readBytes()));
     request.rows.push(row);
@@ -192,7 +192,7 @@ export class MysqlReplies {
 
   /** The last message of an answer never comes here, so it still waits for its verdict. */
   #limitHeld(): void {
-    if (this.#heldBytes > mostHeldBytes) this.release();
+    if (this.#heldBytes > maxHeldBytes) this.release();
   }
 
   #readEnd(request: MysqlRequest, payload: Uint8Array, passage: MysqlPassage): void {

@@ -22,8 +22,8 @@ export const mysqlRollbackErrors: ReadonlySet<number | null> = new Set([1020, 12
 export const mysqlSyntaxError = 1064;
 /** With this id, a client of MariaDB runs a statement before it knows its real id. */
 const lastPrepared = 0xffff_ffff;
-const mostPreparedBytes = 32 * 2 ** 20;
-const mostTemporaryTables = 1000;
+const maxPreparedBytes = 32 * 2 ** 20;
+const maxTemporaryTables = 1000;
 
 /** Follows the state of a session at the server from the messages of both sides. It changes none of them. */
 export class MysqlSession {
@@ -90,7 +90,7 @@ export class MysqlSession {
 
   /** The reader keeps no text for some prepared statements. */
   get hasForgotten(): boolean {
-    return this.#preparedBytes > mostPreparedBytes;
+    return this.#preparedBytes > maxPreparedBytes;
   }
 
   notePrepared({ payload, view }: MysqlRequest, id: number, parameterCount: number): void {
@@ -206,7 +206,7 @@ export class MysqlSession {
     } else if (kind === 'temporary' || /^drop tables?\b/.test(outline))
       for (const name of findTemporaryTables(statement))
         if (outline.startsWith('drop')) this.temporaryTables.delete(name);
-        else if (this.temporaryTables.size < mostTemporaryTables) this.temporaryTables.add(name);
+        else if (this.temporaryTables.size < maxTemporaryTables) this.temporaryTables.add(name);
     if (kind === 'schema') this.clock.changes += 1;
   }
 

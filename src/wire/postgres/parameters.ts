@@ -21,12 +21,12 @@ export function* splitPgBind(
 export function readPgParameters(
   bind: Uint8Array,
   encoding: string,
-  mostParameters = 20,
-  mostBytes = 200,
+  maxParameters = 20,
+  maxBytes = 200,
 ): readonly string[] {
-  return [...splitPgBind(bind)].slice(0, mostParameters).map((value) => {
+  return [...splitPgBind(bind)].slice(0, maxParameters).map((value) => {
     if (value === null) return 'null';
-    const bytes = value.bytes.subarray(0, mostBytes);
+    const bytes = value.bytes.subarray(0, maxBytes);
     return formatParameter(bytes, value.isBinary, encoding) + (bytes.length < value.length ? '…' : '');
   });
 }

@@ -16,7 +16,7 @@ export const mayAskForPgTables = `pg_catalog.has_function_privilege('pg_catalog.
 /** An error would end the client's transaction, so this also asks whether the second question is allowed. */
 const idQuestion = `select pg_catalog.pg_current_xact_id_if_assigned(), ${mayAskForPgTables}`;
 
-export const mostPgTables = 200;
+export const maxPgTables = 200;
 
 export const hasPgLock = (modes: string): string => `l.mode ${is} any ('{${modes}}')`;
 
@@ -34,7 +34,7 @@ export const askForPgTables = (
   where l.pid ${is} pg_catalog.pg_backend_pid() and (${condition})
   and c.relkind ${is} any ('{${kinds}}') and c.relpersistence ${is} any ('{p,u}')
   and (not n.nspname ${is} 'pg_catalog' or c.relname ${is} 'pg_largeobject')
-  order by 1, 2 limit ${mostPgTables}`;
+  order by 1, 2 limit ${maxPgTables}`;
 
 /** Reads the answer to `askForPgTables`. */
 export function namePgTables(rows: readonly (readonly (string | null)[])[]): string[] {

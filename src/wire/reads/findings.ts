@@ -16,7 +16,7 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
   readonly writes: number;
 }
 
-const mostOpen = 5000;
+const maxOpen = 5000;
 
 /** Keeps the latest findings open, because a repeat at the leader can still recover their reads. */
 export class ReadFindings {
@@ -38,7 +38,7 @@ export class ReadFindings {
 
   add(finding: OpenFinding): void {
     this.count += 1;
-    if (this.#open.push(finding) > mostOpen) this.#close(1);
+    if (this.#open.push(finding) > maxOpen) this.#close(1);
   }
 
   /** One repeat recovers one read: the latest. */

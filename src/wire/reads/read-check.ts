@@ -17,7 +17,7 @@ import {
 /** Null stands for commits that nobody knows. */
 type Lacking = readonly (Commit | null)[];
 
-const mostBegun = 1000;
+const maxBegun = 1000;
 
 type Verdict = Pick<OpenFinding, 'list' | 'detail' | 'missed'>;
 
@@ -90,7 +90,7 @@ export class ReadCheck {
           lacking,
         );
     };
-    if (this.#begun.add(giveUp).size > mostBegun) this.#begun.values().next().value!();
+    if (this.#begun.add(giveUp).size > maxBegun) this.#begun.values().next().value!();
     return () => void this.#begun.delete(giveUp);
   }
 

@@ -18,7 +18,7 @@ interface Group extends Pick<ReadGroup, 'statement' | 'pattern' | 'detail'> {
 }
 
 /** The report travels in one line of the control socket. */
-const most = {
+const limits = {
   groups: 100,
   writes: 5,
   tables: 10,
@@ -38,7 +38,7 @@ export class ReadGroups {
 
   add(finding: ReadFinding): void {
     const { statement, pattern, acceptAs, node, detail, missed } = finding;
-    if (!this.#groups.has(acceptAs) && this.#groups.size < most.groups)
+    if (!this.#groups.has(acceptAs) && this.#groups.size < limits.groups)
       this.#groups.set(acceptAs, {
         statement,
         pattern,
@@ -58,25 +58,25 @@ export class ReadGroups {
     this.#addCaller(group, finding);
     for (const { pattern: key, ...newest } of missed) {
       const write = group.missed.get(key) ?? {
-        statement: cutOutMiddle(newest.statement, most.text),
-        tables: newest.tables.slice(0, most.tables),
+        statement: cutOutMiddle(newest.statement, limits.text),
+        tables: newest.tables.slice(0, limits.tables),
         times: 0,
       };
-      if (write.times > 0 || group.missed.size < most.writes)
+      if (write.times > 0 || group.missed.size < limits.writes)
         group.missed.set(key, { ...write, times: write.times + 1 });
     }
   }
 
   #addCaller({ callers }: Group, { comment, parameters }: ReadOrigin): void {
     const key = comment.replaceAll(requestId, '');
-    const old = callers.get(key) ?? { comment: cutOutMiddle(comment, most.text), times: 0, parameters: [] };
+    const old = callers.get(key) ?? { comment: cutOutMiddle(comment, limits.text), times: 0, parameters: [] };
     const values = parameters.join();
     const isNew =
       values !== '' &&
-      old.parameters.length < most.values &&
+      old.parameters.length < limits.values &&
       old.parameters.every((one) => one.join() !== values);
     this.#callerText += (old.times === 0 ? old.comment.length + 40 : 0) + (isNew ? values.length : 0);
-    const hasRoom = this.#callerText < most.callerText;
+    const hasRoom = this.#callerText < limits.callerText;
     if (hasRoom || old.times > 0)
       callers.set(key, {
         ...old,
@@ -87,10 +87,10 @@ export class ReadGroups {
 
   list(): readonly ReadGroup[] {
     return [...this.#groups].map(([acceptAs, { nodes, missed, callers, ...group }]) => ({
-      statement: cutOutMiddle(group.statement, most.statement),
-      pattern: group.pattern.slice(0, most.text).toWellFormed(),
+      statement: cutOutMiddle(group.statement, limits.statement),
+      pattern: group.pattern.slice(0, limits.text).toWellFormed(),
       acceptAs,
-      detail: cutOutMiddle(group.detail, most.text),
+      detail: cutOutMiddle(group.detail, limits.text),
       times: group.times,
       nodes: [...nodes],
       missed: [...missed.values()].toSorted((a, b) => b.times - a.times),

@@ -3,7 +3,7 @@ import type { ReadGroup } from '../../model/read-report.ts';
 import type { ReplayPoint } from './visibility.ts';
 
 /** A larger answer is not compared. */
-export const mostAnswerBytes = 4 << 20;
+export const maxAnswerBytes = 4 << 20;
 export const hasOldSnapshot =
   'its transaction took its snapshot before a write to its tables, and misses that write without any lag';
 export const answerTooLong = 'its answer has more than 4 MiB';

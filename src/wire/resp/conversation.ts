@@ -9,7 +9,7 @@ import type { ScriptNames } from './script-names.ts';
 import { RespSession } from './session.ts';
 
 /** Consecutive plain commands count as one, so only a client that never reads its replies comes near this. */
-const mostAwaited = 20_000;
+const maxAwaited = 20_000;
 
 /** Finds the commits on a connection to Redis or to a built-in node. The README of this folder has the rules. */
 export class RespConversation implements Conversation {
@@ -131,7 +131,7 @@ export class RespConversation implements Conversation {
     if (this.#judge.mustWait) return 'wait';
     if (stop === 'blank') return 'pass';
     if (stop === 'garbage') return { leave: 'a client speaks TLS, or another protocol than RESP' };
-    if (this.#session.awaitedCount >= mostAwaited)
+    if (this.#session.awaitedCount >= maxAwaited)
       return { leave: 'a client has too many unanswered commands' };
     assert(this.#sent < this.#scanned, 'the last byte of a command waits for its verdict');
     return this.#judge.judgeCommand();

@@ -9,7 +9,7 @@ import type { RespSession } from './session.ts';
 import { describeWrite, type WriteCommand } from './statement.ts';
 import { findCommandKeys, traceCommand } from './trace-command.ts';
 
-const mostLearnedNames = 1000;
+const maxLearnedNames = 1000;
 /** A trace leaves these out: they read no key, and some carry a password. */
 const withoutData =
   /^(?:ACL|AUTH|CLUSTER|COMMAND|CONFIG|ECHO|HELLO|INFO|PING|QUIT|ROLE|TIME|UNWATCH|RL\.(?:LAST|SESSION|SHARD|WHO))$/;
@@ -98,7 +98,7 @@ export class RequestJudge {
   #canAsk(): boolean {
     return (
       !this.#isAfterPrefix &&
-      this.#learned.size < mostLearnedNames &&
+      this.#learned.size < maxLearnedNames &&
       /^[\w.-]{1,64}$/.test(this.#request.name)
     );
   }

@@ -9,7 +9,7 @@ const wordBytes = 128;
 const scriptBytes = 1024 * 1024;
 const sqlBytes = 2048;
 /** The limits of Redis. */
-const mostWords = 2 ** 31 - 1;
+const maxWords = 2 ** 31 - 1;
 const inlineBytes = 64 * 1024;
 
 /** `name`: the first word of a command is known. `end`: the command is complete. `blank`: the server will not answer it. */
@@ -92,7 +92,7 @@ export class RequestScanner {
     if (!/^-?\d+\r$/.test(line)) return 'garbage';
     const number = Number.parseInt(line, 10);
     if (this.#state === 'count') {
-      if (number > mostWords) return 'garbage';
+      if (number > maxWords) return 'garbage';
       this.#missingWords = number;
       this.argCount = number - 1;
       this.#state = number > 0 ? 'dollar' : 'start';

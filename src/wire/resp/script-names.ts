@@ -1,6 +1,6 @@
 import { readLatin1 } from '../latin1.ts';
 
-const mostScripts = 1000;
+const maxScripts = 1000;
 const startBytes = 300;
 
 /** How the scripts begin that clients have sent. Connections share this, because one loads a script and others run it. */
@@ -17,7 +17,7 @@ export class ScriptNames {
   learn(script: Uint8Array): string {
     const hash = this.#sha1(script);
     if (this.#starts.has(hash)) return hash;
-    if (this.#starts.size === mostScripts) this.#starts.delete(this.#starts.keys().next().value!);
+    if (this.#starts.size === maxScripts) this.#starts.delete(this.#starts.keys().next().value!);
     const start = readLatin1(script, 0, Math.min(script.length, startBytes));
     // A script often begins with a comment that says what it does.
     this.#starts.set(hash, start.replace(/^\s*--(?:\[\[)?/, ''));

@@ -8,7 +8,7 @@ import { describeWrite, spellCommands, type WriteCommand } from './statement.ts'
 import { RespSubscriptions } from './subscriptions.ts';
 import { traceCommand } from './trace-command.ts';
 
-const mostStatements = 100;
+const maxStatements = 100;
 
 /** A command whose reply is still to come. */
 export type AwaitedReply =
@@ -87,7 +87,7 @@ export class RespSession {
   /** Adds a write to the open transaction. A long one keeps only its first writes. */
   queue(command: WriteCommand): void {
     const { writes } = this.transaction!;
-    if (writes.length < mostStatements) writes.push(command);
+    if (writes.length < maxStatements) writes.push(command);
   }
 
   /** Returns the writes of the transaction. A MULTI that still awaits its reply must not keep them in memory. */

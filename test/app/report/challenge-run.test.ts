@@ -42,7 +42,7 @@ async function draw(
   } as unknown as Recording;
   const operations = shown.map((i) => history.operations[i]!);
   const decisive = { name: 'replicates', verdict: 'violated', sentence: 'It broke.', operations } as const;
-  const request = { recording, load: null, fromMs: 0, toMs: 30_000, most: 1000 };
+  const request = { recording, load: null, fromMs: 0, toMs: 30_000, maxDrawn: 1000 };
   return (await describeChallengeRun(request, { name: 'x', decisive, again: 'again' })).timelines;
 }
 

@@ -65,7 +65,7 @@ function tell(
     load: null,
     fromMs: 0,
     toMs: 20_000,
-    most: 100,
+    maxDrawn: 100,
     check: (own) =>
       Promise.resolve(
         checkHistory(

@@ -89,7 +89,7 @@ async function startTapped(...texts: readonly string[]) {
     clientPort: port,
     servicePorts: { server: port, sentinel: port },
   });
-  const ports = await links.open({ links: [{ from: 'client', to: 'n1', wire: 'resp' }], mostClients: 10 });
+  const ports = await links.open({ links: [{ from: 'client', to: 'n1', wire: 'resp' }], maxClients: 10 });
   const faults = (...all: readonly string[]) => links.setFaults(faultsOf(['n1'], ...all));
   faults(...texts);
   const connect = async (at = Object.values(ports)[0]!) => {

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { mostWaiting, TrafficFollower } from '../../../src/cluster/recording/follow-traffic.ts';
+import { maxWaiting, TrafficFollower } from '../../../src/cluster/recording/follow-traffic.ts';
 import { findAnswerMs } from '../../../src/cluster/recording/traffic.ts';
 import { createAxisClock, readMachineMs } from '../../../src/node/process/recording/axis.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
@@ -60,13 +60,13 @@ test('a look that skips records says so, and calls no message under way whose ar
 
 test('a look keeps only the first waiting writes of each link, and names the full links until these have arrived', () => {
   const { n1, n2, send, read } = open(1 << 20);
-  const sentUs = Array.from({ length: mostWaiting + 10 }, send);
+  const sentUs = Array.from({ length: maxWaiting + 10 }, send);
   n1.noteSent('n3', 'log', { class: 'append' }, 0);
   read();
   const sumUp = ({ messages, fullLinks } = read()) => [messages.length, ...fullLinks!];
-  expect(sumUp()).toEqual([mostWaiting + 1, 'n1 n2']);
+  expect(sumUp()).toEqual([maxWaiting + 1, 'n1 n2']);
   for (const us of sentUs) n2.noteArrived('n1', 'append', us);
-  expect(sumUp()).toEqual([mostWaiting + 1, 'n1 n2']);
+  expect(sumUp()).toEqual([maxWaiting + 1, 'n1 n2']);
   expect(sumUp()).toEqual([1]);
 });
 

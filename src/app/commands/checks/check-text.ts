@@ -203,12 +203,12 @@ const cutShortTexts = {
 } as const;
 
 /** More lines than these would push the verdicts far off the screen. */
-const mostListed = 100;
+const maxListed = 100;
 
 function listLostWrites({ lost }: CheckedClaim, style: Style): readonly string[] {
   if (lost === null || lost.length === 0) return [];
   const rows = lost
-    .slice(0, mostListed)
+    .slice(0, maxListed)
     .map(({ key, value, session, endMs, at }) => [
       key ?? '-',
       formatValue(value),

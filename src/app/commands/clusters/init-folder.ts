@@ -18,7 +18,7 @@ const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
 
 /** More files than these, of those that belong to a layout, would fill the screen. */
-const mostNamed = 8;
+const maxNamed = 8;
 
 /** What `--json` tells of a folder of migrations. The files are paths from the folder. */
 export interface FolderReport {
@@ -102,7 +102,7 @@ function describeLayout(
   );
   const named = [
     ...other,
-    ...(own.length > mostNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
+    ...(own.length > maxNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
   ];
   const files = count(applied.length, 'file');
   const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${isBuiltIn ? ', on a real engine' : ''}.`;

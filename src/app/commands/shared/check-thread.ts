@@ -15,7 +15,7 @@ export async function checkInThread(
   source = request.file,
 ): Promise<{ readonly report: CheckReport; readonly exported: string | null }> {
   // One allocation far past the limit would end the whole process, and not only the thread.
-  if (request.bytes.length * leastBytesPerLetter > heapBytes()) throw outOfMemory(request);
+  if (request.bytes.length * minBytesPerLetter > heapBytes()) throw outOfMemory(request);
   const url = new URL(import.meta.url.endsWith('.ts') ? './check-worker.ts' : './check.js', import.meta.url);
   const isLarge = request.bytes.length > largeBytes;
   // Small buffers share their memory with others.
@@ -70,7 +70,7 @@ function countLargeChecks(change: 1 | -1): void {
 }
 
 /** The text, and the values that are read from it. */
-const leastBytesPerLetter = 3;
+const minBytesPerLetter = 3;
 
 /** V8 counts its space for new objects in the limit, and a history cannot stay there. */
 function heapBytes(): number {

@@ -61,7 +61,7 @@ export interface LoadedDump {
 }
 
 const progressMs = 200;
-const mostWarnings = 20;
+const maxWarnings = 20;
 const bytesBetweenPauses = 2 ** 20;
 
 /** Reads a file, a pipe, or standard input for `-`. */
@@ -220,7 +220,6 @@ export async function loadDumpFiles(
   } finally {
     client.close();
   }
-  const more =
-    warnings.size > mostWarnings ? [`There are ${warnings.size - mostWarnings} more warnings.`] : [];
-  return { changed, warnings: [...[...warnings].slice(0, mostWarnings), ...more] };
+  const more = warnings.size > maxWarnings ? [`There are ${warnings.size - maxWarnings} more warnings.`] : [];
+  return { changed, warnings: [...[...warnings].slice(0, maxWarnings), ...more] };
 }

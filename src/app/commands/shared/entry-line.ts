@@ -68,13 +68,13 @@ function bodyText({ at, body }: Entry): string {
 
 function shorten<T>(
   items: readonly T[],
-  most: number,
+  max: number,
   show: (item: T) => string,
   separator: string,
   noun: string,
 ): string {
-  const rest = items.length > most ? [`… ${count(items.length - most, `more ${noun}`)}`] : [];
-  return [...items.slice(0, most).map(show), ...rest].join(separator);
+  const rest = items.length > max ? [`… ${count(items.length - max, `more ${noun}`)}`] : [];
+  return [...items.slice(0, max).map(show), ...rest].join(separator);
 }
 
 function changesText(body: EntryBody & { readonly changes: readonly RowChange[] }): string {

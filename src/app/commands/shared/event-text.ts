@@ -47,12 +47,12 @@ export function repeats(event: StoredEvent, before: StoredEvent): boolean {
   );
 }
 
-const mostValues = 4;
+const maxValues = 4;
 
 function valuesText(events: readonly StoredEvent[], name: string): string {
   const values = new Set(events.flatMap(({ fields }) => (name in fields ? [fieldText(fields[name]!)] : [])));
-  const shown = [...values].slice(0, mostValues).join(',');
-  return values.size <= mostValues ? shown : `${shown},… (${values.size} values)`;
+  const shown = [...values].slice(0, maxValues).join(',');
+  return values.size <= maxValues ? shown : `${shown},… (${values.size} values)`;
 }
 
 function fieldText(value: string | number | boolean | null): string {

@@ -1,6 +1,6 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-const mostYoungBytes = 16 * 2 ** 20;
+const maxYoungBytes = 16 * 2 ** 20;
 const lookMs = 10;
 let running = 0;
 let isHeld = false;
@@ -25,7 +25,7 @@ export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
 export function checkSmallHeap(): void {
   if (running === 0 || isHeld) return;
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-  if ((young?.space_size ?? 0) >= mostYoungBytes) hold(true);
+  if ((young?.space_size ?? 0) >= maxYoungBytes) hold(true);
 }
 
 /** V8 refuses cached bytecode while a flag differs, so a small file must change none. */

@@ -16,7 +16,7 @@ export function table(
   right: readonly number[] = [],
 ): string {
   const texts = [head, ...rows].map((row) => row.map(textOf));
-  const widths = head.map((_, i) => texts.reduce((most, row) => Math.max(most, countCells(row[i] ?? '')), 0));
+  const widths = head.map((_, i) => texts.reduce((max, row) => Math.max(max, countCells(row[i] ?? '')), 0));
   const line = (cells: readonly TableCell[], paint?: keyof Style): string =>
     cells
       .map((cell, i) => {

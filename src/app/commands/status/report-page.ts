@@ -17,7 +17,7 @@ import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 type Working = Pick<Context, 'progress' | 'signal'> & Partial<Pick<Context, 'announce'>>;
 
 /** The most operations in the diagrams of a run, and as many messages. A lab's page is handed out, so it has to stay small. */
-const mostDrawn = { lab: 6000, other: 100_000 };
+const maxDrawn = { lab: 6000, other: 100_000 };
 /** The time for each claim. */
 const budgetMs = 3000;
 
@@ -70,7 +70,7 @@ function narrowRuns(all: readonly OpenRun[], range: TimeRange): readonly OpenRun
 async function buildTimelines(
   context: Working,
   clusters: readonly OpenRun[],
-  kind: keyof typeof mostDrawn,
+  kind: keyof typeof maxDrawn,
 ): Promise<readonly CountedTimeline[]> {
   const check: CheckRecorded = async ({ name, text }) => {
     const request = {
@@ -89,8 +89,8 @@ async function buildTimelines(
       return `${String(error.facts['detail'])}.`;
     }
   };
-  const most = Math.floor(mostDrawn[kind] / clusters.length);
+  const maxPerCluster = Math.floor(maxDrawn[kind] / clusters.length);
   const timelines: CountedTimeline[] = [];
-  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most }));
+  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, maxDrawn: maxPerCluster }));
   return timelines;
 }

@@ -16,11 +16,11 @@ export const answerSchema = 'replab.answers/1';
 
 export const answerLetters: readonly string[] = ['a', 'b', 'c', 'd'];
 export const longestStudentName = 60;
-const mostAnswers = 100;
+const maxAnswers = 100;
 
-const textUpTo = (most: number): v.GenericSchema<string> => v.pipe(v.string(), v.maxLength(most));
-const listUpTo = <T>(most: number, item: v.GenericSchema<T>): v.GenericSchema<readonly T[]> =>
-  v.pipe(v.array(item), v.maxLength(most));
+const textUpTo = (max: number): v.GenericSchema<string> => v.pipe(v.string(), v.maxLength(max));
+const listUpTo = <T>(max: number, item: v.GenericSchema<T>): v.GenericSchema<readonly T[]> =>
+  v.pipe(v.array(item), v.maxLength(max));
 
 const verdict = v.picklist(answerVerdicts);
 const question = v.object({ answer: v.nullable(v.picklist(answerLetters)), verdict });
@@ -41,8 +41,8 @@ const answerFile = v.object({
   // With a seed that `--seed` refuses, the set-up would fail, and a wrong answer would become "cannot tell".
   seed: v.pipe(jsonCount, v.maxValue(10 ** 15 - 1)),
   /** In the order of the lab. */
-  questions: listUpTo(mostAnswers, question),
-  tasks: listUpTo(mostAnswers, task),
+  questions: listUpTo(maxAnswers, question),
+  tasks: listUpTo(maxAnswers, task),
 });
 
 /** The file that a student hands in. Its verdicts are only claims. */

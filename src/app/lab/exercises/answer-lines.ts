@@ -167,10 +167,10 @@ function findValueFault(words: readonly string[]): string | null {
   if (words[0] !== 'load') return null;
   const parts = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : [word]));
   if (!parts.includes('--ops')) return 'In an answer, `load` needs --ops.';
-  for (const [name, most] of Object.entries(loadBounds)) {
+  for (const [name, max] of Object.entries(loadBounds)) {
     const values = parts.flatMap((part, i) => (part === `--${name}` ? [parts[i + 1] ?? ''] : []));
-    if (values.some((value) => !/^\d+$/.test(value) || Number(value) > most))
-      return `In an answer, --${name} is a number up to ${most}.`;
+    if (values.some((value) => !/^\d+$/.test(value) || Number(value) > max))
+      return `In an answer, --${name} is a number up to ${max}.`;
   }
   return null;
 }

@@ -14,7 +14,7 @@ import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 /** The start of a heading such as `Task: …` or `Task 2: …`. */
 export const taskHeading = /^task(?: \d+)?:\s*/i;
 
-const mostSeconds = 600;
+const maxSeconds = 600;
 
 /**
  * Reads the tasks of a lab. In the sections that it returns, a task has only the text for the student, so code that shows
@@ -142,16 +142,16 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
       `\`${field}\` is a list of some of these commands: ${limitableCommands.join(', ')}.${more}`,
     );
   };
-  const number = (field: string, value: unknown, most: number): number | null => {
+  const number = (field: string, value: unknown, max: number): number | null => {
     if (value === undefined) return null;
-    if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= most) return value;
-    throw wrong(field, `\`${field}\` is a whole number from 1 to ${most}.`);
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= max) return value;
+    throw wrong(field, `\`${field}\` is a whole number from 1 to ${max}.`);
   };
   return {
     allow: names('allow', allow),
     forbid: names('forbid', forbid) ?? [],
     commands: number('commands', commands, answerBounds.lines) ?? defaultTaskLimits.commands,
-    ms: (number('seconds', seconds, mostSeconds) ?? defaultTaskLimits.ms / 1000) * 1000,
+    ms: (number('seconds', seconds, maxSeconds) ?? defaultTaskLimits.ms / 1000) * 1000,
   };
 }
 

@@ -31,7 +31,7 @@ export interface FilmState {
 }
 
 /** More messages with writes than these come from a load. A film then has only the elections. */
-const mostCopies = 500;
+const maxCopies = 500;
 
 export class Film {
   readonly happenings: readonly Happening[];
@@ -62,7 +62,7 @@ export class Film {
       ({ count, sentMs, arrivedMs }) => count > 0 && (arrivedMs ?? sentMs) > fromMs,
     );
     const isLoaded =
-      copies.length > mostCopies ||
+      copies.length > maxCopies ||
       (now.traffic!.fullLinks?.size ?? 0) > 0 ||
       now.operations.some(({ load, startMs }) => load !== null && startMs > fromMs);
     const happenings = listHappenings(now, phases, { fromMs, isLoaded });

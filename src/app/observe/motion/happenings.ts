@@ -75,7 +75,7 @@ export function listHappenings(
 }
 
 /** More messages than these that have waited on one link arrive as one, and so do repeated ones. */
-const mostOfBacklog = 3;
+const maxBacklog = 3;
 
 /** Joins the messages of a link that were all on their way when the first arrived, unless a command or a change came between. */
 function joinBacklogs(all: readonly Happening[]): readonly Happening[] {
@@ -91,7 +91,7 @@ function joinBacklogs(all: readonly Happening[]): readonly Happening[] {
   }
   const long = backlogs.filter(
     (backlog) =>
-      backlog.length > mostOfBacklog ||
+      backlog.length > maxBacklog ||
       listDistinctWrites(backlog).length < backlog.flatMap(({ writes }) => writes).length,
   );
   const backlogOf = new Map(long.flatMap((backlog) => backlog.map((one) => [one, backlog] as const)));

@@ -12,23 +12,23 @@ export const rateWindowMs = 1000;
 export const recordsLateMs = 100;
 
 /** The bytes of journals that one look reads. A live screen looks often, and a step of a lab can have a whole load. */
-const mostBytes = { live: 1 << 20, steps: 16 << 20 } as const;
+const maxBytes = { live: 1 << 20, steps: 16 << 20 } as const;
 
 /** Gives each look at one cluster the messages since the look before. */
 export class TrafficReader {
   readonly #dir: string;
-  readonly #use: keyof typeof mostBytes;
+  readonly #use: keyof typeof maxBytes;
   #follower: TrafficFollower | null = null;
   #lastMs = 0;
 
-  constructor(dir: string, use: keyof typeof mostBytes) {
+  constructor(dir: string, use: keyof typeof maxBytes) {
     this.#dir = dir;
     this.#use = use;
   }
 
   /** Undefined if the cluster has no recording. */
   read(): SeenTraffic | undefined {
-    const follower = (this.#follower ??= TrafficFollower.open(this.#dir, mostBytes[this.#use]));
+    const follower = (this.#follower ??= TrafficFollower.open(this.#dir, maxBytes[this.#use]));
     if (follower === null) return undefined;
     const sinceMs = this.#lastMs;
     const traffic = follower.read(follower.nowMs() - rateWindowMs - recordsLateMs);

@@ -1,6 +1,6 @@
 import type { PackedMotions } from '../lesson.ts';
 
-const fontPixels = { least: 11, most: 36 };
+const fontPixels = { min: 11, max: 36 };
 
 /** Shows the screens of a lesson one at a time, each as large as the window allows. */
 export class Lesson {
@@ -91,7 +91,7 @@ export class Lesson {
     // The tallest frame needs room too.
     const rows = Math.max(0, ...[...frames, ...stops].map(({ length }) => length));
     screen.style.setProperty('--rows', String(rows));
-    for (let pixels = fontPixels.most; pixels >= fontPixels.least; pixels -= 1) {
+    for (let pixels = fontPixels.max; pixels >= fontPixels.min; pixels -= 1) {
       screen.style.fontSize = `${pixels}px`;
       if (screen.scrollHeight <= screen.clientHeight && screen.scrollWidth <= screen.clientWidth) return;
     }

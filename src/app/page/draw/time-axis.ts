@@ -70,10 +70,10 @@ function dropLoads({ operations, lanes }: Timeline, indexes: readonly number[]):
   }
   // The clients of a load make few operations during an outage, and those still belong to the load.
   const byLane = Map.groupBy(indexes.keys(), (i) => operations[indexes[i]!]!.lane);
-  const most = Math.max(...[...byLane.values()].map(({ length }) => length));
+  const max = Math.max(...[...byLane.values()].map(({ length }) => length));
   const single = [...byLane].flatMap(([lane, own]) => {
     if (lanes[lane]?.name === finalReadsLane) return [];
-    const isPerson = own.length < Math.min(crowd, most / 5);
+    const isPerson = own.length < Math.min(crowd, max / 5);
     if (isPerson) return own;
     const apart = own.filter((i) => inLoad[i] === 0);
     return apart.length < own.length / 2 ? [] : apart;

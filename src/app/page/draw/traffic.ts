@@ -146,7 +146,7 @@ function drawCrowd(
     layers[layer]! += 1;
   }
   // A few bursts must not flatten all other bars, so the highest twentieth gets the full height.
-  const most = quantile(
+  const max = quantile(
     [...counts.values()].map((layers) => sum(layers)),
     0.95,
   )!;
@@ -154,7 +154,7 @@ function drawCrowd(
     let y = laneYs[Math.floor(cell / bins)]!;
     for (const [layer, amount] of layers.entries()) {
       if (amount === 0) continue;
-      const height = Math.max(2, Math.round((amount / Math.max(most, sum(layers))) * barHeightMax));
+      const height = Math.max(2, Math.round((amount / Math.max(max, sum(layers))) * barHeightMax));
       y -= height;
       pen.box(`crowd ${styles[layer]}`, [viewport.left + (cell % bins) * width, y], width - 1, height);
     }

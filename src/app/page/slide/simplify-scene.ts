@@ -46,8 +46,8 @@ function joinLoadLanes(timeline: Timeline, isInside: (ms: number) => boolean): T
     operations.filter(({ fromMs }) => isInside(fromMs)),
     ({ lane }) => lane,
   );
-  const most = Math.max(...[...byLane.values()].map(({ length }) => length));
-  const busy = new Set([...byLane].filter(([, own]) => own.length > most / 5).map(([lane]) => lane));
+  const max = Math.max(...[...byLane.values()].map(({ length }) => length));
+  const busy = new Set([...byLane].filter(([, own]) => own.length > max / 5).map(([lane]) => lane));
   if (busy.size < 3) return timeline;
   const lane = Math.max(...busy);
   return {

@@ -21,7 +21,7 @@ const serverLoopMs = 250;
 /** Keeps probes that end at once from swamping the server. */
 const pauseMs = 100;
 /** Probes that fail again and again would keep a target open for ever. */
-const mostTries = 3;
+const maxTries = 3;
 
 interface HolderParts {
   readonly prober: Prober;
@@ -88,7 +88,7 @@ export class QueryHolder {
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
   async #hold(target: GateTarget): Promise<'held' | 'gone' | 'blocked'> {
     const { prober, progress } = this.#parts;
-    for (let tries = 0; tries < mostTries && (await this.#awaitPass()); tries += 1) {
+    for (let tries = 0; tries < maxTries && (await this.#awaitPass()); tries += 1) {
       const before = prober.probes.length;
       progress(`the proxy holds query ${this.#queries + 1}`);
       await this.#arm(target);

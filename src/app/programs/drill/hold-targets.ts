@@ -8,9 +8,9 @@ export interface QuerySamples {
 }
 
 /** Prepared statements can be of one kind. Further requests of a kind come from a loop in the code, and share one timeout. */
-const mostOfKind = 8;
+const maxPerKind = 8;
 /** A fast loop of the server would otherwise cost one timeout for each of its turns. */
-const mostOfLoop = 3;
+const maxPerLoop = 3;
 
 /** A kind is stable if two samples have it, or if a loop repeats it. Requests of other kinds cannot shift its targets. */
 export function listStableTargets({ idle, probes }: QuerySamples): readonly KindTarget[] {
@@ -19,8 +19,8 @@ export function listStableTargets({ idle, probes }: QuerySamples): readonly Kind
     const counts = samples.map((sample) => sample.filter((one) => one === kind).length);
     const [inProbe, inIdle] = [Math.max(...counts.slice(0, -1)), counts.at(-1)!];
     if (counts.filter(Boolean).length < 2 && inIdle < 2) return [];
-    const most = inProbe > inIdle ? mostOfKind : mostOfLoop;
-    return countUpTo(Math.min(most, Math.max(1, inProbe))).map((nth) => ({ kind, nth }));
+    const max = inProbe > inIdle ? maxPerKind : maxPerLoop;
+    return countUpTo(Math.min(max, Math.max(1, inProbe))).map((nth) => ({ kind, nth }));
   });
 }
 
@@ -31,7 +31,7 @@ export function listOtherTargets(
 ): readonly OtherTarget[] {
   const countOthers = (sample: readonly RequestKind[]): number =>
     sample.filter((one) => !held.has(one)).length;
-  const others = Math.max(...probes.map(countOthers)) + Math.min(mostOfLoop, countOthers(idle));
+  const others = Math.max(...probes.map(countOthers)) + Math.min(maxPerLoop, countOthers(idle));
   return countUpTo(others).map((nth) => ({ except: [...held], nth }));
 }
 

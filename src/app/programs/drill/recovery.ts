@@ -33,7 +33,7 @@ export type Recovery =
 export const smallestBurst = 8;
 const streak = { singles: 10, bursts: 2 };
 /** Each open probe is a process. */
-const mostOpen = 64;
+const maxOpen = 64;
 
 export function hasFailed({ exit }: ProbeRun): boolean {
   return exit !== null && exit !== 0;
@@ -74,7 +74,7 @@ export function judgeRecovery(
         }
       : { verdict: 'never-recovered', stillFails: failedMs > backMs && firstPassMs - backMs > withinMs };
   }
-  if (open.length >= mostOpen) return 'wait';
+  if (open.length >= maxOpen) return 'wait';
   if (singles < streak.singles) return 'single';
   if (bursts < streak.bursts) return 'burst';
   return open.length > 0 ? 'wait' : { verdict: 'recovered', afterMs, ...(slowMs > 0 && { slowMs }) };

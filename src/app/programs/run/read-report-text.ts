@@ -12,7 +12,7 @@ import { judgeReadReport } from './read-verdict.ts';
 
 const labelWidth = 15;
 /** `--json` has more. */
-const most = { groups: 20, writes: 3, callers: 20, characters: 300 };
+const limits = { groups: 20, writes: 3, callers: 20, characters: 300 };
 
 /** The findings of `--check stale-reads`, in the columns of the summary. */
 export function describeReads(
@@ -26,12 +26,12 @@ export function describeReads(
 
 function listFindings(report: ReviewedReads, hadFaults: boolean, style: Style): readonly string[] {
   const row = (label: string, text: string, tone: keyof Style = 'dim'): readonly string[] =>
-    foldWords(escapeControls(cutOutMiddle(text, most.characters)).split(' '), 80 - labelWidth, 0).map(
+    foldWords(escapeControls(cutOutMiddle(text, limits.characters)).split(' '), 80 - labelWidth, 0).map(
       (line, i) => style[tone](`  ${i === 0 ? label : ''}`.padEnd(labelWidth)) + line,
     );
   const list = (label: string, groups: readonly ReadGroup[], tone: keyof Style): readonly string[] => [
     ...groups
-      .slice(0, most.groups)
+      .slice(0, limits.groups)
       .flatMap(({ statement, times, nodes, detail, missed, callers }) => [
         ...row(label, shortenLists(statement), tone),
         ...row('', `${countTimes(times)} at ${joinWithAnd(nodes)}: ${detail}`),
@@ -44,8 +44,8 @@ function listFindings(report: ReviewedReads, hadFaults: boolean, style: Style): 
           row(i === 0 ? '  missed' : '  or', text),
         ),
       ]),
-    ...(groups.length > most.groups
-      ? row(label, `${count(groups.length - most.groups, 'more statement')}: see --json`, tone)
+    ...(groups.length > limits.groups
+      ? row(label, `${count(groups.length - limits.groups, 'more statement')}: see --json`, tone)
       : []),
   ];
   return [
@@ -78,7 +78,7 @@ function listCallers(
   reads: number,
   sign: string,
 ): readonly (readonly [string, string])[] {
-  const shown = callers.slice(0, most.callers);
+  const shown = callers.slice(0, limits.callers);
   const rows: [string, string][] = [];
   for (const { comment, times, parameters } of shown) {
     if (comment !== '' || callers.length > 1)
@@ -104,8 +104,8 @@ export function describeAcceptedFile(file: ReviewedReads['acceptedFile']): reado
 }
 
 function listMissed(missed: ReadGroup['missed']): readonly string[] {
-  const more = missed.length > most.writes ? ['another write: see --json'] : [];
-  return [...missed.slice(0, most.writes).map(({ statement }) => shortenLists(statement)), ...more];
+  const more = missed.length > limits.writes ? ['another write: see --json'] : [];
+  return [...missed.slice(0, limits.writes).map(({ statement }) => shortenLists(statement)), ...more];
 }
 
 /** An ORM lists all columns. Only they give way to `*`, because a pattern without the conditions would allow other reads. */

@@ -10,12 +10,12 @@ import { describeTraps } from './traps-text.ts';
 const labelWidth = 15;
 const width = 80 - labelWidth;
 /** `--json` has all of them. */
-const most = { faults: 12, rows: 8 };
+const limits = { faults: 12, rows: 8 };
 /** A page may be all that remains of a run in CI. */
 const onPage = { rows: 30, width: 500 };
 
 export function describeRun(summary: ProgramSummary, style: Style, isForPage = false): string {
-  const room = isForPage ? onPage : { rows: most.rows, width };
+  const room = isForPage ? onPage : { rows: limits.rows, width };
   const { faults, resets, noWrites, lateWritesMs, dropped, gaps } = summary;
   const drops = describeDrops(dropped ?? [], room.rows, room.width, style);
   const parts = {
@@ -57,7 +57,7 @@ function foldList(items: readonly string[]): readonly string[] {
 function listFaults(faults: readonly FaultCount[]): readonly string[] {
   if (faults.length === 0) return ['none'];
   const groups = Map.groupBy(faults, ({ text }) =>
-    faults.length > most.faults ? text.split(' ')[0]! : text,
+    faults.length > limits.faults ? text.split(' ')[0]! : text,
   );
   return [...groups].map(([kind, own]) => {
     const times = own.reduce((sum, one) => sum + one.times, 0);

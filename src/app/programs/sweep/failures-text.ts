@@ -9,8 +9,8 @@ import { excerptOutput, nameFailure } from '../output.ts';
 import type { TrappedRun } from './result.ts';
 import { describeOrigin } from './run-text.ts';
 
-const mostLines = 8;
-const mostErrors = 3;
+const maxLines = 8;
+const maxErrors = 3;
 
 /** Each different error follows the commits at which it came. */
 export function describeFailures(
@@ -22,13 +22,13 @@ export function describeFailures(
   const exits = [...new Set(runs.map(({ program }) => program.exit))].join(' or ');
   const groups = [...Map.groupBy(runs, ({ program }) => nameFailure(program, clean)).values()].slice(
     0,
-    mostErrors,
+    maxErrors,
   );
-  const room = Math.floor(mostLines / groups.length);
+  const room = Math.floor(maxLines / groups.length);
   let unlisted = runs.length;
   const lines = groups.flatMap((equal) => {
     const output = excerptOutput(equal[0]!.program, groups.length === 1 ? 2 : 1, clean.output).map((line) =>
-      runs.length > mostLines ? cutOutMiddle(line, cells - 3) : line,
+      runs.length > maxLines ? cutOutMiddle(line, cells - 3) : line,
     );
     const commits = [...Map.groupBy(equal, ({ target }) => target.number).values()].slice(
       0,

@@ -60,14 +60,14 @@ export function describeVariants(
 
 export function listDetails(
   { verdict, target, details, omitted = 0 }: TrappedRun,
-  most = details.length,
+  max = details.length,
 ): readonly string[] {
-  const more = omitted + Math.max(0, details.length - most);
+  const more = omitted + Math.max(0, details.length - max);
   // After a lost reply, the named write itself has committed.
   const which = target.trap.effect === 'lose-reply' ? 'a write' : 'the write';
   return [
     ...(verdict === 'absent' ? [`the program reported success, but ${which} is absent`] : []),
-    ...details.slice(0, most),
+    ...details.slice(0, max),
     ...(more > 0 ? [`and ${count(more, 'more difference')}`] : []),
   ];
 }

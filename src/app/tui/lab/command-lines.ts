@@ -6,7 +6,7 @@ import { paragraph } from './prose.ts';
 import { wrapWhole } from './wrap-whole.ts';
 
 /** The largest number of lines on the screen for one line of output, such as a long value. */
-const mostParts = 8;
+const maxParts = 8;
 
 /** A command as the lab's file has it, with all of its output. */
 export function ranLines(model: PageSetting, step: LabStep): readonly Line[] {
@@ -33,7 +33,7 @@ export function foldOutput(
   paint?: Paint,
 ): readonly Line[] {
   const parts = wrapWhole(safe(line, ascii), Math.max(16, size.columns - 3));
-  const kept = parts.length > mostParts ? [...parts.slice(0, mostParts - 1), `  ${glyphs.more}`] : parts;
+  const kept = parts.length > maxParts ? [...parts.slice(0, maxParts - 1), `  ${glyphs.more}`] : parts;
   return kept.map((part) => indented(['  ', paint === undefined ? part : [paint, part]]));
 }
 

@@ -17,7 +17,7 @@ import { layOutStepText } from './step-text.ts';
 /** With a few lines of text above it, a picture of this size fills a screen of 16:9. */
 const size = { columns: 84, rows: 17 };
 /** Each message takes a frame of its own, and a step can have thousands. */
-const mostStops = 60;
+const maxStops = 60;
 
 export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
   const { lab, steps, observations, results, predictions } = played;
@@ -78,7 +78,7 @@ function* drawChapter(model: LabModel): Generator<LessonScreen> {
 }
 
 function drawStep(model: LabModel, screen: StepScreen): Omit<LessonScreen, 'place'> {
-  const text = layOutStepText(model, screen, { hasNotes: true, mostOutput: Infinity, hidden: 0 });
+  const text = layOutStepText(model, screen, { hasNotes: true, maxOutput: Infinity, hidden: 0 });
   const step = { heading: screen.heading ?? '', story: [], text, picture: [], motion: null };
   const pictured = screen.isTextOnly ? null : model.findPictured(screen);
   if (pictured === null) return step;
@@ -100,7 +100,7 @@ function recordMotion(motion: SlowMotion, draw: (moment: PictureMoment) => reado
       if (!indexes.has(key)) indexes.set(key, lines.push(line) - 1);
       return indexes.get(key)!;
     });
-  const length = motion.total > mostStops ? 0 : motion.total;
+  const length = motion.total > maxStops ? 0 : motion.total;
   const stops = Array.from({ length }, (_, i) => record(motion.momentOf(i + 1)));
   return { frames: motion.listMoments().map(record), frameMs: motionFrameMs, stops, lines };
 }

@@ -7,7 +7,7 @@ import { wrapWhole } from './wrap-whole.ts';
 /** The blanks between two columns of a table. */
 const gap = 2;
 /** No column, and no piece of a long word, is narrower than this, because it would not be readable. */
-const leastWidth = 6;
+const minWidth = 6;
 
 /** A screen shows tags as text, so a tag must not hide the Markdown below it. `false` leaves a comment to marked. */
 const withoutTags = new Marked({
@@ -70,7 +70,7 @@ function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolea
   return items.flatMap(({ raw, tokens }) => {
     // The author's own number, which marked does not keep.
     const marker = ordered ? `${raw.trim().split(/\s/, 1)[0]!} ` : '- ';
-    const room = Math.max(leastWidth, width - marker.length);
+    const room = Math.max(minWidth, width - marker.length);
     const blocks = (tokens as MarkedToken[]).filter(({ type }) => type !== 'space');
     const box = blocks[0]?.type === 'checkbox' ? blocks.shift()!.raw : '';
     const lines = blocks.flatMap((block, i) => [
@@ -148,7 +148,7 @@ function wordsWithin(text: string, width: number): readonly string[] {
   return textWords(text)
     .flatMap((word) => (widthOf(word) <= width ? [word] : word.split(' ')))
     .flatMap((word) => {
-      if (widthOf(word) <= width || width < leastWidth) return [word];
+      if (widthOf(word) <= width || width < minWidth) return [word];
       return splitByCells(word, width);
     });
 }
@@ -212,12 +212,12 @@ function rowLines(row: readonly string[], widths: readonly number[]): readonly s
   );
 }
 
-/** Makes the widest columns narrower until all fit, but none narrower than `leastWidth`. */
+/** Makes the widest columns narrower until all fit, but none narrower than `minWidth`. */
 function sharedOut(wanted: readonly number[], room: number): readonly number[] {
   const widths = [...wanted];
   for (let over = widths.reduce((sum, one) => sum + one, 0) - room; over > 0; over -= 1) {
     const widest = Math.max(...widths);
-    if (widest <= leastWidth) break;
+    if (widest <= minWidth) break;
     widths[widths.lastIndexOf(widest)] = widest - 1;
   }
   return widths;

@@ -6,7 +6,7 @@ import type { LabModel } from './model.ts';
 import { listShownCommands, readAnswerOfItem, layOutStepText, type Brevity } from './step-text.ts';
 
 /** The rows of a picture, with the empty line above it. */
-const pictureRows = { bare: 8, least: 10, good: 13, best: 16 } as const;
+const pictureRows = { bare: 8, min: 10, good: 13, best: 16 } as const;
 /** The text takes at least this many rows if there is room, so that the picture stays in its place from step to step. */
 const steadyRows = 10;
 
@@ -19,14 +19,14 @@ export function stepPage(model: LabModel, screen: StepScreen, room: number): rea
   if (screen.isTextOnly) return text;
   const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
   const picture =
-    room - rows < countLeastRows(model, screen) ? null : pictureLines(model, screen, room - rows - 1);
+    room - rows < countMinRows(model, screen) ? null : pictureLines(model, screen, room - rows - 1);
   if (picture === null) return text;
   return [...Array.from({ length: rows + 1 }, (_, i) => text[i] ?? []), ...picture];
 }
 
 /** Rows of tables and stores outside the cluster need neither clients nor links, and are what their step is about. */
-function countLeastRows(model: LabModel, screen: StepScreen): number {
-  return showsTables(model, screen) ? pictureRows.bare : pictureRows.least;
+function countMinRows(model: LabModel, screen: StepScreen): number {
+  return showsTables(model, screen) ? pictureRows.bare : pictureRows.min;
 }
 
 function showsTables(model: LabModel, screen: StepScreen): boolean {
@@ -36,9 +36,9 @@ function showsTables(model: LabModel, screen: StepScreen): boolean {
 
 function fitText(model: LabModel, screen: StepScreen, room: number): readonly Line[] {
   let text: readonly Line[] = [];
-  for (const [brevity, most] of listLayouts(model, screen, room)) {
+  for (const [brevity, maxRows] of listLayouts(model, screen, room)) {
     text = layOutStepText(model, screen, brevity);
-    if (text.length <= most) break;
+    if (text.length <= maxRows) break;
   }
   return text;
 }
@@ -53,14 +53,14 @@ function* listLayouts(
   room: number,
 ): Generator<readonly [Brevity, number]> {
   const shown = listShownCommands(screen);
-  const whole: Brevity = { hasNotes: true, mostOutput: room, hidden: 0 };
+  const whole: Brevity = { hasNotes: true, maxOutput: room, hidden: 0 };
   const brief: Brevity = { ...whole, hasNotes: false };
   yield [whole, screen.isTextOnly ? room : room - pictureRows.best];
-  yield [brief, room - pictureRows.least];
+  yield [brief, room - pictureRows.min];
   if (showsTables(model, screen)) {
     yield [brief, room - pictureRows.bare];
     for (let hidden = 1; hidden < shown.length; hidden += 1)
-      yield [{ ...brief, hidden }, room - pictureRows.least];
+      yield [{ ...brief, hidden }, room - pictureRows.min];
   } else if (
     screen.point === null &&
     !screen.isTextOnly &&
@@ -69,8 +69,8 @@ function* listLayouts(
     for (let hidden = 2; hidden < shown.length; hidden += 1)
       yield [{ ...brief, hidden }, room - pictureRows.good];
   yield [whole, room];
-  for (let mostOutput = room; mostOutput >= 3; mostOutput -= 1) yield [{ ...brief, mostOutput }, room];
-  for (let hidden = 1; hidden < shown.length; hidden += 1) yield [{ ...brief, mostOutput: 3, hidden }, room];
+  for (let maxOutput = room; maxOutput >= 3; maxOutput -= 1) yield [{ ...brief, maxOutput }, room];
+  for (let hidden = 1; hidden < shown.length; hidden += 1) yield [{ ...brief, maxOutput: 3, hidden }, room];
 }
 
 function pictureLines(model: LabModel, screen: StepScreen, rows: number): readonly Line[] | null {

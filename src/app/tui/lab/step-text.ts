@@ -19,7 +19,7 @@ export interface Brevity {
   /** The lines after the first one of a short answer. */
   readonly hasNotes: boolean;
   /** For each command whose output is the lesson. */
-  readonly mostOutput: number;
+  readonly maxOutput: number;
   /** The number of commands that are only counted, from the first one. */
   readonly hidden: number;
 }
@@ -70,7 +70,7 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
   const { glyphs, ascii, size } = model;
   const typed = commandLines(model, `replab ${plainCommandText(item.command)}`, undefined, ['dim', '$']);
   const { lines, isLesson } = readAnswerOfItem(model, item);
-  if (isLesson) return [...typed, ...cutOutput(model, lines, brevity.mostOutput)];
+  if (isLesson) return [...typed, ...cutOutput(model, lines, brevity.maxOutput)];
   const [head, ...notes] = lines;
   if (head === undefined) return typed;
   const inline: Line = [...typed.at(-1)!, ['dim', `  ${glyphs.arrow} `], [paint, safe(head.trim(), ascii)]];
@@ -95,10 +95,10 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
 }
 
 /** Keeps the last line too, because it often has the verdict. */
-function cutOutput(model: LabModel, lines: readonly string[], most: number): readonly Line[] {
+function cutOutput(model: LabModel, lines: readonly string[], max: number): readonly Line[] {
   const head = lines.slice(0, -1).flatMap((line) => foldOutput(model, line));
   const last = foldOutput(model, lines.at(-1)!);
-  const kept = Math.max(1, most - last.length - 1);
+  const kept = Math.max(1, max - last.length - 1);
   if (head.length <= kept + 1) return [...head, ...last];
   return [...head.slice(0, kept), describeLeftOut(model, count(head.length - kept, 'more line')), ...last];
 }

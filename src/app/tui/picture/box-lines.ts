@@ -78,7 +78,7 @@ function paintCopy(text: string, key: StoryKey, { id }: StoryNode, isSibling: bo
   return paint === null ? text : [paint, text];
 }
 
-const mostValueRows = 3;
+const maxValueRows = 3;
 
 function countInk(line: Line): number {
   return lineText(line).replaceAll(' ', '').length;
@@ -96,15 +96,10 @@ export function wrapCopy(
   const lines: Line[] = [];
   for (const [i, value] of copy.values.entries()) {
     const mark = key.odd.includes(node.id) ? ` ${story.glyphs.differs}` : '';
-    const text = paintCopy(
-      showSiblings([value], (mostValueRows + 1) * width, story) + mark,
-      key,
-      node,
-      false,
-    );
+    const text = paintCopy(showSiblings([value], (maxValueRows + 1) * width, story) + mark, key, node, false);
     const label = key.labels[node.id]?.[i];
     const whole: Line = label === undefined ? [text] : [text, ['dim', `  ${label}`]];
-    const own = wrapLine(whole, width, mostValueRows, '');
+    const own = wrapLine(whole, width, maxValueRows, '');
     if (countInk(own.flat()) < countInk(whole)) return null;
     lines.push(...own);
   }
@@ -154,7 +149,7 @@ function hasArrived(
   );
 }
 
-const mostLogCells = 12;
+const maxLogCells = 12;
 
 /** The end of the log, one cell for each entry. The same entry has the same column in every box. */
 export function describeLog(
@@ -185,7 +180,7 @@ export function describeLog(
   const end = Math.max(...ends);
   const last = Math.max(end, ...nodes.map(({ sketch }) => sketch.log?.length ?? 0));
   if (last === 0) return [['dim', 'empty']];
-  const from = Math.max(0, last - Math.max(3, Math.min(mostLogCells, width - (width >= 15 ? 10 : 6))));
+  const from = Math.max(0, last - Math.max(3, Math.min(maxLogCells, width - (width >= 15 ? 10 : 6))));
   const cells = (sign: string, after: number, until: number): string =>
     sign.repeat(Math.max(0, until - Math.max(from, after)));
   // Without a lag, the beginning of a fork is not known. Its last entry is the least that differs.

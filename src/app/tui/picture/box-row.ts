@@ -18,7 +18,7 @@ export interface BoxRow {
   readonly hasMargin: boolean;
 }
 
-const boxWidths = { least: 16, usual: 24, most: 38 } as const;
+const boxWidths = { min: 16, usual: 24, max: 38 } as const;
 
 /** All nodes if they fit. Otherwise the leaders, the nodes that clients just used, and one of each kind of trouble. */
 export function chooseBoxed(
@@ -27,7 +27,7 @@ export function chooseBoxed(
   operations: readonly SeenOperation[],
 ): readonly StoryNode[] {
   const { nodes, selected, wires, keys, repairs, snapshot } = story;
-  if (nodes.length * (boxWidths.least + (hasRegions(story) ? 2 : 0)) <= columns) return nodes;
+  if (nodes.length * (boxWidths.min + (hasRegions(story) ? 2 : 0)) <= columns) return nodes;
   const having = (test: (node: StoryNode) => boolean): readonly NodeId[] =>
     nodes.filter(test).map(({ id }) => id);
   const leaders = having(({ leads }) => leads);
@@ -91,9 +91,9 @@ export function placeBoxes(
     Math.min(keyWidth, hasMargin ? Math.min(spare, Math.floor(columns / 4)) : columns >> 1),
   );
   const margin = hasMargin ? labelWidth + 1 : 0;
-  const width = Math.max(6, Math.min(shareOf(margin), Math.max(boxWidths.most, needed)));
+  const width = Math.max(6, Math.min(shareOf(margin), Math.max(boxWidths.max, needed)));
   const left =
     margin + Math.max(edge, Math.floor((columns - margin - nodes.length * (width + gap) + gap) / 2));
   const boxes = nodes.map((node, i) => ({ node, x: left + i * (width + gap) }));
-  return { boxes, width, gap, padding: width >= boxWidths.least ? 1 : 0, labelWidth, hasMargin };
+  return { boxes, width, gap, padding: width >= boxWidths.min ? 1 : 0, labelWidth, hasMargin };
 }

@@ -84,9 +84,9 @@ function placeWords(
   const isFree = (x: number, text: string): boolean =>
     placed.every((one) => x + widthOf(text) <= one.x || one.x + widthOf(one.span[1]) <= x);
   // A message needs a third of the line to move in.
-  const most = Math.min(width - 2, Math.max(7, Math.floor((width * 2) / 3 / tokens.length)));
+  const max = Math.min(width - 2, Math.max(7, Math.floor((width * 2) / 3 / tokens.length)));
   for (const { forms, place, toRight, isLost } of tokens) {
-    const words = forms.find((one) => widthOf(one) < most) ?? clip(forms.at(-1)!, most - 1, glyphs.more);
+    const words = forms.find((one) => widthOf(one) < max) ?? clip(forms.at(-1)!, max - 1, glyphs.more);
     const head = isLost ? glyphs.cut : toRight ? glyphs.forwards : glyphs.backwards;
     const text = toRight ? words + head : head + words;
     const wanted = Math.round(place * Math.max(0, width - widthOf(text)));

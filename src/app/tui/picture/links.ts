@@ -206,7 +206,7 @@ function describePart(from: StoryNode, to: StoryNode, { news }: PictureStory): s
 }
 
 /** Under writes every follower is a moment behind, which is no news. */
-const leastLagMs = 100;
+const minLagMs = 100;
 
 function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, loads: LinkLoads): string {
   const hints = from.sketch.hints?.[to.id] ?? 0;
@@ -218,7 +218,7 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, lo
     const view = nodes.find(({ id, role }) => id === to.id && role !== null);
     const { lagMs, follows } = (view && story.kind.face.fields.picture.sketch({ ...view }, options)) ?? {};
     const { writers, lastWriter } = health.shards[0]!;
-    if ((lagMs ?? 0) < leastLagMs || (follows ?? writers[0] ?? lastWriter) !== from.id) return [];
+    if ((lagMs ?? 0) < minLagMs || (follows ?? writers[0] ?? lastWriter) !== from.id) return [];
     return `lag ${shortDuration(lagMs!)}${shards.length > 1 ? ` in shard ${shard}` : ''}`;
   });
   return lags.join(', ');

@@ -171,7 +171,7 @@ function wrapRemark(
   { level, text }: Remark,
   { glyphs }: PictureStory,
   columns: number,
-  most: number,
+  max: number,
   moment?: PictureMoment,
 ): readonly Line[] {
   const sign = { good: '=', caution: glyphs.warn, bad: '!' }[level];
@@ -182,5 +182,5 @@ function wrapRemark(
           ['dim', `${glyphs.forwards} ${moment.number}/${moment.total} `],
           ['point', text],
         ];
-  return wrapLine(whole, columns - 1, most, glyphs.more).map((line) => [' ', ...line]);
+  return wrapLine(whole, columns - 1, max, glyphs.more).map((line) => [' ', ...line]);
 }

@@ -44,8 +44,8 @@ export function shareRows(wanted: PartRows, { first, vital }: Urgencies, room: n
     number
   >;
   let left = room;
-  for (const [part, most] of rounds.flatMap((round) => Object.entries(round) as [keyof PartRows, number][])) {
-    const more = Math.max(0, Math.min(left, Math.min(most, wanted[part]) - rows[part]));
+  for (const [part, max] of rounds.flatMap((round) => Object.entries(round) as [keyof PartRows, number][])) {
+    const more = Math.max(0, Math.min(left, Math.min(max, wanted[part]) - rows[part]));
     rows[part] += more;
     left -= more;
   }

@@ -5,7 +5,7 @@ import { clipLine, fit, widthOf, type Line } from '../line.ts';
 import type { PictureStory } from './story.ts';
 import { showText } from './words.ts';
 
-const most = { stores: 3, documents: 3 } as const;
+const limits = { stores: 3, documents: 3 } as const;
 
 /** The documents of the chosen keys come first, and stand alone if there are any. */
 export function listStoreDocuments({ changedStores, keys }: PictureStory): readonly string[] {
@@ -16,14 +16,14 @@ export function listStoreDocuments({ changedStores, keys }: PictureStory): reado
 
 export function countStoreRows(story: PictureStory): number {
   const { length } = listStoreDocuments(story);
-  return length === 0 ? 0 : 2 + Math.min(most.documents, length);
+  return length === 0 ? 0 : 2 + Math.min(limits.documents, length);
 }
 
 export function drawStores(story: PictureStory, columns: number, rows: number): readonly Line[] {
   const canvas = new Canvas(columns, rows);
   const { box, rule, more } = story.glyphs;
   const names = listStoreDocuments(story);
-  const stores = story.changedStores.slice(0, rows < 3 ? 0 : most.stores);
+  const stores = story.changedStores.slice(0, rows < 3 ? 0 : limits.stores);
   const width = Math.max(8, Math.floor((columns + 1) / stores.length) - 3);
   const shown = names.slice(0, rows - 2).map((name) => showText(name, width >> 1, story));
   const nameWidth = Math.max(...shown.map((name) => widthOf(name)));

@@ -81,7 +81,7 @@ export interface SeenRepair {
 }
 
 /** With more shards, the boxes show only the log of the first one. */
-const mostLogs = 3;
+const maxLogs = 3;
 /** After this time, a write has reached all replicas that it will reach by itself. */
 const restMs = 500;
 
@@ -122,7 +122,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     wires: connectivity,
     shards,
     otherShards:
-      shards.length > mostLogs ? [] : shards.slice(1).map(({ shard }) => listStoryNodes(seen, shard)),
+      shards.length > maxLogs ? [] : shards.slice(1).map(({ shard }) => listStoryNodes(seen, shard)),
     changedStores: isDeepStrictEqual(seen.stores, before?.stores) ? [] : (seen.stores ?? []),
     formerLeader:
       before?.snapshot.nodes.find(({ id }) => id === (former?.writers[0] ?? former?.lastWriter)) ?? null,

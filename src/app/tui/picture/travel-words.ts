@@ -196,7 +196,7 @@ function describeChange(before: Snapshot, after: Snapshot, story: PictureStory):
 }
 
 /** A healthy link is faster, also on a busy machine. */
-const leastHeldMs = 300;
+const minHeldMs = 300;
 
 type Passing = Extract<Happening, { readonly message: unknown }>;
 
@@ -207,7 +207,7 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   const clauses = [...groups.values()].map((same) => {
     const { message, isLate } = same[0]!;
     const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
-    const wasHeld = isLate === true && (message.arrivedMs ?? 0) - message.sentMs >= leastHeldMs;
+    const wasHeld = isLate === true && (message.arrivedMs ?? 0) - message.sentMs >= minHeldMs;
     if (isLate !== true || message.gist !== undefined || message.count === 0)
       return `${wasHeld ? 'a late message: ' : ''}${message.from} ${describeDeed(message, to, story)}`;
     return `${message.from} has sent ${nameCarried(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;

@@ -33,8 +33,8 @@ export interface TravelOptions {
 /** The rate of a link is shown for this long after the look that has measured it. */
 export const rateLastsMs = 3000;
 /** A few writes are seen one by one, so a link counts them only from this number on. */
-const leastCounted = 8;
-const mostTokens = 3;
+const minCounted = 8;
+const maxTokens = 3;
 
 /** Says what is on each link, for one direction at a time. */
 export class LinkLoads {
@@ -83,7 +83,7 @@ export class LinkLoads {
         ({ place, state, message }) => `${Math.round(place * 10)} ${state} ${message.count > 0}`,
       ).values(),
     ];
-    if (together.length > mostTokens) return [{ forms: this.#labelAll(own), place: 0.5, isLost: false }];
+    if (together.length > maxTokens) return [{ forms: this.#labelAll(own), place: 0.5, isLost: false }];
     return together.map((all) => ({
       forms:
         all.length === 1 || !isFollowed(all[0]!.message)
@@ -122,8 +122,8 @@ export class LinkLoads {
     if (own[0]?.class === 'custom') return this.#labelTypes(own.filter(({ isDropped }) => !isDropped));
     const times = own.reduce((sum, one) => sum + one.count, 0);
     const writes = countDistinctWrites(own);
-    if (writes === 1 && times >= leastCounted) return [`1 write, ${times} times`, `${times} times`];
-    if (writes < leastCounted) return [];
+    if (writes === 1 && times >= minCounted) return [`1 write, ${times} times`, `${times} times`];
+    if (writes < minCounted) return [];
     const isWhole = this.#isCountWhole && !directions.some((link) => this.#fullLinks?.has(link.join(' ')));
     const number = this.#spanMs === null ? writes : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
     const amount = `${number}${isWhole ? '' : '+'}`;
@@ -184,7 +184,7 @@ export class LinkLoads {
     const messages = all.map(({ message }) => message);
     if (messages[0]!.class === 'custom') return this.#labelTypes(messages);
     const [total, { from, to }] = [countDistinctWrites(messages), messages[0]!];
-    if (total > mostTokens && !isWhole && !this.#knowsAllWaiting(from, to))
+    if (total > maxTokens && !isWhole && !this.#knowsAllWaiting(from, to))
       return [`${total}+ writes`, `${total}+`];
     return labelWrites(
       messages.flatMap(({ writes }) => writes),

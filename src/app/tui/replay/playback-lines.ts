@@ -5,7 +5,7 @@ import type { ReplayView, Scene } from '../scene.ts';
 import type { TimelineMark } from './timeline.ts';
 import { quietEdgeMs } from './playback.ts';
 
-const leastBar = 8;
+const minBarWidth = 8;
 
 /** The first gap of the recording, if it has any, and the line with direction, speed and position. */
 export function drawPlayback(scene: Scene, replay: ReplayView, columns: number): readonly Line[] {
@@ -41,7 +41,7 @@ function drawPosition(scene: Scene, replay: ReplayView, columns: number): Line {
   ];
   const right: Line = [['dim', ` ${end}${skipsQuiet ? '' : ' no skips'} `]];
   const width = columns - widthOfLine([...left, ...right]);
-  return width < leastBar ? left : [...left, ...drawBar(scene, replay, width), ...right];
+  return width < minBarWidth ? left : [...left, ...drawBar(scene, replay, width), ...right];
 }
 
 function drawBar({ glyphs }: Scene, { run, marks, playback }: ReplayView, width: number): Line {

@@ -6,12 +6,12 @@ import type { KeyEffect } from '../view-state.ts';
 import { Player } from './player.ts';
 
 /** A timer that is later than this was suspended, and the replay does not make up for that time. */
-const mostLateMs = 1000;
-const leastEveryMs = 15;
+const maxLateMs = 1000;
+const minIntervalMs = 15;
 
 /** Plays a run until the user leaves or the signal aborts. Gives the terminal back before it returns or throws. */
 export async function showReplay(replay: ReplayResult, io: ScreenIo): Promise<void> {
-  const everyMs = Math.max(leastEveryMs, replay.options.everyMs);
+  const everyMs = Math.max(minIntervalMs, replay.options.everyMs);
   const player = new Player(replay, {
     called: io.called,
     painter: painterOf(io.colour),
@@ -30,7 +30,7 @@ export async function showReplay(replay: ReplayResult, io: ScreenIo): Promise<vo
     const since = performance.now();
     timer = setTimeout(() => {
       timer = undefined;
-      player.play(Math.min(performance.now() - since, everyMs + mostLateMs));
+      player.play(Math.min(performance.now() - since, everyMs + maxLateMs));
       keepPlaying();
       stage.changed(true);
     }, everyMs);

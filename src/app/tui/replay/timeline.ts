@@ -5,7 +5,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
 import { findLastCommand } from '../../observe/observation.ts';
 import { RecordedObserver } from '../../observe/recorded-observer.ts';
-import { advance, mostEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
+import { advance, maxEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
 import { endsProcess } from '../../../model/node-states.ts';
 import { isOneOf } from '../../../replication/events/event.ts';
@@ -65,7 +65,7 @@ export class ReplayTimeline {
     const whole = snapshots[end - 1]!;
     const [first, ...others] = eachShard(whole) as [Snapshot, ...Snapshot[]];
     const happened = countUntil(this.run.events, nowMs);
-    const events = this.run.events.slice(Math.max(0, happened - mostEvents), happened);
+    const events = this.run.events.slice(Math.max(0, happened - maxEvents), happened);
     const now = this.#observer.lookAt(nowMs);
     const command = findLastCommand(now);
     return {

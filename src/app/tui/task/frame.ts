@@ -18,7 +18,7 @@ import type { PromptEntry, PromptModel } from './prompt-model.ts';
 
 /** The title, the rule below the head, the prompt and the footer. */
 const fixedRows = 4;
-const leastRows = { picture: 9, output: 2 } as const;
+const minRows = { picture: 9, output: 2 } as const;
 const goodRows = { picture: 11, output: 4 } as const;
 
 /** The lines of a screen with a prompt, formatted for the terminal. Also tells the model how far its entries can scroll. */
@@ -26,7 +26,7 @@ export function promptLines(model: PromptModel, painter: Painter): readonly stri
   const { size, glyphs, ascii } = model;
   const free = Math.max(0, size.rows - fixedRows);
   const head = model.drawHead(
-    Math.max(3, free - leastRows.picture - leastRows.output),
+    Math.max(3, free - minRows.picture - minRows.output),
     free - goodRows.picture - goodRows.output,
   );
   const lines = head.lines.slice(0, Math.max(0, free - 1));
@@ -45,8 +45,8 @@ export function promptLines(model: PromptModel, painter: Painter): readonly stri
 function drawBody(model: PromptModel, room: number): readonly Line[] {
   const blocks = model.entries.map((entry) => drawEntry(model, entry));
   const [all, last] = [blocks.flat(), blocks.at(-1) ?? []];
-  const wanted = Math.min(room - leastRows.output, Math.max(leastRows.picture, Math.round(room * 0.66)));
-  const pictureRows = wanted < leastRows.picture - 3 ? 0 : wanted;
+  const wanted = Math.min(room - minRows.output, Math.max(minRows.picture, Math.round(room * 0.66)));
+  const pictureRows = wanted < minRows.picture - 3 ? 0 : wanted;
   const hasRule = pictureRows > 0 && room - pictureRows >= goodRows.output;
   const outputRows = room - pictureRows - Number(hasRule);
   const rows = Math.max(0, room - 1);

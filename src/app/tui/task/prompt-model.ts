@@ -18,7 +18,7 @@ import type { Size } from '../scene.ts';
 import { LineEditor } from './line-editor.ts';
 
 const observeEveryMs = 1000;
-const mostEntries = 200;
+const maxEntries = 200;
 
 /** Returns whole words, and the end of the line that they replace. `before` and `root` name the cluster. */
 export type CompleteLine = (
@@ -185,7 +185,7 @@ export abstract class PromptModel {
 
   /** Adds an entry. `wantsRoom`: the learner has asked to read it. */
   protected say(entry: PromptEntry, wantsRoom = false): void {
-    this.entries = [...this.entries, entry].slice(-mostEntries);
+    this.entries = [...this.entries, entry].slice(-maxEntries);
     this.scroll = null;
     this.wantsRoom = wantsRoom;
     this.host.onChange();

@@ -5,9 +5,9 @@ import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
 import { rule } from './rule.ts';
 
-const mostKeyCells = 24;
+const maxKeyCells = 24;
 /** Every frame formats these rows, so there are few. The filter finds the others. */
-const mostRows = 100;
+const maxRows = 100;
 
 /** A value or its siblings, in at most `width` cells. */
 export function formatSiblings(values: KeyValues, width: number, { ascii, glyphs }: Scene): string {
@@ -26,8 +26,8 @@ export function listEqualKeys(diff: ClusterDiff, scene: Scene, columns: number):
   const all = sample.filter(([key]) => !listed.has(key) && passes(state.filter, key));
   const unread = (reference?.keys ?? 0) - sample.length;
   if (all.length === 0 || compared.length === 0) return [];
-  const shown = all.slice(0, mostRows);
-  const names = shown.map(([key]) => formatSiblings(key, mostKeyCells, scene));
+  const shown = all.slice(0, maxRows);
+  const names = shown.map(([key]) => formatSiblings(key, maxKeyCells, scene));
   const width = Math.max(...names.map(widthOf));
   const ids = someOf(compared.map(({ node }) => node));
   const where =

@@ -14,13 +14,13 @@ import { isOneOf } from '../../../replication/events/event.ts';
  */
 export const eventsView: View = (scene, size) => eventLines(scene, size, scene.state.scroll);
 
-const mostLanes = 16;
+const maxLanes = 16;
 
 /** The newest events that fit, or older ones if the user has scrolled by `scroll` lines. */
 export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number): ViewBody {
   const { glyphs, state, snapshot } = scene;
   const ids = snapshot.nodes.map(({ id }) => id);
-  const lanes = ids.length <= mostLanes && columns >= 56 + ids.length * 3;
+  const lanes = ids.length <= maxLanes && columns >= 56 + ids.length * 3;
   const filter = state.view === 'events' ? state.filter : '';
   const leaders = scene.kind.face.leaderPer === null ? [] : snapshot.health.shards[0]?.writers;
   const found = eventRows(scene.events, filter, leaders);

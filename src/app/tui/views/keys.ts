@@ -23,10 +23,10 @@ interface Row {
 }
 
 /** The smallest width of a value, in characters. */
-const leastCell = 8;
+const minCellWidth = 8;
 /** The largest number of lines about nodes above the keys. */
-const mostStates = 4;
-const mostConflicts = 200;
+const maxStates = 4;
+const maxConflicts = 200;
 
 const tablesDiffer: Line = [['caution', 'tables differ: the command diff shows the rows']];
 
@@ -76,7 +76,7 @@ const differencesView: View = (scene, { columns, rows }) => {
     return table([[['dim', why]]]);
   }
   const alike = alikeOf(nodes);
-  const shown = alike.slice(0, Math.max(1, Math.floor((columns - 40) / (leastCell + 2)) - 1));
+  const shown = alike.slice(0, Math.max(1, Math.floor((columns - 40) / (minCellWidth + 2)) - 1));
   const hidden = alike.slice(shown.length).flat();
   if (hidden.length > 0) {
     head.splice(-1, 0, [['caution', `no space for the values of ${someOf(hidden)}`]]);
@@ -101,7 +101,7 @@ export const keysView: View = (scene, size) => {
     ...above.lines,
     [['dim', above.note]] satisfies Line,
     title,
-    ...conflictLines(conflicts.slice(0, mostConflicts), scene, size.columns),
+    ...conflictLines(conflicts.slice(0, maxConflicts), scene, size.columns),
   ];
   return scrolled(lines, size.rows, state.scroll);
 };
@@ -144,7 +144,7 @@ function columnsFor(
   width: number,
 ): readonly Column<Row>[] {
   const cells = nodes.length + 2;
-  const each = Math.max(leastCell, Math.min(28, Math.floor((width - 26) / cells) - 2));
+  const each = Math.max(minCellWidth, Math.min(28, Math.floor((width - 26) / cells) - 2));
   const value = (text: KeyDiff['node']): string => formatSiblings(text, each, scene);
   return [
     {
@@ -185,7 +185,7 @@ function statesOf(nodes: readonly NodeResult[]): readonly Line[] {
   }
   const order = ['bad', 'caution', 'dim', 'good'];
   const all = [...said.values()].toSorted((a, b) => order.indexOf(a.span[0]) - order.indexOf(b.span[0]));
-  const shown = all.length <= mostStates ? all : all.slice(0, mostStates - 1);
+  const shown = all.length <= maxStates ? all : all.slice(0, maxStates - 1);
   const others = all.slice(shown.length).flatMap(({ ids }) => ids);
   return [
     ...shown.map(({ span, ids }): Line => [`${ids.join(' ')} `, span]),

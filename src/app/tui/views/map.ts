@@ -8,7 +8,7 @@ import { eventLines } from './events.ts';
 import { faultLines } from './faults.ts';
 
 /** A shorter list of events would say too little. */
-const leastEventRows = 4;
+const minEventRows = 4;
 
 /** The picture of the cluster. Faults and the newest events take the rows that it leaves. */
 export const mapView: View = (scene, { columns, rows }) => {
@@ -30,7 +30,7 @@ export const mapView: View = (scene, { columns, rows }) => {
   if (faults.length > 0 && top.length + faults.length < rows) top.push([], ...faults);
   const left = rows - top.length - 1;
   return body(
-    left < leastEventRows || scene.events.length === 0
+    left < minEventRows || scene.events.length === 0
       ? top
       : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
     // The lines above the picture already show the present.

@@ -13,7 +13,7 @@ interface Row {
   readonly value: Span;
 }
 
-const mostKeyCells = 24;
+const maxKeyCells = 24;
 
 /** A table with a line for each version of each key, and the nodes that have it. */
 export function placedLines(keys: readonly PlacedKey[], { ascii, glyphs }: Scene): readonly Line[] {
@@ -34,7 +34,7 @@ export function placedLines(keys: readonly PlacedKey[], { ascii, glyphs }: Scene
   );
   const widest = Math.max(...rows.map(({ key }) => widthOf(key)));
   const columns: readonly Column<Row>[] = [
-    { title: 'key', width: Math.min(mostKeyCells, Math.max(3, widest)), cell: ({ key }) => ['bold', key] },
+    { title: 'key', width: Math.min(maxKeyCells, Math.max(3, widest)), cell: ({ key }) => ['bold', key] },
     { title: 'on', cell: ({ nodes }) => nodes },
     { title: 'version', cell: ({ at }) => ['dim', at] },
     { title: 'value', cell: ({ value }) => value },

@@ -26,7 +26,7 @@ const blank = /(?:[ \t-\r]+|\xEF\xBB\xBF)*/y;
 /** No opener of a comment, and no name of a client's command, is longer. */
 const lookahead = 32;
 /** The memory keeps only the start of a longer statement, unless the whole file fits one request. */
-const mostStatementBytes = 2 ** 20;
+const maxStatementBytes = 2 ** 20;
 
 export class DumpCursor {
   at = 0;
@@ -43,7 +43,7 @@ export class DumpCursor {
   /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
   take<T extends { readonly end: number }>(
     scan: Scan<T>,
-    mostBytes = windowBytes,
+    maxBytes = windowBytes,
   ): DumpStatement & { readonly found: T } {
     const { at } = this;
     for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
@@ -51,7 +51,7 @@ export class DumpCursor {
       const found = scan(window, from);
       const isSure =
         found.end + lookahead <= window.length || this.#offset + window.length >= this.file.length;
-      if (!isSure && found.end - from <= mostBytes) continue;
+      if (!isSure && found.end - from <= maxBytes) continue;
       this.at += found.end - from;
       return { at, text: window.slice(from, found.end), found };
     }
@@ -64,8 +64,8 @@ export class DumpCursor {
   }
 
   /** Without its line break. Of a line with more than `mostBytes`, it may take only a part. */
-  takeLinePart(mostBytes: number): DumpStatement {
-    const { at, text } = this.take(findLineEnd, mostBytes);
+  takeLinePart(maxBytes: number): DumpStatement {
+    const { at, text } = this.take(findLineEnd, maxBytes);
     return { at, text };
   }
 
@@ -109,9 +109,9 @@ export class DumpCursor {
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
     const { file } = this;
     const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
-    const mostBytes = file.length > inputLimits.sql.bytes ? mostStatementBytes : Infinity;
-    const { at, text, found } = this.take(scan, mostBytes);
-    const long = text.length > mostBytes ? scanLongStatement(file, at, grammar, delimiter) : null;
+    const maxBytes = file.length > inputLimits.sql.bytes ? maxStatementBytes : Infinity;
+    const { at, text, found } = this.take(scan, maxBytes);
+    const long = text.length > maxBytes ? scanLongStatement(file, at, grammar, delimiter) : null;
     // A server would refuse it too, but PostgreSQL would quote the rest of the file.
     if (long?.isCut === true) throw new DumpError(at, 'a quote or a comment of this statement has no end');
     const [span, offset] = long === null ? [found, at - found.start] : [long, 0];
@@ -120,7 +120,7 @@ export class DumpCursor {
     const hasDelimiter = offset + span.end < file.length;
     const end = offset + (hasDelimiter ? span.end : span.to);
     this.at = hasDelimiter ? end + delimiter.length : end;
-    if (end - at <= mostBytes) return { at, text: text.slice(0, end - at), backslash };
+    if (end - at <= maxBytes) return { at, text: text.slice(0, end - at), backslash };
     this.#window = '';
     return { at, text: file.read(at, at + windowBytes), whole: { file, at, end }, backslash };
   }

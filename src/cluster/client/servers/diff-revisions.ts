@@ -9,7 +9,7 @@ import {
   type Revision,
 } from '../../../replication/revisions.ts';
 import {
-  mostEqualKeys,
+  maxEqualKeys,
   sampleKeys,
   type ClusterDiff,
   type DiffNodes,
@@ -56,7 +56,7 @@ export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: O
     keys: countKeys(({ joined }) => joined),
     leads: false,
   };
-  const listed = differing.length > 0 || ofUsers.length > mostEqualKeys ? differing : ofUsers;
+  const listed = differing.length > 0 || ofUsers.length > maxEqualKeys ? differing : ofUsers;
   return {
     reference: unread.size < members.length ? reference : null,
     nodes,

@@ -10,12 +10,12 @@ import {
 } from '../../../wire/postgres/reads/repeatable.ts';
 import { PgSources } from '../../../wire/postgres/reads/sources.ts';
 import { compareAnswers, type Compared } from '../../../wire/reads/compare-answers.ts';
-import { answerTooLong, mostAnswerBytes, type Repeated } from '../../../wire/reads/read.ts';
+import { answerTooLong, maxAnswerBytes, type Repeated } from '../../../wire/reads/read.ts';
 import type { ReplayPoint } from '../../../wire/reads/visibility.ts';
 import { type PgConnection, quotePgText } from '../connection.ts';
 import { SharedPgConnection } from './shared-connection.ts';
 
-const mostSnapshots = 8;
+const maxSnapshots = 8;
 
 /** A query whose rows a policy would filter fails without `row_security`. */
 const begin = `begin isolation level repeatable read read only; set local row_security = off;
@@ -44,7 +44,7 @@ export class PgReadRepeater {
 
   constructor(endpoint: Endpoint) {
     this.#runner = new SharedPgConnection(endpoint);
-    this.#holders = Array.from({ length: mostSnapshots }, () => new SharedPgConnection(endpoint));
+    this.#holders = Array.from({ length: maxSnapshots }, () => new SharedPgConnection(endpoint));
   }
 
   repeat(read: PgSuspectRead): Promise<Repeated> {
@@ -115,7 +115,7 @@ async function runOnce(
     `rollback; ${begin}; set transaction snapshot ${quotePgText(snapshot.id)}; select ${copies.join(', ')}`,
   );
   if (begun.error !== null) return explainError(begun.error);
-  const { answer, error } = await connection.sendMessages(request, mostAnswerBytes);
+  const { answer, error } = await connection.sendMessages(request, maxAnswerBytes);
   if (error !== null) return error.code === errorCode ? { kind: 'same' } : explainError(error);
   if (answer === null) return { kind: 'unknown', reason: answerTooLong };
   const locks = await connection.send(

@@ -11,7 +11,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { covers, positionOfDot } from '../../../replication/version-vector.ts';
 import {
-  mostEqualKeys,
+  maxEqualKeys,
   sampleKeys,
   type ClusterDiff,
   type Holding,
@@ -89,7 +89,7 @@ function placedIn(
     nodes.flatMap((one) => (one.state === 'unknown' ? [] : one.keys.map(({ key }) => key))),
   );
   const isListed = (key: string): boolean =>
-    differing.size === 0 ? known.size <= mostEqualKeys : differing.has(key);
+    differing.size === 0 ? known.size <= maxEqualKeys : differing.has(key);
   return [...known]
     .filter(([key]) => isListed(key))
     .toSorted(([a], [b]) => compareText(a, b))

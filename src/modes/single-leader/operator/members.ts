@@ -31,7 +31,7 @@ import { shardField } from './running-node.ts';
 const confirmMs = 10_000;
 /** A leader has this long to reach a node that has just started, or whose links have just healed. */
 const reconnectMs = 3000;
-const leastPauseMs = 10;
+const minPauseMs = 10;
 /** An old leader lives on for this time and sends its clients to the new one. A write that meets its end is unknown. */
 const redirectMs = 500;
 
@@ -99,7 +99,7 @@ async function awaitReconnection(
       removal.item({ progress: 'waiting until the leader hears all nodes that run' });
     return shards;
   };
-  return await pollUntil(look, { pauseMs: growingPause(leastPauseMs), withinMs: reconnectMs, isDone });
+  return await pollUntil(look, { pauseMs: growingPause(minPauseMs), withinMs: reconnectMs, isDone });
 }
 
 function suspectsReachableNode({ leader, answered }: LedShard): boolean {
@@ -150,7 +150,7 @@ async function awaitRemoval(
     return { ...open[shard], ...shardField(dependencies, shard) };
   };
   const open = await pollUntil(findOpen, {
-    pauseMs: growingPause(leastPauseMs),
+    pauseMs: growingPause(minPauseMs),
     withinMs,
     isDone: (facts) => facts === null,
   });

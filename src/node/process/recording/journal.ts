@@ -95,13 +95,13 @@ export class LineJournal {
   }
 
   #openNext(): number {
-    const { dir, mostBytes } = this.#target;
+    const { dir, mostBytes: maxBytes } = this.#target;
     const files = listJournals(dir).get(this.#name) ?? [];
-    let bytes = mostBytes / parts;
+    let bytes = maxBytes / parts;
     for (const { path } of files.toReversed()) {
       // Even an empty file takes a block, and counting it limits the number of files.
       bytes += Math.max(4096, statSync(path).size);
-      if (bytes > mostBytes && path !== files.at(-1)?.path) rmSync(path);
+      if (bytes > maxBytes && path !== files.at(-1)?.path) rmSync(path);
     }
     return openSync(join(dir, `${this.#name}.${(files.at(-1)?.number ?? 0) + 1}.ndjson`), 'wx', 0o600);
   }

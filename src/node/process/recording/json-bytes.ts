@@ -1,11 +1,11 @@
-import { mostNoteCharacters, shortenForNote } from '../../../replication/message-notes.ts';
+import { maxNoteCharacters, shortenForNote } from '../../../replication/message-notes.ts';
 
 const [quote, comma, zero, opening, backslash, closing] = [0x22, 0x2c, 0x30, 0x5b, 0x5c, 0x5d];
 const ellipsis = Buffer.from('…');
 /** Room for any number or plain text, with its punctuation. */
-const plainBytes = mostNoteCharacters + 16;
+const plainBytes = maxNoteCharacters + 16;
 const firstBytes = 16 * 1024;
-const mostKeptBytes = 256 * 1024;
+const maxKeptBytes = 256 * 1024;
 
 /**
  * Collects the items of a JSON list as bytes. Texts outside of objects are shortened as by `shortenForNote`.
@@ -28,7 +28,7 @@ export class JsonBytes {
   /** Returns the items with commas between them, and begins anew. The next `add` overwrites the result. */
   take(): Buffer {
     const items = this.#bytes.subarray(0, Math.max(0, this.#length - 1));
-    if (this.#bytes.length > mostKeptBytes) this.#bytes = Buffer.allocUnsafeSlow(firstBytes);
+    if (this.#bytes.length > maxKeptBytes) this.#bytes = Buffer.allocUnsafeSlow(firstBytes);
     this.#length = 0;
     return items;
   }
@@ -69,7 +69,7 @@ export class JsonBytes {
 
   #writeText(text: string, from: number): number {
     const bytes = this.#makeRoom(from, plainBytes);
-    const length = Math.min(text.length, mostNoteCharacters);
+    const length = Math.min(text.length, maxNoteCharacters);
     let at = from;
     bytes[at++] = quote;
     for (let i = 0; i < length; i += 1) {

@@ -17,7 +17,7 @@ export interface RespCommand {
   readonly usage: string;
   readonly summary: string;
   /** The smallest and the largest number of arguments after the name. */
-  readonly arity: readonly [least: number, most: number];
+  readonly arity: readonly [min: number, max: number];
   readonly kind: 'read' | 'write' | 'connection' | 'node';
   /** Which arguments are keys, for tools that route by key. */
   readonly keys: 'none' | 'first' | 'all';
@@ -117,8 +117,8 @@ export function takeShard(
 
 export const noSuchShard = error('ERR no such shard');
 
-/** A whole number from 0 to `most`, or null. */
-export function parseCount(text: string, most = Number.MAX_SAFE_INTEGER): number | null {
+/** A whole number from 0 to `max`, or null. */
+export function parseCount(text: string, max = Number.MAX_SAFE_INTEGER): number | null {
   const count = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-  return count <= most ? count : null;
+  return count <= max ? count : null;
 }

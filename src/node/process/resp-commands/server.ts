@@ -98,12 +98,12 @@ function describeCommands(
 }
 
 /** Name, arity, flags, first key, last key, step. The arity counts the name; a negative one is a minimum. */
-function commandInfo({ name, arity: [least, most], kind, keys }: RespCommand): RespValue {
+function commandInfo({ name, arity: [min, max], kind, keys }: RespCommand): RespValue {
   const flags = kind === 'write' ? ['write'] : kind === 'read' ? ['readonly'] : ['fast'];
   const indexes = keys === 'none' ? [0, 0, 0] : keys === 'first' ? [1, 1, 1] : [1, -1, 1];
   return array([
     respBulk(name.toLowerCase()),
-    respInteger(least === most ? least + 1 : -(least + 1)),
+    respInteger(min === max ? min + 1 : -(min + 1)),
     array(flags.map((text) => ({ kind: 'simple', text }))),
     ...indexes.map(respInteger),
   ]);

@@ -7,7 +7,7 @@ import type { Ledger } from './ledger.ts';
 import type { PeerLeader } from './peer.ts';
 
 /** A slow detour gets twice as much time at each try, up to this many times the first wait. */
-const mostPatience = 16;
+const maxPatience = 16;
 
 interface Stall {
   /** The last change of the origin that this leader has. */
@@ -42,7 +42,7 @@ export class Detours {
         this.#stalls.set(origin, { counter, sinceMs: this.#core.now, tries: 0 });
       else if (
         this.#core.now - stall.sinceMs >=
-        this.#waitMs(origin, heard) * Math.min(mostPatience, 2 ** stall.tries)
+        this.#waitMs(origin, heard) * Math.min(maxPatience, 2 ** stall.tries)
       )
         this.#ask(helpers[stall.tries % helpers.length]!, origin, stall);
     }

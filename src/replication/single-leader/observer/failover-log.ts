@@ -4,7 +4,7 @@ import { parseEpoch } from '../../position.ts';
 import type { FailoversView, FailoverView } from './view.ts';
 
 /** Every snapshot has the list, so it must not grow for ever. */
-const mostListed = 100;
+const maxListed = 100;
 
 const noFailovers: FailoversView = { count: 0, unnecessary: 0, list: [] };
 
@@ -68,7 +68,7 @@ export class FailoverLog {
     this.view = {
       count: count + 1,
       unnecessary: unnecessary + Number(isUnnecessary),
-      list: [...list, failover].slice(-mostListed),
+      list: [...list, failover].slice(-maxListed),
     };
   }
 }

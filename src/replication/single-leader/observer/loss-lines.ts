@@ -21,8 +21,8 @@ function lossText({ acknowledged, perhaps, complete, unseen }: LostView): Health
     ...(maybe === 0 ? [] : [`${known === 0 ? count(maybe, 'write') : maybe} ${lostPerhaps(known, maybe)}`]),
   ];
   const more = unseen.length === 0 ? '' : `; there may be more on disk ${unseen.join(', ')}`;
-  const least = known === 0 || complete ? '' : 'at least ';
-  return { text: `${least}${parts.join(', ')}${more}`, topic: 'lost-writes', brief: least + parts[0]! };
+  const atLeast = known === 0 || complete ? '' : 'at least ';
+  return { text: `${atLeast}${parts.join(', ')}${more}`, topic: 'lost-writes', brief: atLeast + parts[0]! };
 }
 
 function lostPerhaps(known: number, maybe: number): string {

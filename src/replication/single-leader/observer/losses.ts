@@ -13,7 +13,7 @@ import {
   type Position,
   lastIndexOfEpoch,
 } from '../../position.ts';
-import { leastCopies } from '../ack-rule.ts';
+import { minCopies } from '../ack-rule.ts';
 import { fullMembersOf } from '../membership.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
 import type { SingleLeaderStatus } from '../status.ts';
@@ -192,7 +192,7 @@ export function copiesNeededBy({
   membership,
 }: Pick<SingleLeaderStatus, 'settings' | 'membership'>): number {
   const defaults = Object.fromEntries(singleLeaderOptions.map(({ name, fallback }) => [name, fallback]));
-  return leastCopies(readSettings({ ...defaults, ...settings }), fullMembersOf(membership).length);
+  return minCopies(readSettings({ ...defaults, ...settings }), fullMembersOf(membership).length);
 }
 
 /** The knowledge of one disk about a lost write that it had. */

@@ -15,9 +15,9 @@ export function findLeaderObstacle({
   if (replica['lease'] === false) return { why: 'leader without lease' };
   // A server with this option never waits. It sees a closed connection at once, and a silent one after the timeout.
   if ('min-replicas' in options) {
-    const least = Number(options['min-replicas']);
-    const afterMs = alive.length < least ? 0 : electionTimeoutMs;
-    return heard.length < least ? { why: 'too few followers', afterMs } : null;
+    const minReplicas = Number(options['min-replicas']);
+    const afterMs = alive.length < minReplicas ? 0 : electionTimeoutMs;
+    return heard.length < minReplicas ? { why: 'too few followers', afterMs } : null;
   }
   const needed = copiesRequired(sync, members.length);
   if (reached.length >= needed.count && [null, node, ...reached].includes(needed.node)) return null;

@@ -175,7 +175,7 @@ function* catchUp(
 ): OperatorSteps<Promoted | 'near'> {
   const goal = leader.status.received;
   let gap = gapOf(leader, own);
-  let least = { missing: countMissing(gap), atMs: first.nowMs };
+  let minGap = { missing: countMissing(gap), atMs: first.nowMs };
   let [current, node] = [leader, own];
   while (!hasDurably(node.status, goal) || !isNear(node.status, current.status)) {
     if (plan.isCancelled()) return { type: 'cancelled' };
@@ -191,8 +191,8 @@ function* catchUp(
     // Suspicion alone proves nothing: the leader needs a moment to reach a node that has just started.
     const isCutOff =
       current.status.suspects.includes(plan.node) && plan.reaches?.(leader.id, plan.node) === false;
-    if (missing < least.missing) least = { missing, atMs: seen.nowMs };
-    else if (seen.nowMs - least.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
+    if (missing < minGap.missing) minGap = { missing, atMs: seen.nowMs };
+    else if (seen.nowMs - minGap.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
   }
   return 'near';
 }

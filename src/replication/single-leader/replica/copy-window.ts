@@ -1,5 +1,5 @@
 /** The largest window fits into the queue of the bulk lane, so a held link drops nothing. */
-const windowBytes = { least: 256, most: 224 * 1024 };
+const windowBytes = { min: 256, max: 224 * 1024 };
 const chunksPerWindow = 4;
 /** Chunks may queue on the link for about this long. */
 const queueMs = 100;
@@ -10,7 +10,7 @@ const queueMs = 100;
  * the round trip stays near the shortest one.
  */
 export class CopyWindow {
-  bytes = windowBytes.least;
+  bytes = windowBytes.min;
   #shortestMs = Number.POSITIVE_INFINITY;
 
   get chunkBytes(): number {
@@ -19,8 +19,8 @@ export class CopyWindow {
 
   noteAck(bytes: number, roundTripMs: number): void {
     // The smallest window causes no queue, so a longer round trip then means that the link has changed.
-    if (this.bytes === windowBytes.least || roundTripMs < this.#shortestMs) this.#shortestMs = roundTripMs;
+    if (this.bytes === windowBytes.min || roundTripMs < this.#shortestMs) this.#shortestMs = roundTripMs;
     const change = roundTripMs - this.#shortestMs < queueMs ? bytes : -bytes / 2;
-    this.bytes = Math.min(Math.max(this.bytes + change, windowBytes.least), windowBytes.most);
+    this.bytes = Math.min(Math.max(this.bytes + change, windowBytes.min), windowBytes.max);
   }
 }

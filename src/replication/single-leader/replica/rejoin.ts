@@ -1,7 +1,7 @@
 import type { DiscardedEntry } from '../../discarded.ts';
 import { writeKinds, type Entry } from '../../entry.ts';
 import { formatPosition, type Position } from '../../position.ts';
-import { leastCopies } from '../ack-rule.ts';
+import { minCopies } from '../ack-rule.ts';
 import type { Core } from './core.ts';
 import type { FailoverSettings } from '../failover-options.ts';
 
@@ -32,7 +32,7 @@ export class Rejoin {
   /** Records entries that the log is about to lose, with all that shows whether they were acknowledged. */
   discard(entries: readonly Entry[]): void {
     const { settings, fullMembers, configIndex } = this.#core;
-    const needs = leastCopies(settings, fullMembers.length);
+    const needs = minCopies(settings, fullMembers.length);
     const kept = this.setting === 'keep' ? ({ kept: true } as const) : {};
     this.#core.discard(
       entries.map((entry): DiscardedEntry => {

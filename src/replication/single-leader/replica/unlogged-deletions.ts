@@ -4,7 +4,7 @@ import type { WriteOp } from '../../request.ts';
 import type { Core } from './core.ts';
 
 /** After this many keys, one event without a key stands for all others. */
-const mostKeys = 200;
+const maxKeys = 200;
 
 /**
  * A client may delete a key that only a lost write has created. The log does not show that, because nothing changes.
@@ -23,13 +23,13 @@ export class UnloggedDeletions {
     const { store } = this.#core;
     if (op.kind !== 'del' || store.log.epochs().length < 2) return;
     for (const key of op.keys) {
-      if (this.#reported.size > mostKeys) return;
+      if (this.#reported.size > maxKeys) return;
       const hash = hash48(key);
       const found = store.state.read({ kind: 'get', key });
       if (this.#reported.has(hash) || (found.kind === 'value' && found.value !== null)) continue;
       this.#reported.add(hash);
       const named =
-        this.#reported.size > mostKeys ? { key: null, hash: null } : { key: key.slice(0, 100), hash };
+        this.#reported.size > maxKeys ? { key: null, hash: null } : { key: key.slice(0, 100), hash };
       this.#core.trace('deleted-absent', { ...named, after: formatPosition(store.log.last()) });
     }
   }

@@ -87,10 +87,10 @@ export class LeaderlessClient implements TrialClient {
     const isNamed = !isWrite(op) && rng.chance(this.#options.named);
     const named = homes.filter(() => rng.chance(0.5));
     const replicas = named.length > 0 ? named : [rng.pick(homes)];
-    const most = isNamed ? replicas.length : homes.length;
+    const max = isNamed ? replicas.length : homes.length;
     const regional =
       isNamed || this.#layouts.settings.perRegion === null ? [] : ['local-quorum', 'each-quorum'];
-    const level = rng.pick(['one', 'quorum', 'all', ...regional, String(rng.between(1, most))]);
+    const level = rng.pick(['one', 'quorum', 'all', ...regional, String(rng.between(1, max))]);
     return {
       ...(context === undefined ? {} : { context }),
       ...(isNamed ? { replicas } : {}),

@@ -11,7 +11,7 @@ import type { LeaderlessJudge } from './judge.ts';
 export const leaderlessActions = ['repair', 'set', 'add-node', 'remove-node'] as const;
 
 const stepMs = 30;
-const mostNodes = 8;
+const maxNodes = 8;
 
 /** Orders repairs, changes settings, and moves keys with the plan that the supervisor uses. */
 export class LeaderlessOperator extends Operator {
@@ -72,7 +72,7 @@ export class LeaderlessOperator extends Operator {
 
   #addNode(rng: Rng): boolean {
     const world = this.#world;
-    if (world.ids.length >= mostNodes) return false;
+    if (world.ids.length >= maxNodes) return false;
     const region = this.#regions[rng.pick(world.ids)];
     world.add();
     if (region !== undefined) this.#regions[world.ids.at(-1)!] = region;

@@ -4,7 +4,7 @@ import type { DiskConfig } from './disk-configs.ts';
 import type { JudgedTurn } from './judged-turn.ts';
 
 /** A lease holds if the slowest clock runs at least at this share of the rate of the fastest. */
-const leastClockRatio = 0.8;
+const minClockRatio = 0.8;
 
 /** Tracks which promises still apply to a run. A promise ends for good when one of its assumptions is broken. */
 export class Assumptions {
@@ -30,7 +30,7 @@ export class Assumptions {
   }
 
   get hasGoodClocks(): boolean {
-    return this.#slowestClock >= leastClockRatio * this.#fastestClock;
+    return this.#slowestClock >= minClockRatio * this.#fastestClock;
   }
 
   noteTurn({ written }: JudgedTurn): void {

@@ -4,7 +4,7 @@ import { currentLeader, type AnsweredNode } from '../../../replication/single-le
 import type { World } from '../world.ts';
 
 const fewestNodes = 2;
-const mostNodes = 6;
+const maxNodes = 6;
 const removeWithinMs = 3000;
 
 /** Adds and removes nodes for the operator. Changes may overlap, because the leader must put them in order. */
@@ -18,7 +18,7 @@ export class Resizer {
   }
 
   add(answering: readonly AnsweredNode[]): boolean {
-    if (currentLeader(answering) === null || this.#world.nodes.size >= mostNodes) return false;
+    if (currentLeader(answering) === null || this.#world.nodes.size >= maxNodes) return false;
     this.#world.add();
     return true;
   }

@@ -4,8 +4,8 @@ import { singleLeader } from '../../../replication/single-leader/mode.ts';
 
 /** Draws valid live settings for a cluster with one leader. */
 export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Record<string, string>> {
-  const most = nodes.length - 1;
-  const counts = [Math.min(1, most), rng.between(Math.min(1, most), most)].map(String);
+  const max = nodes.length - 1;
+  const counts = [Math.min(1, max), rng.between(Math.min(1, max), max)].map(String);
   const sync = rng.pick(['none', ...counts, 'all', 'majority', rng.pick(nodes), rng.pick(nodes)]);
   const lost = nodes.includes(sync)
     ? ['block', 'degrade', 'handover', 'handover']

@@ -73,15 +73,15 @@ export const linKv: MessageWorkload = {
   planFinalRead: planRead,
 };
 
-/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `mostWrites`, a new key replaces a key. */
+/** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `maxWrites`, a new key replaces a key. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng }: MessageSetup,
   writeAt?: (chance: Rng) => number | undefined,
-  mostWrites = Infinity,
+  maxWrites = Infinity,
 ): Generator {
   const number = createNumbers(clients, firstValue);
   const own = forkClients(rng, clients);
-  const rotation = createRotation((i) => nameKey(firstKey + i), keys, mostWrites);
+  const rotation = createRotation((i) => nameKey(firstKey + i), keys, maxWrites);
   return {
     next(client) {
       const chance = own[client]!;

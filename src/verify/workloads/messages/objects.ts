@@ -93,7 +93,7 @@ export function listPossibleSums(operations: readonly Operation[]): ReadonlySet<
   return sums;
 }
 
-function defineCounter(name: string, summary: string, least: number): MessageWorkload {
+function defineCounter(name: string, summary: string, minDelta: number): MessageWorkload {
   const read = planRead('"value" must be a whole number', ({ value }) =>
     isWholeNumber(value) ? value : undefined,
   );
@@ -105,7 +105,7 @@ function defineCounter(name: string, summary: string, least: number): MessageWor
     claims: ['lost-updates', 'convergence'],
     create: (setup) =>
       mixReads(setup, read, (_client, chance) => {
-        const delta = least + chance.below(5 - least);
+        const delta = minDelta + chance.below(5 - minDelta);
         return { f: 'incr', key: null, value: delta, call: planChange({ type: 'add', delta }, delta) };
       }),
     planFinalRead: () => read,

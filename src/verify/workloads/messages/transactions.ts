@@ -15,7 +15,7 @@ import {
 type Step = readonly [f: 'r' | 'w' | 'append', key: string, value: number | null];
 
 /** As in Maelstrom. */
-const mostSteps = 4;
+const maxSteps = 4;
 const writesPerKey = 16;
 
 interface TxnWords extends Pick<MessageWorkload, 'name' | 'summary' | 'model'> {
@@ -62,7 +62,7 @@ function defineTransactions({ write, readValue, isReadValue, ...words }: TxnWord
       };
       return {
         next: (client) =>
-          plan(Array.from({ length: 1 + own[client]!.below(mostSteps) }, () => planStep(client))),
+          plan(Array.from({ length: 1 + own[client]!.below(maxSteps) }, () => planStep(client))),
         keys: () => rotation.all(),
       };
     },

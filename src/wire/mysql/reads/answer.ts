@@ -1,7 +1,7 @@
 import { addHash, hash48 } from '../../../lib/hash.ts';
 import { readLatin1, writeLatin1 } from '../../latin1.ts';
 import { defineColumn, showText, type AnswerColumn, type AnswerRow } from '../../reads/compare-answers.ts';
-import { mostAnswerBytes } from '../../reads/read.ts';
+import { maxAnswerBytes } from '../../reads/read.ts';
 import { readUtf8 } from '../../utf8.ts';
 import { measureMysqlValue, readMysqlValue } from '../parameters.ts';
 import { MysqlFields } from '../protocol.ts';
@@ -25,7 +25,7 @@ export class MysqlAnswerNotes implements MysqlRawRows {
 
   /** At the leader, only the digest matters. */
   constructor(keepsRows: boolean) {
-    this.room = keepsRows ? mostAnswerBytes : -1;
+    this.room = keepsRows ? maxAnswerBytes : -1;
   }
 
   add(row: Uint8Array, length: number): void {

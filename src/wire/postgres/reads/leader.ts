@@ -7,7 +7,7 @@ import type { PgStatement } from '../statements.ts';
 import { mayPgWrite, type PgTransaction } from '../transaction.ts';
 import { identifyPgRead } from './naming.ts';
 
-const mostPatterns = 1000;
+const maxPatterns = 1000;
 
 /** Tells the check for stale reads what a session at the leader reads, and what its open transaction has written. */
 export class PgLeaderProbe implements OpenTransaction {
@@ -63,7 +63,7 @@ export class PgLeaderProbe implements OpenTransaction {
     if (isWrite(statement)) this.#wroteAt = reads?.countFindings() ?? 0;
     if (!this.isNews(statement)) return;
     this.#owesQuestion = true;
-    if (this.written === null || statement.kind === 'savepoint' || this.#known.size >= mostPatterns)
+    if (this.written === null || statement.kind === 'savepoint' || this.#known.size >= maxPatterns)
       this.#known.clear();
     this.#known.add(statement.wording.pattern);
   }

@@ -3,7 +3,7 @@ import { readLatin1 } from '../../latin1.ts';
 import { namesTableOf } from '../../reads/naming.ts';
 import {
   answerTooLong,
-  mostAnswerBytes,
+  maxAnswerBytes,
   type ReadMoment,
   type ReadWatch,
   type ReplicaRead,
@@ -61,7 +61,7 @@ const unrefreshedRoutine = 'ExecOpenScanRelation';
 const dataErrors = /^(?:21|22|P0)/;
 const setsSearchPath =
   /(?:^set (?:\w+ )?(?:search_path(?: ?=| to)|schema)|set_config\('search_path',)([^/]*)/i;
-const mostCursors = 1000;
+const maxCursors = 1000;
 
 /** Looks at each read of a session at a standby while the check for stale reads is on. README.md has the rules. */
 export class PgReadProbe {
@@ -153,7 +153,7 @@ export class PgReadProbe {
     this.#rows.add(type, bytes, isEnd);
     if (this.#answer !== null) {
       this.#progress.hasRows ||= type === 'D' || type === 'd';
-      if (this.#answer.length <= mostAnswerBytes) this.#answer.add(bytes);
+      if (this.#answer.length <= maxAnswerBytes) this.#answer.add(bytes);
       return;
     }
     if (!isEnd || (type !== 'C' && type !== 's')) return;
@@ -208,7 +208,7 @@ export class PgReadProbe {
     const moment = isShared
       ? this.#last!.moment
       : { acknowledged, database: session.database, replay: facts.replay };
-    if (this.#cursors.size >= mostCursors) this.#cursors.clear();
+    if (this.#cursors.size >= maxCursors) this.#cursors.clear();
     if (statement.words[0] === 'declare') this.#cursors.add((statement.words[1] ?? '').toLowerCase());
     const sharesLocks = session.transaction !== null;
     return (this.#last = { watch, statement, facts, moment, uncommitted, sharesLocks, hasRun: false });
@@ -280,7 +280,7 @@ export class PgReadProbe {
     if (texts.some((text) => /\bdblink\s*\(/i.test(text))) unfollowed = readsPgForeignData;
     const obstacle = hasRun
       ? usesPgCursor
-      : answer.length > mostAnswerBytes
+      : answer.length > maxAnswerBytes
         ? answerTooLong
         : findPgRepeatObstacle(statement);
     // The leader would ask the same other server, so an equal answer proves nothing.

@@ -1,7 +1,7 @@
 import type { SuspectRead } from '../../reads/read.ts';
 import type { ReplayPoint } from '../../reads/visibility.ts';
 import { decodePgText } from '../messages.ts';
-import { askForPgTables, hasPgLock, mayAskForPgTables, mostPgTables, namePgTables } from '../question.ts';
+import { askForPgTables, hasPgLock, mayAskForPgTables, maxPgTables, namePgTables } from '../question.ts';
 
 export type PgRows = readonly (readonly (string | null)[])[];
 
@@ -77,7 +77,7 @@ export function describePgUnfollowed(rows: PgRows, mayHide: (name: string) => bo
 
 /** Null if the list may be incomplete. */
 export function namePgReadTables(rows: PgRows): readonly string[] | null {
-  return rows.length < mostPgTables ? namePgTables(rows) : null;
+  return rows.length < maxPgTables ? namePgTables(rows) : null;
 }
 
 /** The server lists no setting such as `app.tenant`, so the names come from `PgSources.texts`. Null if they have none. */

@@ -1,5 +1,9 @@
 import { maxNodes } from '../../../../model/spec.ts';
-import { mostNodes, readLimits, type MachineLimits } from '../../../../cluster/supervisor/machine-limits.ts';
+import {
+  maxNodesFor,
+  readLimits,
+  type MachineLimits,
+} from '../../../../cluster/supervisor/machine-limits.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 export const limitsCheck: Check = { title: 'Limits', look: () => [limitsFinding(readLimits())] };
@@ -8,7 +12,7 @@ export const limitsCheck: Check = { title: 'Limits', look: () => [limitsFinding(
 const fewest = 3;
 
 export function limitsFinding(found: MachineLimits): MachineFinding {
-  const nodes = mostNodes(found);
+  const nodes = maxNodesFor(found);
   const say = (limit: number | null): string => (limit === null ? 'unlimited or not known' : String(limit));
   const what = `Open files ${say(found.openFiles)}, processes ${say(found.processes)}: enough for`;
   if (nodes >= maxNodes) return { level: 'ok', what: `${what} ${maxNodes} nodes, which is the maximum.` };

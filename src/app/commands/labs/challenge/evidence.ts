@@ -12,9 +12,9 @@ import type { Context } from '../../command.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
-const mostKept = 10;
+const maxKept = 10;
 /** The learner waits for the page, so it has at most so many operations, and as many messages. */
-const mostDrawn = 20_000;
+const maxDrawn = 20_000;
 
 /** A name with a dot at its start is no cluster. */
 export function findChallengesDir(root: string): string {
@@ -35,7 +35,7 @@ export function keepEvidence(
     one.isDirectory() ? join(all, one.name) : [],
   );
   const readTime = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  for (const old of folders.toSorted((a, b) => readTime(b) - readTime(a)).slice(mostKept))
+  for (const old of folders.toSorted((a, b) => readTime(b) - readTime(a)).slice(maxKept))
     rmSync(old, { recursive: true, force: true });
   copyRecording(dir, kept);
   for (const node of spec.nodes) {
@@ -64,6 +64,6 @@ export async function writePage(
   const { describeChallengeRun } = await import('../../../report/challenge-run.ts');
   const { writeReportFile } = await import('../../status/report-file.ts');
   context.progress('drawing the page');
-  const run = await describeChallengeRun({ ...openRun({ dir, load: null }), most: mostDrawn }, verdict);
+  const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
   await writeReportFile('challenge', file, [run], null);
 }

@@ -17,15 +17,15 @@ const usual = {
   clientsPerNode: 2,
   keys: 5,
 } as const;
-const mostClients = 1000;
+const maxClients = 1000;
 /** Such a history takes about a gigabyte while it is judged. */
-const mostOperations = 200_000;
+const maxOperations = 200_000;
 
-function decimal(placeholder: string, summary: string, least: number, most: number): Option<number | null> {
+function decimal(placeholder: string, summary: string, min: number, max: number): Option<number | null> {
   return parsedOption(placeholder, summary, (given) => {
     const number = /^\d+(?:\.\d+)?$/.test(given) ? Number(given) : Number.NaN;
-    if (!(number >= least && number <= most))
-      throw new UsageError(`a number from ${least} to ${most}, without a unit`);
+    if (!(number >= min && number <= max))
+      throw new UsageError(`a number from ${min} to ${max}, without a unit`);
     return number;
   });
 }
@@ -99,10 +99,9 @@ export function buildChallenge(workload: MessageWorkload, options: MaelstromValu
   const mistakes = {
     '--nodes and --node-count mean the same, but have different values.': (options.nodes ?? nodes) !== nodes,
     'A partition needs two nodes or more.': nemeses.includes('partition') && nodes < 2,
-    [`--concurrency gives ${clients} clients; a challenge has at most ${mostClients}.`]:
-      clients > mostClients,
-    [`--rate and --time-limit give more than ${mostOperations} requests, which is the limit.`]:
-      (ratePerS * forMs) / 1000 > mostOperations,
+    [`--concurrency gives ${clients} clients; a challenge has at most ${maxClients}.`]: clients > maxClients,
+    [`--rate and --time-limit give more than ${maxOperations} requests, which is the limit.`]:
+      (ratePerS * forMs) / 1000 > maxOperations,
     [`The workload ${workload.name} has no transactions, so --consistency-models does not fit.`]:
       options['consistency-models'] !== null && !workload.name.startsWith('txn-'),
     [`The workload ${workload.name} sends no topology.`]:

@@ -27,7 +27,7 @@ export interface FinishedChallenge extends ChallengeResult {
   readonly again: string;
 }
 
-const mostDrawn = 12;
+const maxDrawn = 12;
 const legend = '-| succeeded, -x failed, -? unknown.';
 const verdictWords = { passed: 'passed', failed: 'failed', 'not-decided': 'not decided' } as const;
 
@@ -44,7 +44,7 @@ export function describeSetting(
 }
 
 export function drawWitness({ operations }: JudgedDemand): readonly string[] {
-  return operations.length === 0 ? [] : drawLanes(operations.slice(-mostDrawn));
+  return operations.length === 0 ? [] : drawLanes(operations.slice(-maxDrawn));
 }
 
 export function describeChallenge(finished: FinishedChallenge, style: Style, columns?: number): string {
@@ -84,7 +84,7 @@ function describeWitness({ decisive, meanwhile }: FinishedChallenge, columns: nu
   const lanes = decisive === null ? [] : drawWitness(decisive);
   if (lanes.length === 0) return [];
   const fits = lanes.every((line) => countCells(line) <= columns);
-  const listed = decisive!.operations.slice(-mostDrawn).toSorted((a, b) => a.start - b.start);
+  const listed = decisive!.operations.slice(-maxDrawn).toSorted((a, b) => a.start - b.start);
   return [
     ...(fits ? lanes : listed.flatMap((one) => drawLanes([one]))),
     '',
