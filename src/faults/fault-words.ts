@@ -58,13 +58,15 @@ function describeLink(link: ParamsOf<'link'>): string {
   const kinds = classes.length > 0 ? classes : lanes;
   const areCopies = classes.length > 0 && classes.every((one) => copyClasses.includes(one));
   const what = areCopies ? 'copies' : `${joinWithAnd(kinds)} messages`.trim();
-  const chances = { lost: link.loss, duplicated: link.duplicate, reordered: link.reorder };
+  const probabilities = { lost: link.loss, duplicated: link.duplicate, reordered: link.reorder };
   const effects = [
     ...(delayMs > 0 ? [`${exactDuration(delayMs)} late`] : []),
     ...(jitterMs > 0 || latency !== undefined ? ['delayed at random'] : []),
     ...(bytesPerSecond === null ? [] : [`limited to ${describeBytes(bytesPerSecond)}/s`]),
-    ...Object.entries(chances).flatMap(([effect, chance]) =>
-      chance === 0 ? [] : `${effect}${chance < 1 ? ` (${Number((chance * 100).toPrecision(3))}%)` : ''}`,
+    ...Object.entries(probabilities).flatMap(([effect, probability]) =>
+      probability === 0
+        ? []
+        : `${effect}${probability < 1 ? ` (${Number((probability * 100).toPrecision(3))}%)` : ''}`,
     ),
   ];
   return `${what} ${formatEnds(link)}${both ? ' and back' : ''} are ${joinWithAnd(effects)}`;

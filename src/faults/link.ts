@@ -67,8 +67,8 @@ export const link: FlowFaultKind<'link'> = {
 
   format(params) {
     const { delayMs, jitterMs, bytesPerSecond, loss, duplicate, reorder, lanes, classes } = params;
-    const percent = (flag: string, chance: number): string[] =>
-      chance === 0 ? [] : [`${flag} ${Number((chance * 100).toFixed(4))}%`];
+    const percent = (flag: string, probability: number): string[] =>
+      probability === 0 ? [] : [`${flag} ${Number((probability * 100).toFixed(4))}%`];
     return [
       `link ${formatEnds(params)}`,
       ...(params.both ? ['--both'] : []),
@@ -132,13 +132,13 @@ function readMeasures({ values }: Words): Measures | string {
     if (ms === null || ms > maxDelayMs) return `${flag} must be a duration of at most 60s, such as 50ms`;
     durations[flag] = ms;
   }
-  const chances = { '--loss': 0, '--duplicate': 0, '--reorder': 0 };
+  const probabilities = { '--loss': 0, '--duplicate': 0, '--reorder': 0 };
   for (const flag of ['--loss', '--duplicate', '--reorder'] as const) {
     const text = values.get(flag);
     if (text === undefined) continue;
     const percent = parsePercent(text);
     if (percent === null) return `${flag} must be a percentage from 0% to 100%, such as 1%`;
-    chances[flag] = percent / 100;
+    probabilities[flag] = percent / 100;
   }
   const rate = values.get('--bandwidth');
   const bytesPerSecond = rate === undefined ? null : parseRate(rate);
@@ -149,9 +149,9 @@ function readMeasures({ values }: Words): Measures | string {
     delayMs: durations['--delay'],
     jitterMs: durations['--jitter'],
     bytesPerSecond,
-    loss: chances['--loss'],
-    duplicate: chances['--duplicate'],
-    reorder: chances['--reorder'],
+    loss: probabilities['--loss'],
+    duplicate: probabilities['--duplicate'],
+    reorder: probabilities['--reorder'],
   };
 }
 

@@ -1,7 +1,7 @@
 import { createRng } from './rng.ts';
 
 /** The random choices of one command: their seed, and what was chosen. */
-export interface Chance {
+export interface ChoiceRng {
   readonly seed: number;
   readonly drawn: readonly Draw[];
   /**
@@ -17,7 +17,7 @@ interface Draw {
   readonly chose: string;
 }
 
-export function createChance(seed: number): Chance {
+export function createChoiceRng(seed: number): ChoiceRng {
   const rng = createRng(seed);
   const drawn: Draw[] = [];
   return {

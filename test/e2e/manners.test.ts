@@ -10,7 +10,7 @@ import { commandNames, commands, type CommandName } from '../../src/app/commands
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/control/process-identity.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
-import { createChance } from '../../src/lib/chance.ts';
+import { createChoiceRng } from '../../src/lib/chance.ts';
 import { changing } from '../app/commands/changing.ts';
 import { recordIn } from './remains.ts';
 import { bin, cluster, shell } from './replab.ts';
@@ -232,7 +232,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
 
 function contextIn(root: string): Context {
   return {
-    ...{ cluster: 'c1', root, timeoutMs: 10_000, chance: createChance(1), last: null, bound: false },
+    ...{ cluster: 'c1', root, timeoutMs: 10_000, rng: createChoiceRng(1), last: null, bound: false },
     signal: new AbortController().signal,
     ...{ typedCluster: null, startsPrograms: true, takeSignals: () => () => {}, logLine: () => {} },
     progress: () => {},

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { createChance } from '../../src/lib/chance.ts';
+import { createChoiceRng } from '../../src/lib/chance.ts';
 
 test('the same seed over the same items gives the same draws, each item once', () => {
   const draws = (seed: number) => {
-    const chance = createChance(seed);
+    const chance = createChoiceRng(seed);
     const items = [1, 2, 3, 4].flatMap(() => chance.draw('it', ['a', 'b', 'c']));
     expect(chance.drawn).toEqual(items.map((chose) => ({ by: 'it', chose })));
     return items.join('');

@@ -19,7 +19,7 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { rootOfCluster } from '../../cluster/control/lab-cluster.ts';
 import { saveResult } from '../../cluster/control/saved-results.ts';
 import { stateRoot } from '../../cluster/control/state-dir.ts';
-import { createChance, type Chance } from '../../lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../lib/chance.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
 import type { HelpLayout } from './help.ts';
@@ -91,7 +91,7 @@ class Line {
       quiet: inherited.quiet !== undefined,
       suggests,
       style: plain,
-      chance: null,
+      rng: null,
       ...(calledAs === undefined ? {} : { calledAs }),
       ...(columns === undefined ? {} : { columns }),
       ...(errorColumns === undefined ? {} : { errorColumns }),
@@ -165,14 +165,14 @@ class Line {
     refuseEndless(command, input, this.host);
     const timeoutMs = timeoutOf(name, this.globals.timeout);
     checkSave(command, input, this.globals.save);
-    const chance = createChance(seedOf(name, this.globals.seed ?? command.seed?.toString()));
-    this.output = { ...this.output, chance };
-    this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
+    const rng = createChoiceRng(seedOf(name, this.globals.seed ?? command.seed?.toString()));
+    this.output = { ...this.output, rng };
+    this.running = { command, words, rng, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
     const runsProgram = 'command' in command.args;
     const progress = this.host.progress(!this.output.quiet && !this.output.json, runsProgram);
     if (file?.sentence && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
     try {
-      return await this.runInput(command, input, timeoutMs, chance, progress, file);
+      return await this.runInput(command, input, timeoutMs, rng, progress, file);
     } catch (error) {
       throw file !== null && error instanceof ReplabError ? file.locate(error) : error;
     } finally {
@@ -195,7 +195,7 @@ class Line {
     command: Command,
     input: AnyInput,
     timeoutMs: number | null,
-    chance: Chance,
+    rng: ChoiceRng,
     progress: ProgressLine,
     file: UsedOptionsFile | null,
   ): Promise<number> {
@@ -219,7 +219,7 @@ class Line {
         root: this.root(),
         timeoutMs: waitMs,
         hasDefaultTimeout: timeoutMs === null,
-        chance,
+        rng,
         isSeedGiven: globals.seed !== undefined,
         last: this.host.last ?? null,
         bound: this.host.bound ?? false,

@@ -4,14 +4,14 @@ import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { appendToCommandLog } from '../../cluster/control/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
-import type { Chance } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/chance.ts';
 import type { Command } from '../commands/command.ts';
 import { hidePassword } from '../../lib/url-password.ts';
 
 export interface RunningLine {
   readonly command: Command;
   readonly words: readonly string[];
-  readonly chance: Chance;
+  readonly rng: ChoiceRng;
   readonly isSeedGiven: boolean;
   readonly beganMs: number;
   /** The bytes that the command has read from standard input, or the first piece of many. */
@@ -40,13 +40,13 @@ export function logEndedLine(running: RunningLine, root: string, nameCluster: ()
 }
 
 export function appendLine(
-  { command: { name }, words, chance, isSeedGiven, beganMs, input }: RunningLine,
+  { command: { name }, words, rng, isSeedGiven, beganMs, input }: RunningLine,
   root: string,
   nameCluster: () => string | null,
 ): void {
   const isRandom =
-    chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
-  const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
+    rng.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
+  const seed = isRandom && !isSeedGiven ? ['--seed', String(rng.seed)] : [];
   // People pass a page on, and `sink` takes the URL of their real database.
   const line = [name, ...seed, ...words.map(hidePassword)].map(quoteLiterally).join(' ');
   try {

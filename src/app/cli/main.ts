@@ -52,7 +52,7 @@ function onOutputLost(lost: NodeJS.ErrnoException): void {
   }
   closeScreen();
   const error = new ReplabError('not-written', { what: 'The result', detail: lost.message });
-  printError(error, { json: false, quiet: false, style: plain, chance: null, out, err });
+  printError(error, { json: false, quiet: false, style: plain, rng: null, out, err });
   process.exit(exitCodeOf(error));
 }
 
@@ -117,7 +117,7 @@ function fail(thrown: unknown): void {
     json: argv.includes('--json'),
     quiet: false,
     style: plain,
-    chance: null,
+    rng: null,
     out: (text) => out(escapeInLines(text)),
     err,
   });

@@ -4,7 +4,7 @@ import { hasErrorCode, describeBriefly, type ReplabError } from '../../cluster/c
 import { withCommand, withoutCluster } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
-import type { Chance } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/chance.ts';
 import { fold } from '../../lib/fold.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { formatAdvice } from '../../lib/advice.ts';
@@ -35,7 +35,7 @@ export interface Output extends OutputStreams {
   readonly suggests?: boolean;
   readonly style: Style;
   /** The random choices of the command; null before it runs. */
-  readonly chance: Chance | null;
+  readonly rng: ChoiceRng | null;
 }
 
 /** The output for the brief form; null if the caller wants none. */
@@ -102,10 +102,10 @@ function adaptCommands(text: string, { calledAs, promptCluster }: Output): strin
 }
 
 /** Prints the random choices and the seed that repeats them. */
-function printChoices({ json, quiet, style, chance, err }: Output): void {
-  if (json || quiet || chance === null || chance.drawn.length === 0) return;
-  const choices = chance.drawn.map(({ by, chose }) => `${by} is ${chose}`).join(', ');
-  err(`${style.dim(`${choices} (--seed ${chance.seed})`)}\n`);
+function printChoices({ json, quiet, style, rng, err }: Output): void {
+  if (json || quiet || rng === null || rng.drawn.length === 0) return;
+  const choices = rng.drawn.map(({ by, chose }) => `${by} is ${chose}`).join(', ');
+  err(`${style.dim(`${choices} (--seed ${rng.seed})`)}\n`);
 }
 
 /** The exit code and outcome, if the result has an exit code of its own. */
@@ -115,10 +115,8 @@ function exitJson(result: DocumentResult): object {
   return { exit, outcome };
 }
 
-function choicesJson({ chance }: Output): object {
-  return chance === null || chance.drawn.length === 0
-    ? {}
-    : { chance: { seed: chance.seed, drawn: chance.drawn } };
+function choicesJson({ rng }: Output): object {
+  return rng === null || rng.drawn.length === 0 ? {} : { chance: { seed: rng.seed, drawn: rng.drawn } };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ModeName } from '../../replication/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
-import type { Chance } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/chance.ts';
 import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';
@@ -128,7 +128,7 @@ export interface Context {
   /** The user has given no `--timeout`, so a request may also take the command's `waitMs`. */
   readonly hasDefaultTimeout?: boolean;
   /** The source of random choices. It begins at `--seed`, or at a random seed. The result shows the choices. */
-  readonly chance: Chance;
+  readonly rng: ChoiceRng;
   readonly isSeedGiven?: boolean;
   /** The result of the previous command line in a lab. `expect` can use it as `last`. */
   readonly last: object | null;

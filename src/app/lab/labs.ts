@@ -144,7 +144,7 @@ function settingsOf(
     });
   return {
     root: context.root,
-    seed: context.chance.seed,
+    seed: context.rng.seed,
     signal,
     paceMs,
     drawLesson,
@@ -221,9 +221,7 @@ function runResult(
     // An interrupted command ends with the document of that error, which has to be its only one.
     const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
     const printer = asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width);
-    const wrong = faulty.map((one) =>
-      faultyResult(one, context.chance.seed, againOf(one, asked, context, aid)),
-    );
+    const wrong = faulty.map((one) => faultyResult(one, context.rng.seed, againOf(one, asked, context, aid)));
     for (const result of wrong) {
       for (const step of result.steps) printer.news({ type: 'step', lab: result.lab, step });
       printer.news({ type: 'end', result });
@@ -299,14 +297,14 @@ function tapPrinter(push: Push): Printer {
 function againOf(
   lab: Pick<Lab, 'name' | 'file'>,
   { withoutFix, asProcesses: isApart, paceMs }: LabAsked,
-  { chance }: Context,
+  { rng }: Context,
   { called }: LabAid,
 ): string {
   const words = [
     ...(withoutFix ? ['--without-fix'] : []),
     ...(isApart ? ['--as-processes'] : []),
     ...(paceMs === 0 ? [] : ['--pace', exactDuration(paceMs)]),
-    ...['--seed', String(chance.seed)],
+    ...['--seed', String(rng.seed)],
   ];
   return [called, 'lab run', wordFor(lab), ...words].join(' ');
 }

@@ -1,14 +1,14 @@
 import { ofShard, shardCount } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { Chance } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/chance.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
 
 export interface SelectOptions {
   /** The random choices of the command. The command shows afterwards which node `@random` was. */
-  readonly chance: Chance;
+  readonly rng: ChoiceRng;
   /** Decides which nodes `@random` may choose. If left out, it chooses among the nodes that run. */
   among?(node: NodeView): boolean;
 }
@@ -20,8 +20,8 @@ const selectors: Readonly<Record<string, { readonly means: string; readonly pick
   '@all': { means: 'every node; `all` is the same', pick: ({ nodes }) => nodes.map(({ id }) => id) },
   '@random': {
     means: 'one random node that runs; the answer shows which one',
-    pick: ({ nodes }, { chance, among = isRunning }) =>
-      chance.draw(
+    pick: ({ nodes }, { rng, among = isRunning }) =>
+      rng.draw(
         '@random',
         nodes.filter(among).map(({ id }) => id),
       ),
@@ -169,9 +169,9 @@ function pickOf(word: string): Pick | undefined {
   if (Object.hasOwn(roleSelectors, word)) return (snapshot) => rolesOf(snapshot)[word.slice(1)] ?? [];
   const [, role = '', which = ''] = oneOfRole.exec(word) ?? [];
   if (!Object.hasOwn(roleSelectors, `@${role}`)) return undefined;
-  return (snapshot, { chance }) => {
+  return (snapshot, { rng }) => {
     const nodes = rolesOf(snapshot)[role] ?? [];
-    return which === 'random' ? chance.draw(word, nodes) : nodes.slice(Number(which)).slice(0, 1);
+    return which === 'random' ? rng.draw(word, nodes) : nodes.slice(Number(which)).slice(0, 1);
   };
 }
 

@@ -3,7 +3,7 @@ import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
-import { createChance, type Chance } from '../../lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
@@ -62,7 +62,7 @@ export class Session {
   readonly #client: KeyValueClient;
   readonly #options: SessionOptions;
   readonly #place: ClientPlace;
-  readonly #chance: Chance;
+  readonly #rng: ChoiceRng;
   readonly #rules: ClientRules;
   readonly #contexts: SessionContexts;
   #state: Omit<SessionState, 'contexts'>;
@@ -75,7 +75,7 @@ export class Session {
     this.#client = new KeyValueClient(cluster, options.region ?? null, options);
     this.#place = placeIn(cluster, options.region ?? null);
     this.#options = options;
-    this.#chance = options.chance ?? createChance(0);
+    this.#rng = options.rng ?? createChoiceRng(0);
     this.#rules = cluster.kind.rules;
     const { contexts, ...state } = options.state ?? firstState(options.as);
     this.#contexts = new SessionContexts(contexts);
@@ -262,12 +262,12 @@ export class Session {
     const { wroteAt, turn } = this.#state;
     const reader = {
       as: this.as ?? this.#state.client,
-      turn: turn ?? this.#chance.seed,
+      turn: turn ?? this.#rng.seed,
       sinceWriteMs: wroteAt === null ? null : Date.now() - wroteAt,
       place: this.#place,
       near: this.#options.near,
       prefersWritable: this.#rules.leader === null,
-      chance: this.#chance,
+      rng: this.#rng,
     };
     const order = readOrder(policy, reader, snapshot);
     if (order.turned) this.#change({ turn: reader.turn + 1 });

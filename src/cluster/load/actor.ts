@@ -1,5 +1,5 @@
 import { assert, unreachable } from '../../lib/assert.ts';
-import { createChance } from '../../lib/chance.ts';
+import { createChoiceRng } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatShardPosition } from '../../replication/token.ts';
@@ -69,7 +69,7 @@ function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }
     read: parseReadPolicy(read),
     region,
     waitMs,
-    chance: createChance(seed),
+    rng: createChoiceRng(seed),
     state: named ? null : { ...firstState(null), client: as },
   });
 }

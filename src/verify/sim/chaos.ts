@@ -202,7 +202,7 @@ export class Chaos {
     const [from, to] = this.#ends(this.#victim());
     const isClient = from === clientPlace || to === clientPlace;
     const delayMs = this.#rng.pick([0, 5, 50, 400]);
-    const chance = (): number => this.#rng.pick([0, 0, 0.02, 0.3]);
+    const drawProbability = (): number => this.#rng.pick([0, 0, 0.02, 0.3]);
     const lanesMeant = !isClient && this.#rng.chance(0.3) ? [this.#rng.pick(lanes)] : [];
     return {
       kind: 'link',
@@ -212,9 +212,9 @@ export class Chaos {
       delayMs: Math.max(1, delayMs),
       jitterMs: this.#rng.chance(0.5) ? Math.max(1, delayMs) / 2 : 0,
       bytesPerSecond: this.#rng.pick([null, null, 20_000, 1_000_000]),
-      loss: chance(),
-      duplicate: isClient ? 0 : chance(),
-      reorder: isClient ? 0 : chance(),
+      loss: drawProbability(),
+      duplicate: isClient ? 0 : drawProbability(),
+      reorder: isClient ? 0 : drawProbability(),
       lanes: lanesMeant,
       classes: [],
     };

@@ -18,9 +18,9 @@ export const append: Workload = {
     const lists = createRotation((i) => `${prefix}/a${i}`, keys, listMax);
     return {
       next(client) {
-        const chance = own[client]!;
-        const slot = chance.below(keys);
-        if (chance.chance(reads)) {
+        const clientRng = own[client]!;
+        const slot = clientRng.below(keys);
+        if (clientRng.chance(reads)) {
           const key = lists.at(slot);
           return { f: 'read', key, value: null, call: { kind: 'get', key } };
         }

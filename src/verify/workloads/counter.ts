@@ -13,10 +13,10 @@ export const counter: Workload = {
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/c${i}`);
     return {
       next(client) {
-        const chance = own[client]!;
-        const key = chance.pick(names);
-        if (chance.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
-        const by = chance.between(1, 5);
+        const clientRng = own[client]!;
+        const key = clientRng.pick(names);
+        if (clientRng.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
+        const by = clientRng.between(1, 5);
         return { f: 'incr', key, value: by, call: { kind: 'incr', key, by } };
       },
       keys: () => names,

@@ -14,9 +14,9 @@ export const register: Workload = {
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/k${i}`);
     return {
       next(client) {
-        const chance = own[client]!;
-        const key = chance.pick(names);
-        if (chance.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
+        const clientRng = own[client]!;
+        const key = clientRng.pick(names);
+        if (clientRng.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
         const value = `v${number(client)}`;
         return { f: 'write', key, value, call: { kind: 'put', key, value } };
       },

@@ -18,9 +18,9 @@ export const set: Workload = {
     const sets = createRotation((i) => `${prefix}/s${i}`, keys, setMax);
     return {
       next(client) {
-        const chance = own[client]!;
-        const slot = chance.below(keys);
-        if (chance.chance(reads)) {
+        const clientRng = own[client]!;
+        const slot = clientRng.below(keys);
+        if (clientRng.chance(reads)) {
           const key = sets.at(slot);
           return { f: 'read', key, value: null, call: { kind: 'scan', prefix: `${key}/`, limit: setMax } };
         }

@@ -10,7 +10,7 @@ import {
 import type { DocumentResult } from '../../../src/app/commands/command.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChance } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/chance.ts';
 import { advise } from '../../../src/lib/advice.ts';
 
 function captured(over: Partial<Output> = {}) {
@@ -19,7 +19,7 @@ function captured(over: Partial<Output> = {}) {
     json: false,
     quiet: false,
     style: plain,
-    chance: null,
+    rng: null,
     out: (text) => void (seen.out += text),
     err: (text) => void (seen.err += text),
     ...over,
@@ -64,17 +64,17 @@ describe('a document', () => {
 });
 
 describe('what chance decided', () => {
-  const chance = createChance(7);
+  const chance = createChoiceRng(7);
   const [node] = chance.draw('@random', ['n1', 'n2', 'n3']);
 
   test('is said, with the seed that does it again', () => {
-    const { output, seen } = captured({ chance });
+    const { output, seen } = captured({ rng: chance });
     printDocument({ ...result, next: [] }, output);
     expect(seen.err).toBe(`@random is ${node} (--seed 7)\nn2 at 1@n1/3\n`);
   });
 
   test('is in the document, and beside an error', () => {
-    const { output, seen } = captured({ chance, json: true });
+    const { output, seen } = captured({ rng: chance, json: true });
     printDocument(result, output);
     printError(error, output);
     const [document, failed] = seen.out.trim().split('\n');
@@ -84,7 +84,7 @@ describe('what chance decided', () => {
   });
 
   test('is nothing when nothing was drawn', () => {
-    const { output, seen } = captured({ chance: createChance(7) });
+    const { output, seen } = captured({ rng: createChoiceRng(7) });
     printDocument({ ...result, next: [] }, output);
     expect(seen.err).toBe('n2 at 1@n1/3\n');
   });

@@ -3,7 +3,7 @@ import type { Interrupts } from '../../../src/app/cli/run.ts';
 import { runCommand } from '../../../src/app/cli/run.ts';
 import type { Command, Context, CommandResult } from '../../../src/app/commands/command.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChance } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/chance.ts';
 import { until } from '../../support/until.ts';
 
 const done: CommandResult = { kind: 'document', json: { schema: 's/1' }, text: () => 'done' };
@@ -36,7 +36,7 @@ function start(what: Command, timeoutMs: number | null) {
       progress: () => {},
       announce: () => {},
       show: () => {},
-      chance: createChance(1),
+      rng: createChoiceRng(1),
       stdin: () => Promise.reject(new Error('none')),
       invoke: () => Promise.reject(new Error('none')),
     }),

@@ -5,7 +5,7 @@ import {
   readOrder,
   type Reader,
 } from '../../../src/cluster/client/session/read-policy.ts';
-import { createChance } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/chance.ts';
 import type { ClientPlace } from '../../../src/model/place.ts';
 import type { LinkView } from '../../../src/model/snapshot.ts';
 import { fc } from '../../support/property.ts';
@@ -13,7 +13,7 @@ import { node, sample, silent } from './sample.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const snapshot = sample({ nodes: nodes.map((id) => node(id)) });
-const reader: Reader = { as: 'alice', turn: 0, sinceWriteMs: null, place: 'client', chance: createChance(1) };
+const reader: Reader = { as: 'alice', turn: 0, sinceWriteMs: null, place: 'client', rng: createChoiceRng(1) };
 const orderOf = (text: string, of: Partial<Reader> = {}) =>
   readOrder(parseReadPolicy(text), { ...reader, ...of }, snapshot);
 

@@ -7,7 +7,7 @@ import {
   selectorNames,
 } from '../../../src/cluster/client/selectors.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChance, type Chance } from '../../../src/lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../../src/lib/chance.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
 import { at, node, sample, silent } from './sample.ts';
 
@@ -165,9 +165,9 @@ describe('@random', () => {
   });
 
   test('twice in one command is two nodes, and says which', () => {
-    const { chance } = seeded(1);
-    expect(selectNodes(['@random,@random,@random'], sample(), { chance })).toEqual(['n1', 'n2', 'n3']);
-    expect(chance.drawn.map(({ by }) => by)).toEqual(['@random', '@random', '@random']);
+    const { rng } = seeded(1);
+    expect(selectNodes(['@random,@random,@random'], sample(), { rng })).toEqual(['n1', 'n2', 'n3']);
+    expect(rng.drawn.map(({ by }) => by)).toEqual(['@random', '@random', '@random']);
     const [from, to] = expandSelectors('@random:@follower.random', sample(), seeded(8)).split(':');
     expect(from).not.toBe(to);
     expect(['n2', 'n3']).toContain(to);
@@ -186,8 +186,8 @@ test('every selector has its line of help', () => {
   expect(selectorForms.map(([form]) => form)).toEqual(expect.arrayContaining([...selectorNames]));
 });
 
-function seeded(seed = 1): { readonly chance: Chance } {
-  return { chance: createChance(seed) };
+function seeded(seed = 1): { readonly rng: ChoiceRng } {
+  return { rng: createChoiceRng(seed) };
 }
 
 function errorOf(run: () => unknown): ReplabError {

@@ -6,11 +6,11 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';
 import { statusText } from '../../../src/app/commands/shared/status-text.ts';
 import { plain } from '../../../src/lib/style.ts';
-import { createChance } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/chance.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent, inWords } from './sample.ts';
 import { kindOf } from '../../support/kinds.ts';
 
-const chance = { chance: createChance(1) };
+const chance = { rng: createChoiceRng(1) };
 /** No node leads the second shard. */
 const headless = sharded({ n2: { role: 'follower' } });
 

@@ -52,7 +52,7 @@ export const chaosCommand = defineCommand({
     if (forMs < 1000 || forMs > 3_600_000) throw usageError('chaos', '--for must be from 1s to 1h.');
     if (mode === null && options.nodes !== null)
       throw usageError('chaos', '--nodes needs --mode, which starts a new cluster.');
-    const asked = { seed: context.chance.seed, profile, forMs };
+    const asked = { seed: context.rng.seed, profile, forMs };
     if (mode === null)
       return options.plan
         ? withCluster(context, async ({ spec, kind }) => showPlan(asked, kind, spec.nodes))

@@ -14,7 +14,7 @@ import { advise } from '../../../lib/advice.ts';
 /** Starts a load that continues after the command has ended. */
 export function loadInBackground(context: Context, asked: AskedLoad): Promise<DocumentResult> {
   return withCluster(context, async (cluster) => {
-    const plan = await planFor(cluster, asked, context.chance);
+    const plan = await planFor(cluster, asked, context.rng);
     context.progress('waiting for the first acknowledged operation');
     const started = await cluster.request('load-start', { plan, withinMs: context.timeoutMs });
     const { name: c } = cluster;

@@ -30,7 +30,7 @@ import {
   parsedOption,
   withFallback,
 } from '../params.ts';
-import type { Chance } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/chance.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { requestEvents } from '../../../cluster/control/client.ts';
@@ -121,7 +121,7 @@ export function planOf(workload: string, options: LoadOptions, seed: number, end
 export async function planFor(
   cluster: ClusterConnection,
   asked: AskedLoad,
-  chance: Chance,
+  rng: ChoiceRng,
 ): Promise<LoadPlan> {
   const { region, workload, guarantee } = asked;
   const messages = findMessageWorkload(workload);
@@ -132,7 +132,7 @@ export async function planFor(
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
-  const reader = { as: '', turn: 0, sinceWriteMs: null, place: placeIn(cluster, region), chance };
+  const reader = { as: '', turn: 0, sinceWriteMs: null, place: placeIn(cluster, region), rng };
   readOrder(policy, reader, await cluster.freshSnapshot());
   if (workload === 'set' && cluster.spec.shards > 1) {
     const message =

@@ -57,7 +57,7 @@ export const loadCommand = defineCommand({
     if (what === 'stop') return await stopLoad(context, id);
     if (id !== null) throw usageError('load', `${what} takes no ID; given: ${id}.`);
     if (what === 'ls') return await listLoads(context);
-    const asked = planIn(input, context.chance.seed);
+    const asked = planIn(input, context.rng.seed);
     return await (input.options.background ? loadInBackground(context, asked) : loadHere(context, asked));
   },
 });
@@ -81,7 +81,7 @@ async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentRes
   // The connection must not end with the command, because the end of the load is recorded even after an interruption.
   const { signal: _, ...uninterrupted } = context;
   return await withCluster(uninterrupted, async (cluster) => {
-    const plan = await planFor(cluster, asked, context.chance);
+    const plan = await planFor(cluster, asked, context.rng);
     let id = '';
     const registers = workloadNames.some(
       (name) => name === plan.workload && workloads[name].model === 'register',

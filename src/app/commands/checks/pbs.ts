@@ -65,7 +65,7 @@ export const pbsCommand = defineCommand({
     const measured = options.measure
       ? await (await import('./pbs-measure.ts')).measurePbs(context, all, preset, options.pairs)
       : [];
-    const { seed } = context.chance;
+    const { seed } = context.rng;
     const rows: PbsRow[] = [];
     for (const [i, sizes] of all.entries()) {
       context.progress(`predicting w ${sizes.w}, r ${sizes.r}`);

@@ -50,6 +50,6 @@ export const sweepCommand = defineCommand({
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'sweep', command, start);
     requireSweepable(options);
     const { sweepOnNewCluster } = await import('../../programs/sweep/sweep-on-cluster.ts');
-    return sweepOnNewCluster(host, { ...options, seed: context.chance.seed });
+    return sweepOnNewCluster(host, { ...options, seed: context.rng.seed });
   },
 });

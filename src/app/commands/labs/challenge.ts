@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
-import { createChance } from '../../../lib/chance.ts';
+import { createChoiceRng } from '../../../lib/chance.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
@@ -98,12 +98,12 @@ export const challengeCommand = defineCommand({
     const program = chooseCommand(name, command, options.bin);
     const { attemptChallenge } = await import('./challenge/attempt.ts');
     const attempt = (seed: number): Promise<FinishedChallenge> => {
-      const own = { ...context, chance: createChance(seed) };
+      const own = { ...context, rng: createChoiceRng(seed) };
       return attemptChallenge(own, { challenge, program, report, again: formatRepeat(own, name, command) });
     };
     const { finished, ...recorded } =
       ofCourse === undefined
-        ? { finished: await attempt(context.chance.seed) }
+        ? { finished: await attempt(context.rng.seed) }
         : await earnPass(context, program, attempt);
     if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
     return { ...toDocument(finished), ...recorded };
@@ -145,7 +145,7 @@ function chooseCommand(name: string, command: readonly string[], bin: string | n
 }
 
 /** The repeated run must not replace the files of this one. */
-function formatRepeat({ typed, chance }: Context, name: string, command: readonly string[]): string {
+function formatRepeat({ typed, rng }: Context, name: string, command: readonly string[]): string {
   const options = Object.entries(typed?.options ?? {})
     .filter(([option]) => !['workload', 'junit', 'report', 'seed'].includes(option))
     .flatMap(([option, values]) => values.flatMap((value) => [`--${option}`, value]));
@@ -153,7 +153,7 @@ function formatRepeat({ typed, chance }: Context, name: string, command: readonl
     name,
     ...options,
     '--seed',
-    String(chance.seed),
+    String(rng.seed),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ];
   return `${typed?.calledAs() ?? 'replab'} challenge ${words.map(quoteWord).join(' ')}`;

@@ -113,10 +113,10 @@ function meant(
   spec: ActionCommand,
   words: readonly string[],
   snapshot: Snapshot,
-  { chance }: Context,
+  { rng }: Context,
 ): readonly NodeId[] {
   const { randomOf = ['running'] } = spec;
-  const chosen = selectNodes(words, snapshot, { chance, among: ({ state }) => randomOf.includes(state) });
+  const chosen = selectNodes(words, snapshot, { rng, among: ({ state }) => randomOf.includes(state) });
   if (spec.ofRunning !== true) return chosen;
   const named = words.flatMap((word) => word.split(','));
   const down = (id: NodeId): boolean =>

@@ -101,7 +101,7 @@ export async function withUser<T>(
       region: input.region,
       waitMs: input.wait,
       state: held?.record?.state ?? null,
-      chance: context.chance,
+      rng: context.rng,
       keep: (state, done) => {
         if (held !== null)
           keepUser(held, { state, process: done ? history.process : null }, { cluster, done });
@@ -353,10 +353,10 @@ export async function nodeNamed(
   selector: string,
   cluster: ClusterConnection,
   shard: number,
-  { chance }: Context,
+  { rng }: Context,
 ): Promise<NodeId> {
   const snapshot = await snapshotFor(selector, cluster);
-  return selectNode(selector, shardFor(selector, snapshot, shard), { chance });
+  return selectNode(selector, shardFor(selector, snapshot, shard), { rng });
 }
 
 /** The command that shows a key. */

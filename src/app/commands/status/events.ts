@@ -49,11 +49,11 @@ interface Filters {
 }
 
 async function filterOf(
-  { chance }: Context,
+  { rng }: Context,
   cluster: ClusterConnection,
   { node, name }: Filters,
 ): Promise<(event: StoredEvent) => boolean> {
-  const nodes = node === null ? null : selectNodes([node], await cluster.freshSnapshot(), { chance });
+  const nodes = node === null ? null : selectNodes([node], await cluster.freshSnapshot(), { rng });
   const names = name?.split(',') ?? null;
   return (event) =>
     (names === null || names.includes(event.name)) &&

@@ -42,7 +42,7 @@ export async function solveLab(
   if (listQuestions(lab).length + lab.tasks.length === 0)
     throw usageError('lab', `${lab.name} has no questions and no tasks.`);
   const student = checkStudentName(asked.student ?? (await askStudentName(lab, asked, aid, context.signal)));
-  const empty = makeEmptyAnswers(lab, student, context.chance.seed);
+  const empty = makeEmptyAnswers(lab, student, context.rng.seed);
   const path = asked.out ?? nameAnswerFile(lab, student);
   const earlier = readEarlierAnswers(path, empty);
   const script = asked.from === null ? null : await readScript(context, asked.from);

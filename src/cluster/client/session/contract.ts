@@ -1,4 +1,4 @@
-import type { Chance } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/chance.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Answered } from '../key-value.ts';
@@ -38,7 +38,7 @@ export interface SessionOptions {
    */
   keep?(state: SessionState, done: boolean): void;
   /** The source of random choices. Its seed decides where the round robin begins. */
-  readonly chance?: Chance;
+  readonly rng?: ChoiceRng;
 }
 
 export interface SessionWriteOptions {

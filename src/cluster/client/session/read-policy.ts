@@ -1,4 +1,4 @@
-import type { Chance } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/chance.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { hash48 } from '../../../lib/hash.ts';
 import type { ClientPlace } from '../../../model/place.ts';
@@ -89,7 +89,7 @@ export interface Reader {
   readonly near?: readonly NodeId[] | undefined;
   /** If several nodes take writes, a reader stays with the one that gets its writes. */
   readonly prefersWritable?: boolean;
-  readonly chance: Chance;
+  readonly rng: ChoiceRng;
 }
 
 /** The nodes to try, in order; `leader` stands for the node that takes writes. */

@@ -54,13 +54,13 @@ export const linKv: MessageWorkload = {
     const latest = new Map<string, number>();
     return {
       next(client) {
-        const chance = own[client]!;
-        const slot = chance.below(keys);
-        if (chance.chance(reads)) return planRead(rotation.at(slot));
-        const [key, to, isCas] = [rotation.put(slot), number(client), chance.chance(0.5)];
+        const clientRng = own[client]!;
+        const slot = clientRng.below(keys);
+        if (clientRng.chance(reads)) return planRead(rotation.at(slot));
+        const [key, to, isCas] = [rotation.put(slot), number(client), clientRng.chance(0.5)];
         const known = latest.get(key);
         // Three in ten `cas` are not noted, so that the next one expects an old value and must fail.
-        if (!isCas || (known !== undefined && chance.chance(0.7))) latest.set(key, to);
+        if (!isCas || (known !== undefined && clientRng.chance(0.7))) latest.set(key, to);
         if (!isCas) return planWrite(key, to);
         // A `cas` of a missing key expects a value that nobody writes.
         const from = known ?? number(client);
@@ -76,7 +76,7 @@ export const linKv: MessageWorkload = {
 /** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `maxWrites`, a new key replaces a key. */
 function createReadsAndWrites(
   { firstKey, keys, clients, reads, rng }: MessageSetup,
-  writeAt?: (chance: Rng) => number | undefined,
+  writeAt?: (clientRng: Rng) => number | undefined,
   maxWrites = Infinity,
 ): Generator {
   const number = createNumbers(clients, firstValue);
@@ -84,11 +84,11 @@ function createReadsAndWrites(
   const rotation = createRotation((i) => nameKey(firstKey + i), keys, maxWrites);
   return {
     next(client) {
-      const chance = own[client]!;
-      const slot = chance.below(keys);
-      return chance.chance(reads)
+      const clientRng = own[client]!;
+      const slot = clientRng.below(keys);
+      return clientRng.chance(reads)
         ? planRead(rotation.at(slot))
-        : planWrite(rotation.put(slot), number(client), writeAt?.(chance));
+        : planWrite(rotation.put(slot), number(client), writeAt?.(clientRng));
     },
     keys: () => rotation.all(),
   };
@@ -122,8 +122,7 @@ export const quorumKv: MessageWorkload = {
   summary: 'clients read and write a few keys at every node, and send half of their writes to the first',
   claims: ['linearizable', 'convergence'],
   reads: 0.6,
-  create: (setup) =>
-    createReadsAndWrites(setup, (chance) => (chance.chance(0.5) ? 0 : undefined), writesPerKey),
+  create: (setup) => createReadsAndWrites(setup, (rng) => (rng.chance(0.5) ? 0 : undefined), writesPerKey),
 };
 
 /** The token of a write covers its writer's reads. Only a client that never writes shows that reads need tokens too. */
@@ -139,9 +138,9 @@ export const sessionKv: MessageWorkload = {
     const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));
     return {
       next(client) {
-        const [chance, key] = [own[client]!, names[client]!];
-        return isReader(client) || chance.chance(reads)
-          ? planRead(key, chance.below(nodes))
+        const [clientRng, key] = [own[client]!, names[client]!];
+        return isReader(client) || clientRng.chance(reads)
+          ? planRead(key, clientRng.below(nodes))
           : planWrite(key, number(client), 0);
       },
       keys: () => [...new Set(names)],

@@ -25,7 +25,7 @@ function planRead(expected: string, take: MessageCall['take']): PlannedMessage {
 function mixReads(
   { clients, reads, rng }: MessageSetup,
   read: PlannedMessage,
-  planAdd: (client: number, chance: Rng) => PlannedMessage,
+  planAdd: (client: number, clientRng: Rng) => PlannedMessage,
 ): Generator {
   const own = forkClients(rng, clients);
   return {
@@ -104,8 +104,8 @@ function defineCounter(name: string, summary: string, minDelta: number): Message
     model: 'counter',
     claims: ['lost-updates', 'convergence'],
     create: (setup) =>
-      mixReads(setup, read, (_client, chance) => {
-        const delta = minDelta + chance.below(5 - minDelta);
+      mixReads(setup, read, (_client, clientRng) => {
+        const delta = minDelta + clientRng.below(5 - minDelta);
         return { f: 'incr', key: null, value: delta, call: planChange({ type: 'add', delta }, delta) };
       }),
     planFinalRead: () => read,

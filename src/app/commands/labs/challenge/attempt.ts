@@ -27,7 +27,7 @@ type Outcome = ChallengeResult & Pick<FinishedChallenge, 'output' | 'dir' | 'pag
 /** Runs the program on a cluster of its own, which ends with this command. */
 export async function attemptChallenge(context: Context, attempt: Attempt): Promise<FinishedChallenge> {
   const { challenge, program, again } = attempt;
-  const [{ seed }, beganMs] = [context.chance, performance.now()];
+  const [{ seed }, beganMs] = [context.rng, performance.now()];
   const nodes = nodesUpTo(challenge.nodes, 0);
   const faults = challenge.planFaults({ nodes, forMs: challenge.forMs, rng: createRng(seed).fork('faults') });
   context.progress(describeSetting(challenge, faults.length));

@@ -52,7 +52,7 @@ export function showPage({ name, lab }: CourseChallenge): DocumentResult {
 
 /** One run can miss a race, so a pass needs several. A given seed repeats one run, and earns no pass. */
 export async function earnPass(
-  { root, isSeedGiven, chance: { seed } }: Context,
+  { root, isSeedGiven, rng: { seed } }: Context,
   program: string,
   attempt: (seed: number) => Promise<FinishedChallenge>,
 ): Promise<{ readonly finished: FinishedChallenge } & Pick<DocumentResult, 'note' | 'next'>> {

@@ -84,7 +84,7 @@ export class Play {
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
         this.#context.progress(
-          `seed ${this.#context.chance.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`,
+          `seed ${this.#context.rng.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`,
         );
       },
       afterClients: async (load) => {
@@ -121,7 +121,7 @@ export class Play {
 
   #planLoad(): LoadPlan {
     const { workload, clients, ratePerS, forMs, keys, withinMs, topology } = this.#challenge;
-    const { seed } = this.#context.chance;
+    const { seed } = this.#context.rng;
     const unused = {
       pipeline: 1,
       ops: null,
