@@ -30,8 +30,8 @@ const modes: Readonly<Record<AnyModeName, Partial<Record<EngineRow['steering'], 
       loadOperator: async () => (await import('./multi-leader/operator/operator.ts')).createRegionOperator,
     },
     servers: {
-      loadRules: async ({ face }) =>
-        face.hasSiblings({})
+      loadRules: async ({ descriptor }) =>
+        descriptor.hasSiblings({})
           ? (await import('./multi-leader/servers/revision-rules.ts')).revisionMeshClient
           : (await import('./multi-leader/servers/client-rules.ts')).meshClient,
       loadOperator: async () => (await import('./multi-leader/servers/operator.ts')).createMeshOperator,

@@ -1,4 +1,4 @@
-import type { ModeFace, OptionSpec } from './mode.ts';
+import type { ModeDescriptor, OptionSpec } from './mode.ts';
 import type { NodeId } from './node-id.ts';
 import type { ModeOptions } from './protocol.ts';
 
@@ -14,7 +14,7 @@ export type OptionsMistake =
  * options can change.
  */
 export function checkOptions(
-  mode: ModeFace,
+  mode: ModeDescriptor,
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: Readonly<Record<string, string | null>> | null = null,
@@ -40,7 +40,7 @@ export function defaultOf({ fallback, fallbackFor }: OptionSpec, members: readon
 
 /** Adds one or two changes to `given`, so that it fits the options in force. Null: no such changes help. */
 export function completeOptions(
-  mode: ModeFace,
+  mode: ModeDescriptor,
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: ModeOptions,
@@ -58,7 +58,7 @@ export function completeOptions(
 
 /** The options of kept data, with those of `given` that have this mark. */
 export function renewKeptOptions(
-  mode: ModeFace,
+  mode: ModeDescriptor,
   kept: ModeOptions,
   given: ModeOptions,
   mark: 'changesAtStart' | 'actsWithoutRequest' = 'changesAtStart',

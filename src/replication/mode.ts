@@ -112,7 +112,7 @@ export interface RunnableMode<S extends ReplicaStatus = ReplicaStatus> extends M
 }
 
 /** The part of a mode that supervisors and commands need. A real engine has only this part, because it runs the rest. */
-export type ModeFace<S extends ReplicaStatus = ReplicaStatus> = Omit<
+export type ModeDescriptor<S extends ReplicaStatus = ReplicaStatus> = Omit<
   Mode<S>,
   'notes' | 'factsOf' | 'stoppedStatus'
 >;

@@ -1,5 +1,5 @@
 import { leaderless } from './leaderless/mode.ts';
-import type { Mode, ModeFace } from './mode.ts';
+import type { Mode, ModeDescriptor } from './mode.ts';
 import { multiLeader } from './multi-leader/mode.ts';
 import { singleLeader } from './single-leader/mode.ts';
 import { customMode } from './custom/mode.ts';
@@ -18,7 +18,7 @@ export const replicationModes: readonly Mode[] = Object.values(modes);
 /** Also the mode of the user's own program, for which replab has no replica. */
 export type AnyModeName = ModeName | 'custom';
 
-export const allModes: readonly (ModeFace & Pick<Mode, 'notes'>)[] = [...replicationModes, customMode];
+export const allModes: readonly (ModeDescriptor & Pick<Mode, 'notes'>)[] = [...replicationModes, customMode];
 
 export function findMode(name: string): (typeof allModes)[number] | null {
   return allModes.find((mode) => mode.name === name) ?? null;

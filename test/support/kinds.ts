@@ -8,5 +8,5 @@ const kinds = await Promise.all(names.map(loadClientKind));
 
 /** The kind of a specification or a snapshot, for tests that have no connection to a cluster. */
 export function kindOf({ engine = 'replab', mode = 'single-leader' } = {}) {
-  return kinds.find((kind) => kind.engine.name === engine && kind.face.name === mode)!;
+  return kinds.find((kind) => kind.engine.name === engine && kind.descriptor.name === mode)!;
 }

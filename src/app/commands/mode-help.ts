@@ -1,12 +1,12 @@
 import type { Command } from './command.ts';
 import type { CommandName } from './commands.ts';
 import { engines } from '../../engines/engines.ts';
-import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { Op } from '../../replication/request.ts';
 import { workloadNames, workloads } from '../../verify/workloads/workloads.ts';
 
-type Ability = (mode: ModeFace) => boolean;
+type Ability = (mode: ModeDescriptor) => boolean;
 
 const runs =
   (operation: Op['kind']): Ability =>
@@ -85,7 +85,7 @@ export interface OptionGroup {
 /** The options of `up` for each mode that a command takes, and then for each real engine. */
 export function groupModeOptions(taken: Command['takesModeOptions']): readonly OptionGroup[] {
   if (taken === undefined) return [];
-  const isTaken = ({ name }: ModeFace): boolean => taken === true || name === taken;
+  const isTaken = ({ name }: ModeDescriptor): boolean => taken === true || name === taken;
   const builtIn = new Map(
     replicationModes.flatMap(({ options }) => options.map((one) => [one.name, one] as const)),
   );
@@ -94,13 +94,13 @@ export function groupModeOptions(taken: Command['takesModeOptions']): readonly O
   const ofEngines = engines
     .filter(({ database }) => database !== null)
     .map((engine) => {
-      const faces = Object.values(engine.modes)
-        .map(({ face }) => face)
+      const descriptors = Object.values(engine.modes)
+        .map(({ descriptor }) => descriptor)
         .filter(isTaken);
       return {
         title: `Options of --engine ${engine.name}`,
-        options: faces.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
-        shared: faces.map(({ name, options }) => {
+        options: descriptors.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
+        shared: descriptors.map(({ name, options }) => {
           const names = options.filter((one) => builtIn.has(one.name)).map(nameShared);
           return [`--mode ${name}`, `of the options above, it takes ${names.join(', ') || 'none'}`] as const;
         }),

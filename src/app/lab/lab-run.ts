@@ -388,7 +388,7 @@ export class LabRun {
 
 /** A lab may start clusters of several kinds, so each snapshot decides anew. */
 function fieldsOf(snapshot: Snapshot | null): ModeFields | undefined {
-  return snapshot === null ? undefined : findKind(snapshot)?.face.fields;
+  return snapshot === null ? undefined : findKind(snapshot)?.descriptor.fields;
 }
 
 /** A lab names its files by paths that begin in its own folder. */

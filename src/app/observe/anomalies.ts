@@ -56,7 +56,7 @@ function listStaleReads(
   const known = Object.entries(seen.snapshot.options).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
   );
-  const header = { siblings: seen.kind.face.hasSiblings(Object.fromEntries(known)) };
+  const header = { siblings: seen.kind.descriptor.hasSiblings(Object.fromEntries(known)) };
   const history = { header, operations: judged.map(toHistoryOperation), keyed: false };
   const found = tryOr(() => findStaleReads(history, ({ id }) => judged[id]!.isLost === true), null) ?? [];
   return found

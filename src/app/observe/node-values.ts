@@ -142,7 +142,7 @@ async function readDetails(
 ): Promise<readonly SeenKey[]> {
   const copies = Object.entries(seen.copies);
   if (
-    kind.face.accepted.operations.includes('query') &&
+    kind.descriptor.accepted.operations.includes('query') &&
     copies.every(([, { values }]) => values.length === 0)
   ) {
     const tables = (await Promise.all(readers.map((one) => one.readTable(seen.key)))).filter(

@@ -134,10 +134,10 @@ export class ClusterObserver {
   }
 
   async #readConflicts(snapshot: Snapshot, keys: readonly string[]): Promise<readonly ListedConflict[]> {
-    const { rules, face } = this.#cluster.kind;
+    const { rules, descriptor } = this.#cluster.kind;
     const nodes = listReadable(snapshot);
     const hasAny = nodes.some(
-      (node) => (face.fields.picture.sketch({ ...node }, snapshot.options).conflicts ?? 0) > 0,
+      (node) => (descriptor.fields.picture.sketch({ ...node }, snapshot.options).conflicts ?? 0) > 0,
     );
     if (rules.regional === undefined || !hasAny) return [];
     const conflicts: ListedConflict[] = [];

@@ -59,7 +59,7 @@ export class RecordedObserver {
         reason: 'used' as const,
         copies: {},
       }));
-    const findLoss = kind.face.fields.page.createLossFinder?.({
+    const findLoss = kind.descriptor.fields.page.createLossFinder?.({
       events: past.slice(reset + 1),
       snapshots: snapshots.slice(countUntil(snapshots, past[reset]?.tMs ?? -1), countUntil(snapshots, nowMs)),
       writes: operations.filter(isAcknowledgedWrite).map(placeWrite),

@@ -47,7 +47,7 @@ export function describeSetupLine(
   operations: readonly TimedOperation[],
   range: TimeRange,
 ): string {
-  const { engine, face } = requireKind(spec);
+  const { engine, descriptor } = requireKind(spec);
   const own = operations.filter(({ fromMs }) => fromMs >= range.fromMs && fromMs <= range.toMs);
   const [fromMs, toMs] = [own[0]?.toMs ?? own[0]?.fromMs ?? range.toMs, own.at(-1)?.toMs ?? range.toMs];
   const valid = snapshots.filter(({ tMs }, i) => tMs <= toMs && (snapshots[i + 1]?.tMs ?? Infinity) > fromMs);
@@ -55,8 +55,8 @@ export function describeSetupLine(
   const [first, ...others] = shown.map(({ nodes, options }) => [
     count(nodes.length, 'node'),
     ...(spec.shards > 1 ? [count(spec.shards, 'shard')] : []),
-    ...(face.fields.briefOptions?.(options) ??
-      face.options.flatMap(({ name, fallback }) =>
+    ...(descriptor.fields.briefOptions?.(options) ??
+      descriptor.options.flatMap(({ name, fallback }) =>
         (options[name] ?? fallback) === fallback ? [] : `${name} ${options[name]}`,
       )),
   ]);

@@ -49,7 +49,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
   const { recording, load, fromMs, toMs, check } = request;
   const { spec, histories, snapshots } = recording;
   const range = { fromMs, toMs };
-  const mode = requireKind(spec).face.fields.page;
+  const mode = requireKind(spec).descriptor.fields.page;
   const judged = new Map<number, JudgedHistory>();
   for (const [index, history] of histories.entries()) {
     if (load === null || history.name === load)

@@ -86,7 +86,7 @@ function banner(line: Line, columns: number, { glyphs }: Scene): Line {
 
 function about(scene: Scene, columns: number): Line {
   const { snapshot, nowMs, history, glyphs } = scene;
-  const options = scene.kind.face.fields.briefOptions?.(snapshot.options) ?? [];
+  const options = scene.kind.descriptor.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
   const rate = countsBytes(snapshot)
@@ -246,7 +246,7 @@ const nodeLines: View = (scene, { rows }) => {
   return body(
     shown.items.map((node): Line => {
       const mark: Span = node.id === state.selected ? ['bold', glyphs.selected] : ' ';
-      const last = screenColumnsOf(scene.kind.face).filter(({ lasts }) => lasts);
+      const last = screenColumnsOf(scene.kind.descriptor).filter(({ lasts }) => lasts);
       const facts = last.flatMap((column): readonly Span[] => ['  ', cellOf(column, node, scene)]);
       return [
         mark,

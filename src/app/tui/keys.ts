@@ -3,7 +3,7 @@ import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 
 /** A key, or several keys with the same effect. The footer, the help and the handling of keys use these rows. */
 export interface Key {
@@ -276,7 +276,7 @@ export const keyBindings: readonly Key[] = [
 ];
 
 /** The keys that work in a cluster of this mode. */
-export function keysFor({ leaderPer }: ModeFace): readonly Key[] {
+export function keysFor({ leaderPer }: ModeDescriptor): readonly Key[] {
   return leaderPer === 'shard' ? keyBindings : keyBindings.filter(({ isForLeader }) => !isForLeader);
 }
 

@@ -17,10 +17,10 @@ export interface KeyRules {
 }
 
 export function keyRulesOf({ kind, spec }: Pick<ClusterConnection, 'kind' | 'spec'>): KeyRules {
-  const hasSiblings = kind.face.hasSiblings(spec.options);
+  const hasSiblings = kind.descriptor.hasSiblings(spec.options);
   return {
-    hasContexts: kind.face.accepted.parts.includes('context'),
-    replicas: kind.face.replicasOfKey(spec.options, spec.nodes),
+    hasContexts: kind.descriptor.accepted.parts.includes('context'),
+    replicas: kind.descriptor.replicasOfKey(spec.options, spec.nodes),
     hasSiblings,
     dropsWrites: kind.rules.leader === null && !hasSiblings,
   };

@@ -186,7 +186,7 @@ export class Session {
     );
     const { writers } = ofShard(snapshot, shard).health.shards[0]!;
     const leads = asked === 'leader' || writers.includes(answered.node);
-    const role = Object.keys(this.#cluster.kind.face.readRoles).at(leads ? 0 : -1) ?? 'replica';
+    const role = Object.keys(this.#cluster.kind.descriptor.readRoles).at(leads ? 0 : -1) ?? 'replica';
     this.#count({
       readsAt: { [role]: 1 },
       waits: waited.length,

@@ -73,17 +73,17 @@ export function onlyReadsAtServer(sql: string, grammar: SqlGrammar = sqliteGramm
 
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
 export function requireTables({ name, kind }: ClusterConnection, what = 'SQL'): void {
-  const { engine, face } = kind;
-  const hasSql = (mode: EngineMode): boolean => mode.face.accepted.operations.includes('sql');
+  const { engine, descriptor } = kind;
+  const hasSql = (mode: EngineMode): boolean => mode.descriptor.accepted.operations.includes('sql');
   if (hasSql(kind)) return;
-  const neededMode = Object.values(engine.modes).find(hasSql)?.face.name;
+  const neededMode = Object.values(engine.modes).find(hasSql)?.descriptor.name;
   if (neededMode === undefined) {
     const advice = `Use keys: \`replab put -c ${name} x 1\`.`;
     throw new ReplabError('unsupported', { cluster: name, detail: `${engine.title} has no SQL`, advice });
   }
   throw new ReplabError('unsupported', {
     cluster: name,
-    detail: `${what} needs the mode ${neededMode}, and ${name} has the mode ${face.name}`,
+    detail: `${what} needs the mode ${neededMode}, and ${name} has the mode ${descriptor.name}`,
     neededMode,
   });
 }

@@ -33,7 +33,7 @@ export async function openLiveCluster(cluster: ClusterConnection, isNeeded = tru
     : cluster.request('events', { after: latest.events, follow: true }, { signal, onItem() {} });
   const onEnd = (): void => gone.abort();
   watching.then(onEnd, onEnd);
-  const readRoles = Object.keys(cluster.kind.face.readRoles ?? {});
+  const readRoles = Object.keys(cluster.kind.descriptor.readRoles ?? {});
   return {
     connectionOf(client) {
       let seen = latest;

@@ -1,4 +1,4 @@
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 import type { AnyModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { ClientVariables } from './client-variables.ts';
@@ -77,7 +77,7 @@ export interface Engine {
 
 export interface EngineMode {
   /** The mode as this engine has it: with the options, operations and fields of the engine. */
-  readonly face: ModeFace;
+  readonly descriptor: ModeDescriptor;
   /** The way in which `lag` works with these options. */
   lagging(options: ModeOptions): Lagging;
   /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */

@@ -9,7 +9,7 @@ import { requireWritePermission } from '../servers/attached/guard.ts';
 import { nothingSynced, type NodeRunner } from '../servers/node-runner.ts';
 import type { Attachment } from '../control/attachment.ts';
 import type { ServerRecipe, ServerView } from '../servers/server.ts';
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
 export function createAttachedRunner(
@@ -35,8 +35,8 @@ export function createAttachedRunner(
  * replab does not know the settings of the servers, and the defaults of `up` would be false claims. An option stays if
  * it has only one value, or if replab's clients apply it.
  */
-export function keepKnownOptions(face: ModeFace, spec: ClusterSpec): ClusterSpec {
-  const known = face.options.filter(
+export function keepKnownOptions(descriptor: ModeDescriptor, spec: ClusterSpec): ClusterSpec {
+  const known = descriptor.options.filter(
     ({ name, placeholder, fallback }) => placeholder === fallback || name === 'read-level',
   );
   return { ...spec, options: Object.fromEntries(known.map(({ name, fallback }) => [name, fallback])) };

@@ -151,7 +151,7 @@ function freshRecord(
     formats: lineFormats,
     ...(attached === undefined
       ? { spec: complete }
-      : { spec: keepKnownOptions(kind.face, complete), attached }),
+      : { spec: keepKnownOptions(kind.descriptor, complete), attached }),
     token: newToken(),
     life: newLife(),
     phase: 'starting',
@@ -182,7 +182,7 @@ function takenOver(
     ...(configuration && {
       configuration: {
         ...configuration,
-        options: renewKeptOptions(kind.face, configuration.options, settings, 'actsWithoutRequest'),
+        options: renewKeptOptions(kind.descriptor, configuration.options, settings, 'actsWithoutRequest'),
       },
     }),
     spec:
@@ -190,7 +190,7 @@ function takenOver(
         ? kept
         : {
             ...kept,
-            options: renewKeptOptions(kind.face, kept.options, spec.options),
+            options: renewKeptOptions(kind.descriptor, kept.options, spec.options),
             ...(spec.config && { config: spec.config }),
             ...(spec.program && { program: spec.program }),
             ...(spec.lagMs !== undefined && { lagMs: spec.lagMs }),

@@ -73,7 +73,7 @@ export async function createCluster(
   proxy: Proxy,
   { isRecorded = true, installation, address }: ClusterStart = {},
 ): Promise<RunningCluster> {
-  const { engine, face, hosting } = kind;
+  const { engine, descriptor, hosting } = kind;
   const runner = await hosting.loadRunner(record, installation, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
@@ -106,7 +106,7 @@ export async function createCluster(
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
   const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
-  const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
+  const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: descriptor, observer });
   const saveObserved = keepObserverMemory({ dir, record, observer, sampler, events });
   const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
   const regions = regionNames(spec.regions);
@@ -132,12 +132,12 @@ export async function createCluster(
 }
 
 function observeCluster(
-  { face, engine }: SupervisorKind,
+  { descriptor, engine }: SupervisorKind,
   record: RecordFile,
   replaced: readonly DiskId[],
 ): Observer {
   const { shards, options, config } = record.now.spec;
-  return face.observe({
+  return descriptor.observe({
     shards,
     options,
     replaced,

@@ -74,7 +74,7 @@ export function keepConfiguration(
         positions: [],
       };
       if (Object.entries(expected).some(([name, value]) => before[name] !== value)) return unchanged;
-      refuseSettings(dependencies.kind.face, spec, settings, before);
+      refuseSettings(dependencies.kind.descriptor, spec, settings, before);
       const options = { ...before, ...settings };
       const told = announceConfiguration(dependencies, {
         options,

@@ -161,10 +161,10 @@ export class Pacer {
     const { shards } = judgeRound(this.#world, sampler.latest);
     const ids = nodes.map(({ id }) => id);
     const isChanging = this.#exemptions > 0 || awaitsFollowers(shards);
-    const rejoinsSources = 'leader' in kind.face.roles || delaysHeartbeats(this.lagging);
+    const rejoinsSources = 'leader' in kind.descriptor.roles || delaysHeartbeats(this.lagging);
     for (const { id, state } of nodes) {
       const before = this.#lags.get(id);
-      const read = readLagRole(id, ids, shards, kind.face.leaderPer !== null);
+      const read = readLagRole(id, ids, shards, kind.descriptor.leaderPer !== null);
       // A node that misses a probe keeps its role.
       const follows = read.follows || (read.isConnected === null && before?.seen.follows === true);
       const fault = read.sources.length === 0 ? null : findLag(this.#faults, id, follows);

@@ -1,5 +1,5 @@
 import type { ProbeReport } from '../servers/node-runner.ts';
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ProbeAnswer } from '../../replication/observer.ts';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
@@ -29,7 +29,7 @@ const perNodeMs = 10;
 export interface SamplerOptions extends Pick<RunningCluster, 'nodes' | 'observer'> {
   readonly hits: NodeHits;
   readonly shards: number;
-  readonly mode: ModeFace;
+  readonly mode: ModeDescriptor;
 }
 
 /** Probes the nodes, on request and regularly, and gives their answers to the observer of the mode. */

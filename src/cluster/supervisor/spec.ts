@@ -7,7 +7,7 @@ import {
   defaultOf,
   type OptionsMistake,
 } from '../../replication/check-options.ts';
-import type { ModeFace } from '../../replication/mode.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 import { isNodeName } from '../../replication/node-id.ts';
 import { maxShards } from '../../replication/shard.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -19,7 +19,7 @@ import type { ClusterKind } from '../servers/kind.ts';
  */
 export function completeSpec(
   spec: ClusterSpec,
-  { engine, face: mode, whyNotDurable }: ClusterKind,
+  { engine, descriptor: mode, whyNotDurable }: ClusterKind,
 ): ClusterSpec {
   if (!clusterNamePattern.test(spec.name))
     throw usage(`${JSON.stringify(spec.name)} is not a valid cluster name.`);
@@ -56,7 +56,7 @@ export function completeSpec(
  * settings.
  */
 export function refuseSettings(
-  mode: ModeFace,
+  mode: ModeDescriptor,
   spec: ClusterSpec,
   settings: ModeOptions,
   inForce: ModeOptions,
@@ -80,7 +80,11 @@ export function refuseSettings(
   if (detail !== null) throwMistake({ kind: 'together', detail }, mode, spec);
 }
 
-function throwMistake(mistake: OptionsMistake | null, { options }: ModeFace, running?: ClusterSpec): void {
+function throwMistake(
+  mistake: OptionsMistake | null,
+  { options }: ModeDescriptor,
+  running?: ClusterSpec,
+): void {
   if (mistake === null) return;
   const names = options.filter(({ live }) => live || running === undefined).map(({ name }) => name);
   const about =
@@ -118,7 +122,7 @@ function regionsFault({ nodes, regions }: ClusterSpec): string | null {
 }
 
 /** The options that can change while the cluster runs. After the start, their values are in the log. */
-export function liveOptions(spec: ClusterSpec, mode: ModeFace): ModeOptions {
+export function liveOptions(spec: ClusterSpec, mode: ModeDescriptor): ModeOptions {
   const live = mode.options.filter((option) => option.live);
   return Object.fromEntries(live.map(({ name, fallback }) => [name, spec.options[name] ?? fallback]));
 }

@@ -46,7 +46,7 @@ export function buildWithCounters(
     events: world.events.last,
     nodes,
     report: world.observer.report(seen, performance.now()),
-    fields: world.kind.face.fields,
+    fields: world.kind.descriptor.fields,
     entrances: { ...world.addresses.view(), addressConnections: counters.addressConnections },
     links: counters.links,
     faults: world.faults.views(counters),

@@ -37,7 +37,7 @@ function findMisfit({ version }: Installation): string | null {
 }
 
 const quorumMode: ServerMode = {
-  face: defineQuorumEngineMode({
+  descriptor: defineQuorumEngineMode({
     summary: 'every node takes reads and writes, and asks all others; a missed quorum is no error',
     options: [tickTimeOption],
   }),
@@ -47,7 +47,7 @@ const quorumMode: ServerMode = {
 };
 
 const meshMode: ServerMode = {
-  face: defineMeshEngineMode({
+  descriptor: defineMeshEngineMode({
     summary: 'single nodes pull one database from each other, and keep concurrent writes as siblings',
     options: [tickTimeOption],
     operations: ['get', 'scan', 'put', 'del'],

@@ -11,7 +11,7 @@ import { laggingByLink } from '../../cluster/servers/lagging.ts';
 /** etcd does not start with a longer election timeout. */
 const longestTimeoutMs = 50_000;
 
-const face = defineLeaderEngineMode({
+const descriptor = defineLeaderEngineMode({
   summary: 'the nodes elect a leader with Raft, and a majority has each write',
   unit: 'revision',
   electsSafely: true,
@@ -38,8 +38,8 @@ const face = defineLeaderEngineMode({
 });
 
 const etcdLeaderMode: ServerMode = {
-  face: {
-    ...face,
+  descriptor: {
+    ...descriptor,
     presets: singleLeader.presets
       .filter(({ name }) => name === 'consensus')
       .map(({ name, summary }) => ({

@@ -6,7 +6,7 @@ import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mod
 import { electionTimeout } from '../../replication/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from '../mysql-family/options.ts';
-import { defineFamilyFace, familyFacts, findTools } from '../mysql-family/row.ts';
+import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
 
@@ -29,14 +29,14 @@ const lagging: ServerMode['lagging'] = () => ({
 });
 
 const leaderMode: ServerMode = {
-  face: defineFamilyFace('MariaDB', syncOption),
+  descriptor: defineFamilyDescriptor('MariaDB', syncOption),
   lagging,
   repeatsReads: () => true,
   loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
 };
 
 const meshMode: ServerMode = {
-  face: defineMeshEngineMode({
+  descriptor: defineMeshEngineMode({
     summary: 'each server takes writes and copies the binary logs of others; it resolves no conflicts',
     options: [binlogOption, electionTimeout],
     operations: sqlEngineOperations,

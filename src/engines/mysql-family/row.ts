@@ -4,7 +4,7 @@ import type { Installation } from '../../cluster/servers/kind.ts';
 import type { ServerEngine } from '../../cluster/servers/server-engine.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
-import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
@@ -66,7 +66,7 @@ export const familyFacts: Pick<
   wire: 'mysql',
 };
 
-export function defineFamilyFace(title: string, syncOption: OptionSpec): ModeFace {
+export function defineFamilyDescriptor(title: string, syncOption: OptionSpec): ModeDescriptor {
   return defineLeaderEngineMode({
     summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
     options: [

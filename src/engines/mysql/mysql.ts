@@ -7,7 +7,7 @@ import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
 import { defineServerEngine } from '../engine-row.ts';
-import { defineFamilyFace, familyFacts, findTools } from '../mysql-family/row.ts';
+import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';
 
 const [sync] = pickLeaderOptions('sync');
 const oldest = '8.0.30';
@@ -22,7 +22,7 @@ const syncOption: OptionSpec = {
 };
 
 const leaderMode: ServerMode = {
-  face: defineFamilyFace('MySQL', syncOption),
+  descriptor: defineFamilyDescriptor('MySQL', syncOption),
   lagging: () => ({
     by: 'apply',
     delay: 'SOURCE_DELAY',

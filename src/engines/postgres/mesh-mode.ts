@@ -6,7 +6,7 @@ import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 export const pgMeshMode: ServerMode = {
-  face: defineMeshEngineMode({
+  descriptor: defineMeshEngineMode({
     summary:
       'each server takes writes, and subscribes to the own changes of all others; nothing resolves conflicts',
     options: [],

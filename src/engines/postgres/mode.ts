@@ -35,7 +35,7 @@ function findLogicalMistake(options: ModeOptions): string | null {
 }
 
 export const pgLeaderMode: ServerMode = {
-  face: defineLeaderEngineMode({
+  descriptor: defineLeaderEngineMode({
     summary: 'a primary takes the writes and streams its WAL to hot standbys, or its rows to subscribers',
     options: [...pickLeaderOptions('sync', 'ack', 'write-timeout'), ...supervisedOptions, walKeep, logKind],
     findOptionsMistake: findLogicalMistake,

@@ -9,7 +9,7 @@ export const programEngine: EngineRow = {
   name: programEngineName,
   aliases: [],
   title: 'your program',
-  modes: { custom: { face: customMode, lagging: () => laggingByLink } },
+  modes: { custom: { descriptor: customMode, lagging: () => laggingByLink } },
   database: null,
   sendsFrames: true,
   cutsDrop: true,

@@ -68,7 +68,7 @@ export function readRedisMs(given: ModeOptions, name: 'election-timeout' | 'writ
 }
 
 export const redisLeaderMode: ServerMode = {
-  face: defineLeaderEngineMode({
+  descriptor: defineLeaderEngineMode({
     summary: 'a master sends its stream of commands to replicas, and never waits for them by itself',
     options,
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas'],

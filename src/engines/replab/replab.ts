@@ -14,7 +14,9 @@ export const replabEngine: EngineRow = {
   aliases: [],
   title: 'replab',
   drops: 'the keys and SQL transactions of the old leader',
-  modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face, lagging: () => lagging }])),
+  modes: Object.fromEntries(
+    replicationModes.map((descriptor) => [descriptor.name, { descriptor, lagging: () => lagging }]),
+  ),
   database: null,
   sendsFrames: true,
   faultMisfits: {},

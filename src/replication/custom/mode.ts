@@ -1,11 +1,11 @@
-import type { Mode, ModeFace } from '../mode.ts';
+import type { Mode, ModeDescriptor } from '../mode.ts';
 import { customFields } from './fields.ts';
 import { customNotes } from './message.ts';
 import { CustomObserver } from './observer.ts';
 import type { CustomStatus } from './status.ts';
 
 /** The mode of nodes that run the user's program. The protocol is the user's, so replab has no replica for it. */
-export const customMode: ModeFace<CustomStatus> & Pick<Mode, 'notes'> = {
+export const customMode: ModeDescriptor<CustomStatus> & Pick<Mode, 'notes'> = {
   name: 'custom',
   summary: 'each node runs your program, which replicates in its own way',
   options: [],

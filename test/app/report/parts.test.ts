@@ -36,7 +36,7 @@ test('the script of a run keeps its pauses, and commands that ran at the same ti
   ]);
 });
 
-const faces = engines.flatMap(({ modes }) => Object.values(modes).map(({ face }) => face));
+const faces = engines.flatMap(({ modes }) => Object.values(modes).map(({ descriptor: face }) => face));
 
 test.for(faces)('each gauge of $name reads a number that its replicas have', ({ fields }) => {
   const own = Object.fromEntries(fields.replica.map(({ name, shape }) => [name, shape]));

@@ -14,7 +14,7 @@ const spec: ClusterSpec = {
 };
 
 const complete = (one: ClusterSpec) => completeSpec(one, requireKind(one));
-const liveOf = (one: ClusterSpec) => liveOptions(one, requireKind(one).face);
+const liveOf = (one: ClusterSpec) => liveOptions(one, requireKind(one).descriptor);
 
 describe('a cluster’s specification', () => {
   test('is completed with what its mode falls back to', () => {

@@ -45,7 +45,7 @@ async function expectAntiEntropyToFillDisk(own: Shell, { modes }: Engine): Promi
   await settle(own, 'suspects');
   expect(await listDifferences(own)).toEqual({ exit: 2, n1: [], n2: [], n3: ['kept'] });
   // An engine either takes the time between two rounds, or chooses it itself.
-  const option = modes['leaderless']!.face.options.find(({ name }) => name === 'anti-entropy')!;
+  const option = modes['leaderless']!.descriptor.options.find(({ name }) => name === 'anti-entropy')!;
   await ok('set', `anti-entropy=${option.check('on', []) === null ? 'on' : '200ms'}`);
   await settle(own, 'converged');
   expect(await readCopies(own, 'kept')).toEqual(everywhere('1'));

@@ -210,7 +210,7 @@ async function expectKeepAndReset(own: Shell): Promise<void> {
 
 for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
   const { name, modes } = engine;
-  const { options, accepted } = modes['single-leader']!.face;
+  const { options, accepted } = modes['single-leader']!.descriptor;
   const sync = options.find((option) => option.name === 'sync')?.check('1', ['n1', 'n2', 'n3']) === null;
   const flags = ['--engine', name, '--nodes', '3', ...(sync ? ['--sync', '1'] : [])];
 

@@ -61,8 +61,8 @@ function listLaggings(modes: readonly EngineMode[]): readonly { when: string[]; 
     void kinds.set(lagging.delay, { lagging, when: [...(kinds.get(lagging.delay)?.when ?? []), flag] });
   for (const mode of modes) {
     const usual = mode.lagging({});
-    add(`--mode ${mode.face.name}`, usual);
-    for (const { name, placeholder } of mode.face.options)
+    add(`--mode ${mode.descriptor.name}`, usual);
+    for (const { name, placeholder } of mode.descriptor.options)
       for (const word of placeholder.split('|')) {
         const other = mode.lagging({ [name]: word });
         if (other.delay !== usual.delay) add(`--${name} ${word}`, other);

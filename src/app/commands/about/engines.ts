@@ -15,7 +15,7 @@ import {
   type ServerChoice,
 } from '../../../cluster/servers/server-choice.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
@@ -137,7 +137,7 @@ interface FoundEngine {
   readonly installation: Installation | null;
   /** The default comes first. */
   readonly installations: readonly Installation[];
-  readonly faces: readonly ModeFace[];
+  readonly descriptors: readonly ModeDescriptor[];
   readonly features: readonly EngineFeature[];
   readonly serverSettings: readonly ChangedSetting[];
 }
@@ -150,7 +150,7 @@ async function examineEngine(engine: EngineRow, asked: ServerChoice | null): Pro
     choice,
     installation: database && (await chooseInstallation(database, process.env, choice)),
     installations: database === null ? [] : await findInstallations(database, process.env),
-    faces: Object.values(modes).map(({ face }) => face),
+    descriptors: Object.values(modes).map(({ descriptor }) => descriptor),
     features: listEngineFeatures(engine),
     serverSettings: await listChangedSettings(engine),
   };
@@ -178,7 +178,7 @@ function listInstallations({
 }
 
 function jsonOf(found: FoundEngine) {
-  const { engine, installation, faces } = found;
+  const { engine, installation, descriptors } = found;
   const { name, title, database, faultMisfits } = engine;
   return {
     name,
@@ -188,19 +188,19 @@ function jsonOf(found: FoundEngine) {
     server: installation?.server ?? null,
     installations: listInstallations(found),
     install: database && listInstallCommands(database),
-    modes: faces.map((face) => ({
-      name: face.name,
-      summary: face.summary,
-      settings: listModeSettings(face),
-      presets: face.presets,
-      operations: face.accepted.operations,
-      lacks: findLacks(face),
-      misfit: findMisfit(found, face),
+    modes: descriptors.map((descriptor) => ({
+      name: descriptor.name,
+      summary: descriptor.summary,
+      settings: listModeSettings(descriptor),
+      presets: descriptor.presets,
+      operations: descriptor.accepted.operations,
+      lacks: findLacks(descriptor),
+      misfit: findMisfit(found, descriptor),
     })),
     features: found.features,
     serverSettings: found.serverSettings,
     lacks: {
-      modes: listMissingModes(faces),
+      modes: listMissingModes(descriptors),
       faults: Object.entries(faultMisfits).map(([fault, { why }]) => ({ fault, why })),
     },
   };
@@ -223,26 +223,28 @@ function listInstallCommands({ name, packages }: Database): {
   };
 }
 
-function listMissingModes(faces: readonly ModeFace[]): readonly string[] {
-  return replicationModes.map(({ name }) => name).filter((name) => !faces.some((face) => face.name === name));
+function listMissingModes(descriptors: readonly ModeDescriptor[]): readonly string[] {
+  return replicationModes
+    .map(({ name }) => name)
+    .filter((name) => !descriptors.some((descriptor) => descriptor.name === name));
 }
 
 /** The parts of the built-in mode that an engine does not have. */
-function findLacks(face: ModeFace) {
-  const builtIn = findMode(face.name)!;
+function findLacks(descriptor: ModeDescriptor) {
+  const builtIn = findMode(descriptor.name)!;
   return {
     settings: builtIn.options
       .map(({ name }) => name)
-      .filter((name) => !face.options.some((own) => own.name === name)),
-    operations: builtIn.accepted.operations.filter((kind) => !face.accepted.operations.includes(kind)),
-    shards: builtIn.hasShards && !face.hasShards,
+      .filter((name) => !descriptor.options.some((own) => own.name === name)),
+    operations: builtIn.accepted.operations.filter((kind) => !descriptor.accepted.operations.includes(kind)),
+    shards: builtIn.hasShards && !descriptor.hasShards,
   };
 }
 
 /** Why the installed version cannot run the mode with its default settings; null if it can, or is not installed. */
-function findMisfit({ engine, installation }: FoundEngine, face: ModeFace): string | null {
-  const mode = Object.values(engine.modes).find((one) => one.face === face);
-  const defaults = Object.fromEntries(face.options.map(({ name, fallback }) => [name, fallback]));
+function findMisfit({ engine, installation }: FoundEngine, descriptor: ModeDescriptor): string | null {
+  const mode = Object.values(engine.modes).find((one) => one.descriptor === descriptor);
+  const defaults = Object.fromEntries(descriptor.options.map(({ name, fallback }) => [name, fallback]));
   return installation === null ? null : (mode?.findMisfit?.(installation, defaults) ?? null);
 }
 
@@ -253,7 +255,7 @@ function listEngines(all: readonly FoundEngine[], style: Style): string {
     [
       found.engine.name,
       readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
-      found.faces.map(({ name }) => name).join(', '),
+      found.descriptors.map(({ name }) => name).join(', '),
     ],
     ...listInstallations(found)
       .filter((one) => !one.default || one.product !== found.engine.name)
@@ -273,14 +275,16 @@ export function describeAbsence(env: NodeJS.ProcessEnv): string {
 }
 
 function describeEngine(found: FoundEngine, style: Style): string {
-  const { engine, faces, features, serverSettings } = found;
-  const modes = faces.map((face) => describeMode(face, findMisfit(found, face), style));
+  const { engine, descriptors, features, serverSettings } = found;
+  const modes = descriptors.map((descriptor) =>
+    describeMode(descriptor, findMisfit(found, descriptor), style),
+  );
   const listFeatures = (wanted: boolean): readonly string[] =>
     features.filter(({ has }) => has === wanted).map(({ name, detail }) => `  ${name}: ${detail}`);
   const offers = [style.bold('For your own program'), ...listFeatures(true)];
   const limits = [
     style.bold('Not possible'),
-    ...listMissingModes(faces).map((name) => `  --mode ${name}`),
+    ...listMissingModes(descriptors).map((name) => `  --mode ${name}`),
     ...listFeatures(false),
     ...Object.entries(engine.faultMisfits).map(([fault, { why }]) => `  ${fault}: ${why}`),
   ];
@@ -313,15 +317,15 @@ function describeInstallation({
 /** Only replab's own commands send these operations, so their names say nothing to a user. */
 const internalOperations: readonly string[] = ['copies', 'scan-versions'];
 
-function describeMode(face: ModeFace, misfit: string | null, style: Style): string {
-  const { settings, operations, shards } = findLacks(face);
+function describeMode(descriptor: ModeDescriptor, misfit: string | null, style: Style): string {
+  const { settings, operations, shards } = findLacks(descriptor);
   const missing = operations.filter((kind) => !internalOperations.includes(kind));
   const lacks = [...(shards ? ['--shards'] : []), ...settings.map((name) => `--${name}`), ...missing];
   return [
-    `${style.bold(face.name)}: ${face.summary}`,
+    `${style.bold(descriptor.name)}: ${descriptor.summary}`,
     ...(misfit === null ? [] : [`  ${style.caution(misfit)}`]),
-    ...describeSettings(face),
-    `  operations: ${face.accepted.operations.join(', ')}`,
+    ...describeSettings(descriptor),
+    `  operations: ${descriptor.accepted.operations.join(', ')}`,
     ...(lacks.length === 0 ? [] : [`  only on the built-in nodes: ${lacks.join(', ')}`]),
   ].join('\n');
 }

@@ -1,8 +1,8 @@
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { formatPreset } from '../shared/presets.ts';
 
 /** The settings of a mode, for JSON. */
-export function listModeSettings({ options }: ModeFace) {
+export function listModeSettings({ options }: ModeDescriptor) {
   return options.map(({ name, placeholder, summary, fallback, live }) => ({
     name,
     placeholder,
@@ -13,7 +13,7 @@ export function listModeSettings({ options }: ModeFace) {
 }
 
 /** The settings and presets of a mode, for people. */
-export function describeSettings({ options, presets }: ModeFace): readonly string[] {
+export function describeSettings({ options, presets }: ModeDescriptor): readonly string[] {
   const settings = options.map((option) => {
     const when = option.live ? `later: \`set ${option.name}=VALUE\`` : 'only for `up`';
     return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;

@@ -14,7 +14,7 @@ export interface ChangedSetting {
 }
 
 export async function listChangedSettings({ database, modes }: Engine): Promise<readonly ChangedSetting[]> {
-  const { options } = Object.values(modes)[0]!.face;
+  const { options } = Object.values(modes)[0]!.descriptor;
   const defaults = Object.fromEntries(options.map(({ name, fallback }) => [name, fallback]));
   const table = await database?.loadSettingTable?.();
   return (table?.groups ?? []).flatMap(({ when, rows }) =>

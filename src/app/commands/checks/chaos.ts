@@ -68,7 +68,7 @@ export const chaosCommand = defineCommand({
   },
 });
 
-function makePlan(asked: Asked, { engine, face, rules }: ClientKind, nodes: readonly NodeId[]) {
+function makePlan(asked: Asked, { engine, descriptor, rules }: ClientKind, nodes: readonly NodeId[]) {
   if (nodes.length < 2)
     throw usageError('chaos', 'Faults of the network need a cluster of two nodes or more.');
   const steps = planChaos({
@@ -77,13 +77,13 @@ function makePlan(asked: Asked, { engine, face, rules }: ClientKind, nodes: read
     operations: rules.chaosCommands,
     misfits: engine.faultMisfits,
   });
-  const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${face.name}, ${nodes.length} nodes`;
+  const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${descriptor.name}, ${nodes.length} nodes`;
   return { steps, title, listing: [title, ...listSteps(steps)].join('\n') };
 }
 
 function showPlan(asked: Asked, kind: ClientKind, nodes: readonly NodeId[]): DocumentResult {
   const { steps, listing } = makePlan(asked, kind, nodes);
-  const json = { schema: 'replab.chaos-plan/1', ...asked, mode: kind.face.name, steps };
+  const json = { schema: 'replab.chaos-plan/1', ...asked, mode: kind.descriptor.name, steps };
   return { kind: 'document', json, text: () => listing };
 }
 

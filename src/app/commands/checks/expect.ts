@@ -49,7 +49,12 @@ export const expectCommand = defineCommand({
       throw error;
     });
     try {
-      const expectation = compile(expression, beside, cluster?.spec.mode ?? null, cluster?.kind.face.fields);
+      const expectation = compile(
+        expression,
+        beside,
+        cluster?.spec.mode ?? null,
+        cluster?.kind.descriptor.fields,
+      );
       context.progress('waiting for the expression to become true');
       const judged = await judge(expectation, cluster, options.within);
       return {

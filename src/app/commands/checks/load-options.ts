@@ -148,7 +148,11 @@ function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
   if (levels === undefined) return;
   refuseReplicaOptions(levels, cluster);
   const { options, nodes, regions } = cluster.spec;
-  const message = cluster.kind.face.findOptionsMistake({ ...options, ...levels }, nodes, regions?.of ?? {});
+  const message = cluster.kind.descriptor.findOptionsMistake(
+    { ...options, ...levels },
+    nodes,
+    regions?.of ?? {},
+  );
   if (message !== null) throw usageError('load', message);
 }
 
@@ -158,13 +162,13 @@ export const loadedMessages: readonly MessageWorkload[] = maelstromWorkloads.fil
 );
 
 /** The operations of which a cluster's loads can be made. A list begins with a `cas` on a missing key. */
-export function listLoadOperations({ face, rules }: ClientKind): readonly string[] {
-  return face.accepted.operations.filter((op) => op !== 'cas' || rules.casNeedsKey !== true);
+export function listLoadOperations({ descriptor, rules }: ClientKind): readonly string[] {
+  return descriptor.accepted.operations.filter((op) => op !== 'cas' || rules.casNeedsKey !== true);
 }
 
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */
 function refuseWorkload({ name, needs }: Workload, { name: cluster, spec, kind }: ClusterConnection): void {
-  const { without = {} } = kind.face.accepted;
+  const { without = {} } = kind.descriptor.accepted;
   const operations = listLoadOperations(kind);
   const missing = needs.find((one) => !operations.includes(one));
   if (missing === undefined) return;

@@ -112,7 +112,7 @@ function shapeCluster<T extends StartValues>(options: T): T {
     throw usageError('drill', 'A drill needs a single leader, so it does not work with --shards.');
   if (nodes === 1)
     throw usageError('drill', 'A failover needs a second node, so --nodes has to be at least 2.');
-  const failover = engine.modes[mode]?.face.options.find(({ name }) => name === 'failover');
+  const failover = engine.modes[mode]?.descriptor.options.find(({ name }) => name === 'failover');
   // An election needs a third node.
   return {
     ...options,

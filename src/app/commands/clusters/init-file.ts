@@ -26,10 +26,12 @@ export async function readInitFile(
   >,
 ): Promise<DumpFile> {
   const { dumps, title, modes } = findEngine(kind.engine.name)!;
-  const hasSql = ({ face }: EngineMode): boolean => face.accepted.operations.includes('sql');
+  const hasSql = ({ descriptor }: EngineMode): boolean => descriptor.accepted.operations.includes('sql');
   if (dumps === undefined || (!hasSql(kind) && Object.values(modes).some(hasSql))) {
     const why =
-      dumps === undefined ? `${title} has no files of statements` : `The mode ${kind.face.name} has no SQL`;
+      dumps === undefined
+        ? `${title} has no files of statements`
+        : `The mode ${kind.descriptor.name} has no SQL`;
     throw usageError(
       'up',
       `${why}, so it cannot use --init. Write the first keys with a command: --setup 'replab put x 1'.`,

@@ -152,7 +152,7 @@ type Texts = Readonly<Record<string, string>>;
  */
 async function specOf(
   context: Context,
-  { name, engine, face: mode }: ClusterKind & { readonly name: string },
+  { name, engine, descriptor: mode }: ClusterKind & { readonly name: string },
   kept: ClusterRecord | null,
   asked: Asked,
   given: Texts,

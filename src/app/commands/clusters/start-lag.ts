@@ -31,12 +31,16 @@ export function addLag(spec: ClusterSpec, given: string): ClusterSpec {
 export async function startLag(
   { signal, progress, announce }: Context,
   client: ControlClient,
-  { face }: ClusterKind,
+  { descriptor }: ClusterKind,
   { lagMs: delayMs = 0 }: ClusterSpec,
 ): Promise<Snapshot | null> {
   if (delayMs === 0) return null;
   progress('beginning the lag');
-  const fault = { kind: 'lag', target: 'leader' in face.roles ? '@followers' : '@all', delayMs } as const;
+  const fault = {
+    kind: 'lag',
+    target: 'leader' in descriptor.roles ? '@followers' : '@all',
+    delayMs,
+  } as const;
   await client.request('fault', { fault, isStanding: true }, { signal });
   const snapshot = await client.request('snapshot', { fresh: false }, { signal });
   if (snapshot.nodes.length === 1)

@@ -88,7 +88,7 @@ export const upCommand = defineCommand({
           'get',
           name,
           ['x'],
-          kind.face.accepted.operations.includes('versions') ? { all: true } : { read: last },
+          kind.descriptor.accepted.operations.includes('versions') ? { all: true } : { read: last },
         ),
         advise('isolate', name, [last]),
       ],
@@ -115,7 +115,7 @@ function upText(
   { kind, spec, kept, migrated, reaped, verified, snapshot }: StartedCluster,
   style: Style,
 ): string {
-  const warnings = kind.face.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
+  const warnings = kind.descriptor.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const { warning } = kind.engine;
   const notes = [
     ...describeVerifiedLinks(verified, style),

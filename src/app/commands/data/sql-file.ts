@@ -75,7 +75,7 @@ async function runStored(
   const { spool, given } = stored;
   let { asked } = stored;
   if (cluster.attached !== undefined)
-    guardAttached(cluster.attached, cluster.name, cluster.kind.face, { kind: 'sql', sql: '' });
+    guardAttached(cluster.attached, cluster.name, cluster.kind.descriptor, { kind: 'sql', sql: '' });
   const { dumps, title } = findEngine(cluster.kind.engine.name)!;
   if (dumps === undefined) {
     if (asked !== null) return await input.send(user, asked);

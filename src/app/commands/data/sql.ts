@@ -60,7 +60,7 @@ const options = {
 
 type Options = InputOf<typeof args, typeof options>['options'];
 
-const hasSql = inAnyMode(({ face }) => face.accepted.operations.includes('sql'));
+const hasSql = inAnyMode(({ descriptor }) => descriptor.accepted.operations.includes('sql'));
 
 export const sqlCommand = defineCommand({
   name: 'sql',

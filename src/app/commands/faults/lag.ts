@@ -68,7 +68,7 @@ function chooseTarget(
   if (word === 'all' || word === '@all') return '@all';
   const isRole = word === '@followers' || word === '@follower';
   // With one leader, the role may be empty for now.
-  if (isRole && 'leader' in kind.face.roles) return '@followers';
+  if (isRole && 'leader' in kind.descriptor.roles) return '@followers';
   const nodes = selectNodes([word], snapshot, context);
   return isRole ? '@followers' : nodes.join();
 }

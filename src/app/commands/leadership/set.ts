@@ -51,7 +51,7 @@ export const setCommand = defineCommand({
   async run(context, { args, options }) {
     return await withCluster(context, async (cluster): Promise<DocumentResult> => {
       if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
-      const mode = cluster.kind.face;
+      const mode = cluster.kind.descriptor;
       refusePair(args.settings, mode.options);
       // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
       const { presets = [], single = [] } = Object.groupBy(args.settings, (word) =>
@@ -180,13 +180,14 @@ function parseSetting(
   if (option.live && !isFixed) return [name, value];
   if (option.changesAtStart) throw new ReplabError('setting-fixed', { ...facts, keepsData: true });
   // The advice removes the data, so it must lead to a cluster that can start.
-  const detail = kind.face.findOptionsMistake({ [name]: value }, nodes, {});
+  const detail = kind.descriptor.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);
   const needed = known.find(
     (other) =>
       !other.live &&
       options[other.name] !== undefined &&
-      kind.face.findOptionsMistake({ [other.name]: options[other.name]!, [name]: value }, nodes, {}) === null,
+      kind.descriptor.findOptionsMistake({ [other.name]: options[other.name]!, [name]: value }, nodes, {}) ===
+        null,
   );
   if (needed !== undefined)
     throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });
@@ -223,12 +224,13 @@ function explainUnknown(
     return { advice: `Give --${name} to a new cluster: see \`replab help up\`.${single}` };
   }
   for (const engine of [findEngine(spec.engine)!, ...engines]) {
-    const mode = Object.values(engine.modes).find(({ face }) =>
-      face.options.some((one) => one.name === name),
+    const mode = Object.values(engine.modes).find(({ descriptor }) =>
+      descriptor.options.some((one) => one.name === name),
     );
     if (mode !== undefined)
       return {
-        onlyIn: engine.name === spec.engine ? `the mode ${mode.face.name}` : `the engine ${engine.name}`,
+        onlyIn:
+          engine.name === spec.engine ? `the mode ${mode.descriptor.name}` : `the engine ${engine.name}`,
       };
   }
   return {

@@ -215,7 +215,7 @@ export async function writeKeys(
 ): Promise<Written> {
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
-    const [{ rules, face }, { replicas: of, hasContexts }] = [cluster.kind, keyRulesOf(cluster)];
+    const [{ rules, descriptor }, { replicas: of, hasContexts }] = [cluster.kind, keyRulesOf(cluster)];
     const hasLeader = (rules.leader ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
@@ -239,7 +239,7 @@ export async function writeKeys(
     const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
-    const seq = session.as === null || !face.accepted.parts.includes('seq') ? null : answered.seq;
+    const seq = session.as === null || !descriptor.accepted.parts.includes('seq') ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     const why =
       typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
@@ -312,13 +312,14 @@ function describeReceipt(
 
 /** A node refuses an operation that its mode lacks, but does not know the other modes. */
 function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection): unknown {
-  if (!hasErrorCode(error, 'unsupported') || kind.face.accepted.operations.includes(op.kind)) return error;
+  if (!hasErrorCode(error, 'unsupported') || kind.descriptor.accepted.operations.includes(op.kind))
+    return error;
   const able = replicationModes
     .filter(({ accepted }) => accepted.operations.includes(op.kind))
     .map(({ name }) => name);
   const nodes = kind.engine.name === builtInEngine ? '' : ' on the built-in nodes';
-  const why = kind.face.accepted.without?.[op.kind];
-  const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.face.name}, ${why}`}`;
+  const why = kind.descriptor.accepted.without?.[op.kind];
+  const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.descriptor.name}, ${why}`}`;
   return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });
 }
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { assert } from '../../../lib/assert.ts';
 import { replicationModes, type ModeName } from '../../../replication/modes.ts';
-import type { ModeFace, OptionSpec } from '../../../replication/mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../../replication/check-options.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -23,7 +23,7 @@ const builtInOptions: readonly OptionSpec[] = [
 /** The options that only real engines have. The others keep the description of the built-in nodes. */
 const engineOptions: readonly OptionSpec[] = engines.flatMap(({ name: engine, modes }) =>
   Object.values(modes)
-    .flatMap(({ face }) => face.options)
+    .flatMap(({ descriptor }) => descriptor.options)
     .filter(({ name }) => !builtInOptions.some((one) => one.name === name))
     .map((option) => ({ ...option, summary: `${option.summary} (--engine ${engine})` })),
 );
@@ -51,7 +51,8 @@ function togetherAs(same: readonly { readonly mode: string; readonly option: Opt
 
 /** Adds the options as flags, or only those of one mode. Their values are checked later, because they depend on the mode and the nodes. */
 export function withModeFlags<T extends object>(common: T, only?: ModeName): T {
-  const own = only && engines.flatMap(({ modes }) => modes[only]?.face.options ?? []).map(({ name }) => name);
+  const own =
+    only && engines.flatMap(({ modes }) => modes[only]?.descriptor.options ?? []).map(({ name }) => name);
   const flags = modeOptions
     .filter(({ name }) => own?.includes(name) ?? true)
     .map(({ name, placeholder, summary, fallback }) => {
@@ -90,7 +91,7 @@ export const settingWords: Completes = {
   settings: modeOptions,
   words(known) {
     const spec = known.cluster()?.spec;
-    const options = (spec && findKind(spec)?.face.options) ?? modeOptions;
+    const options = (spec && findKind(spec)?.descriptor.options) ?? modeOptions;
     return [
       ...options.filter(({ live }) => live).flatMap(wordsOfSetting),
       ...Object.entries(addressSettings).flatMap(([name, { words }]) =>
@@ -116,7 +117,7 @@ export function settingsNote(of: (option: OptionSpec) => boolean): readonly stri
 export interface OptionsFor {
   readonly cluster: string;
   readonly engine: string;
-  readonly mode: ModeFace;
+  readonly mode: ModeDescriptor;
   readonly nodes: readonly NodeId[];
   /** The options of the kept data. Only live ones can change. */
   readonly kept: ModeOptions | null;

@@ -35,7 +35,7 @@ export function formatPreset({ settings }: ModePreset): string {
 /** The settings of the mode's preset with this name; none without a name. */
 export function expandPreset(
   name: string | null,
-  { engine, face: mode }: ClusterKind,
+  { engine, descriptor: mode }: ClusterKind,
   command: string,
 ): ModeOptions {
   if (name === null) return {};

@@ -1,6 +1,6 @@
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/observer.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 
 export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
   /** `?` while the node does not answer. */
@@ -8,12 +8,12 @@ export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaF
 }
 
 /** The columns that tables of a mode's replicas have. */
-export function columnsOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+export function columnsOf({ fields }: ModeDescriptor): readonly ReplicaColumn[] {
   return fields.replica.flatMap(inTables);
 }
 
 /** The columns of the live screen. */
-export function screenColumnsOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+export function screenColumnsOf({ fields }: ModeDescriptor): readonly ReplicaColumn[] {
   return fields.replica.flatMap((field) => {
     const { screen } = field;
     return screen === undefined ? inTables(field) : screen.map((column) => columnOf(field, column));
@@ -21,7 +21,7 @@ export function screenColumnsOf({ fields }: ModeFace): readonly ReplicaColumn[] 
 }
 
 /** All fields that can be shown for one replica. */
-export function shownReplicaOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+export function shownReplicaOf({ fields }: ModeDescriptor): readonly ReplicaColumn[] {
   return fields.replica.flatMap((field) => {
     const { cell, name, title = name } = field;
     return cell === undefined ? [] : [columnOf(field, { title: title.toLowerCase(), cell })];

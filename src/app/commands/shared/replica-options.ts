@@ -50,8 +50,8 @@ export function refuseReplicaOptions(
 ): void {
   const isLeftOut = (value: unknown): boolean => value === undefined || value === null || value === false;
   const option = Object.keys(given).find((name) => !isLeftOut(given[name]));
-  if (option === undefined || kind.face.accepted.parts.includes('level')) return;
-  const hasSync = kind.face.options.some(({ name }) => name === 'sync');
+  if (option === undefined || kind.descriptor.accepted.parts.includes('level')) return;
+  const hasSync = kind.descriptor.options.some(({ name }) => name === 'sync');
   const instead =
     option === 'w'
       ? `${hasSync ? 'the setting `sync`' : spec.program ? 'your program' : 'the mode'} says how many nodes a write waits for`

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The role of a node that works normally, or else its problem. */
@@ -16,7 +16,7 @@ export interface ShownState {
 export function judgeState(
   node: NodeView,
   shard: Snapshot,
-  { leaderPer }: ModeFace,
+  { leaderPer }: ModeDescriptor,
   formatMs: (ms: number) => string = formatDuration,
 ): ShownState {
   const { id, state, role, stopped, troubles, busyMs } = node;

@@ -28,7 +28,7 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
     nodeTable(kind, snapshot, style),
   ];
-  const past = kind.face.fields.recount?.(snapshot) ?? [];
+  const past = kind.descriptor.fields.recount?.(snapshot) ?? [];
   if (past.length > 0) parts.push(past.map(folded).join('\n'));
   const { notes } = snapshot.health;
   if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
@@ -52,7 +52,7 @@ function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] 
   return words.length === 0 ? [] : [`${id}  ${words.join(', ')}`];
 }
 
-function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot, style: Style): string {
+function aboutLine({ engine, descriptor }: ClusterKind, snapshot: Snapshot, style: Style): string {
   const { mode, nodes, options, tMs, divergence, events } = snapshot;
   const shards = shardCount(snapshot);
   return [
@@ -60,7 +60,7 @@ function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot, style: Sty
     mode,
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),
-    ...(face.fields.briefOptions?.(options) ?? []),
+    ...(descriptor.fields.briefOptions?.(options) ?? []),
     `up ${upTime(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
@@ -130,7 +130,7 @@ function upTime(tMs: number): string {
   return formatDuration(Math.max(1, Math.round(tMs / 1000)) * 1000);
 }
 
-function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): string {
+function nodeTable({ descriptor }: ClusterKind, snapshot: Snapshot, style: Style): string {
   const placed = snapshot.nodes.some(({ region }) => region !== null);
   const shards = eachShard(snapshot);
   const sharded = shards.length > 1;
@@ -140,7 +140,7 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
   // A user's program has only the columns that it has printed.
   const isFilled = (cell: (node: NodeView) => unknown): boolean =>
     !runsUserProgram(snapshot) || snapshot.nodes.some((node) => node.role !== null && cell(node) !== '-');
-  const columns = columnsOf(face).filter(({ cell }) => isFilled(cell));
+  const columns = columnsOf(descriptor).filter(({ cell }) => isFilled(cell));
   const [hasKeys, hasPorts] = [isFilled(({ keys }) => keys ?? '-'), showsPorts(snapshot, style)];
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
   const numbers = [...(hasKeys ? ['KEYS'] : []), ...(hasPorts ? ['PORT'] : [])];
@@ -149,7 +149,7 @@ function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): str
     { text: node.id, paint: 'bold' },
     ...(placed ? [node.region ?? '-'] : []),
     ...(sharded ? [String(i % shards.length)] : []),
-    stateCell(judgeState(node, shard, face)),
+    stateCell(judgeState(node, shard, descriptor)),
     ...columns.map(({ cell }) => cell(node)),
     ...(hasKeys ? [String(node.keys ?? '?')] : []),
     ...(hasPorts ? [portOf(node)] : []),

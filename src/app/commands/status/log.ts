@@ -68,14 +68,14 @@ export const logCommand = defineCommand({
     checkOptions(options);
     const cluster = await openClusterOf(context);
     try {
-      const { engine, face, rules } = cluster.kind;
+      const { engine, descriptor, rules } = cluster.kind;
       for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
         if (options[name] && !engine.logsEntries)
           throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
       const snapshot = await cluster.freshSnapshot();
       if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'single log of all writes');
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
-      const shard = face.hasShards
+      const shard = descriptor.hasShards
         ? chooseShard(options, snapshot)
         : checkedShard(options.shard ?? 0, snapshot);
       const asked = { ...options, node, shard, signal: context.signal };

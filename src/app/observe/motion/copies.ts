@@ -72,7 +72,7 @@ export function findApplying(
   { before, now }: CopyEvidence,
   node: NodeId,
 ): 'at-once' | 'ordered' | 'late' | 'deferred' {
-  const [{ picture }, { nodes, options }] = [now.kind.face.fields, now.snapshot];
+  const [{ picture }, { nodes, options }] = [now.kind.descriptor.fields, now.snapshot];
   const faults = [...before.snapshot.faults, ...now.snapshot.faults];
   if (picture.defersApplying?.(options) === true) return 'deferred';
   if (appliesLate(faults, node)) return 'late';

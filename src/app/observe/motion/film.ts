@@ -143,7 +143,7 @@ export class Film {
     done: number,
   ): Pick<FilmState, 'logShifts'> & { readonly snapshot: Snapshot } {
     const { now, before, deliveries, isLoaded } = this.#evidence;
-    const { picture } = now.kind.face.fields;
+    const { picture } = now.kind.descriptor.fields;
     const own = deliveries.filter(({ shard }) => shard === 0);
     const logShifts = new Map<NodeId, number>();
     if (picture.hasWrite === undefined || isLoaded || own.some(({ isWhole }) => !isWhole))

@@ -124,7 +124,7 @@ function listNews(
     const view = nodes.find((one) => one.id === id);
     return view?.role == null
       ? null
-      : (kind.face.fields.picture.sketch({ ...view }, options).follows ?? null);
+      : (kind.descriptor.fields.picture.sketch({ ...view }, options).follows ?? null);
   };
   const [start, end] = [phases[0]!.first, phases.at(-1)!.last];
   return end.nodes.flatMap(({ id }) => {

@@ -88,7 +88,7 @@ export function isWriteOf(command: SeenOperation, { at, key, value }: CarriedWri
 /** A leader stops sending to a silent node, and not every cluster records its messages. The positions of logs tell of both. */
 export function listUncopied(seen: Observation, wires: Connectivity): readonly PassingMessage[] {
   const { kind, snapshot, operations } = seen;
-  const { picture } = kind.face.fields;
+  const { picture } = kind.descriptor.fields;
   if (picture.hasWrite === undefined || snapshot.faults.length === 0) return [];
   const isHeld = (from: NodeId, to: NodeId): boolean =>
     wires.cutBy(from, to).length + wires.shapeOf(from, to).length + findLinkLagMs(snapshot, to) > 0;

@@ -14,7 +14,7 @@ import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { WriteObstacle } from '../../../replication/mode-page.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import type { NodeState, ShownReplica } from '../../../replication/observer.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -27,7 +27,7 @@ export class ReplayedCluster {
   states: ReadonlyMap<NodeId, NodeState> = new Map();
   #nodes: NodeStates = new Map();
   readonly #spec: ClusterSpec;
-  readonly #face: ModeFace;
+  readonly #descriptor: ModeDescriptor;
   readonly #shard: number;
   #options: ModeOptions;
   #faults: readonly ActiveFault[] = [];
@@ -44,9 +44,9 @@ export class ReplayedCluster {
   #changedMs = 0;
   #replica: ShownReplica = {};
 
-  constructor(spec: ClusterSpec, { face, lagging }: ClusterKind, shard: number) {
+  constructor(spec: ClusterSpec, { descriptor, lagging }: ClusterKind, shard: number) {
     this.#lagging = lagging;
-    [this.#spec, this.#face, this.#shard, this.#options] = [spec, face, shard, spec.options];
+    [this.#spec, this.#descriptor, this.#shard, this.#options] = [spec, descriptor, shard, spec.options];
   }
 
   /** A `reset` has yet to start some node. */
@@ -103,7 +103,7 @@ export class ReplayedCluster {
     const view = nodes.find(({ id }) => id === this.#leaderId);
     const replica = view?.replicas[this.#shard];
     if (replica?.role == null || this.#isRenewed || tMs - view!.seenMs! <= this.#changedMs + 1) return;
-    const leads = this.#face.fields.page.isLeading?.({ ...replica }) ?? true;
+    const leads = this.#descriptor.fields.page.isLeading?.({ ...replica }) ?? true;
     // The answer to a probe from before a promotion can arrive after it.
     if (this.#isJustPromoted && !leads) return;
     [this.#replica, this.#leads, this.#isJustPromoted] = [{ ...replica }, leads, false];
@@ -112,7 +112,7 @@ export class ReplayedCluster {
   /** The running nodes that take writes. The cluster address leads to the first. */
   listLeaders(): readonly NodeId[] {
     const running = this.#members.filter((id) => this.states.get(id) === 'running');
-    return this.#face.fields.page.hasOneLead === true
+    return this.#descriptor.fields.page.hasOneLead === true
       ? running.filter((id) => this.#leads && id === this.#leaderId)
       : running;
   }
@@ -121,7 +121,7 @@ export class ReplayedCluster {
   findObstacle(): WriteObstacle | null {
     const [leader] = this.listLeaders();
     if (leader !== undefined) return this.#findObstacleAt(leader);
-    if (this.#face.fields.page.hasOneLead !== true) return { why: 'no node running' };
+    if (this.#descriptor.fields.page.hasOneLead !== true) return { why: 'no node running' };
     if (this.states.get(this.#leaderId) === 'paused') return { why: 'leader paused' };
     return { why: this.#isHandingOver ? 'switchover' : 'no leader' };
   }
@@ -166,7 +166,7 @@ export class ReplayedCluster {
       options: this.#options,
       replica: this.#replica,
     };
-    return this.#face.fields.page.findWriteObstacle?.(situation) ?? null;
+    return this.#descriptor.fields.page.findWriteObstacle?.(situation) ?? null;
   }
 }
 

@@ -145,7 +145,7 @@ function hasArrived(
     );
   return (
     tookIt ||
-    (at === null || shard > 0 ? null : (kind.face.fields.picture.hasWrite?.({ ...view }, at) ?? null))
+    (at === null || shard > 0 ? null : (kind.descriptor.fields.picture.hasWrite?.({ ...view }, at) ?? null))
   );
 }
 

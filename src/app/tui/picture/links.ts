@@ -216,7 +216,8 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, lo
   const shards = eachShard(loads.whole);
   const lags = shards.flatMap(({ nodes, options, health }, shard) => {
     const view = nodes.find(({ id, role }) => id === to.id && role !== null);
-    const { lagMs, follows } = (view && story.kind.face.fields.picture.sketch({ ...view }, options)) ?? {};
+    const { lagMs, follows } =
+      (view && story.kind.descriptor.fields.picture.sketch({ ...view }, options)) ?? {};
     const { writers, lastWriter } = health.shards[0]!;
     if ((lagMs ?? 0) < minLagMs || (follows ?? writers[0] ?? lastWriter) !== from.id) return [];
     return `lag ${shortDuration(lagMs!)}${shards.length > 1 ? ` in shard ${shard}` : ''}`;

@@ -66,7 +66,7 @@ const ofReplay = {
 
 /** The keys that work on this screen. `last` are always in the footer. */
 export function findKeys({ replay, kind }: Scene): Readonly<Record<'main' | 'last', readonly Key[]>> {
-  if (replay === undefined) return { main: keysFor(kind.face), last: lastKeys };
+  if (replay === undefined) return { main: keysFor(kind.descriptor), last: lastKeys };
   const { main, last } = ofReplay;
   return replay.playback.isPlaying
     ? { main: main.with(0, { ...main[0]!, footer: 'pause' }), last }

@@ -22,7 +22,7 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
   const ids = snapshot.nodes.map(({ id }) => id);
   const lanes = ids.length <= maxLanes && columns >= 56 + ids.length * 3;
   const filter = state.view === 'events' ? state.filter : '';
-  const leaders = scene.kind.face.leaderPer === null ? [] : snapshot.health.shards[0]?.writers;
+  const leaders = scene.kind.descriptor.leaderPer === null ? [] : snapshot.health.shards[0]?.writers;
   const found = eventRows(scene.events, filter, leaders);
   if (found.length === 0)
     return body([[['dim', scene.events.length === 0 ? 'no events yet' : 'no event contains this text']]]);

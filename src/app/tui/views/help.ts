@@ -50,7 +50,7 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
     [['bold', 'The marks beside the position']],
     ...explained(glyphs.cut, 'a fault begins, or a node dies or freezes', columns),
     ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
-    ...(kind.face.leaderPer === 'shard' ? explained(glyphs.leader, 'a node is promoted', columns) : []),
+    ...(kind.descriptor.leaderPer === 'shard' ? explained(glyphs.leader, 'a node is promoted', columns) : []),
     [],
   ];
 }
@@ -80,15 +80,15 @@ const linkMeans =
   'the link to the leader: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
 
 function columnWords({
-  kind: { face },
+  kind: { descriptor },
   glyphs: { leader },
 }: Scene): readonly (readonly [title: string, means: string])[] {
   return [
-    ...(face.leaderPer === 'shard' ? [[leader, 'the leader'] as const] : []),
-    ...screenColumnsOf(face).flatMap(({ title, means }) =>
+    ...(descriptor.leaderPer === 'shard' ? [[leader, 'the leader'] as const] : []),
+    ...screenColumnsOf(descriptor).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),
-    ...(face.leaderPer === 'shard' ? [['link', linkMeans] as const] : []),
+    ...(descriptor.leaderPer === 'shard' ? [['link', linkMeans] as const] : []),
     ['waiting', 'operations that wait for other nodes'],
     ['?', 'not known, because the node does not answer'],
   ];

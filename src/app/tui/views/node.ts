@@ -29,7 +29,7 @@ export const nodeView: View = (scene, { columns, rows }) => {
       isNamedIn(text, node.id) || trap?.fired?.node === node.id || meets(snapshot, id, node.id),
   );
   const inForce = faultLines({ ...scene, snapshot: { ...snapshot, faults } }, columns);
-  const hasLag = scene.kind.face.leaderPer === 'shard';
+  const hasLag = scene.kind.descriptor.leaderPer === 'shard';
   const facts = fields(node, scene);
   const names = Math.max(12, ...facts.map(([name]) => name.length + 1));
   const lines: Line[] = [
@@ -70,7 +70,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
   const last = scene.history.seen.get(node.id);
   const seen =
     node.role === null && last !== undefined ? [['dim', `  last seen ${sinceUp(last.tMs)}`] as const] : [];
-  const facts = shownReplicaOf(scene.kind.face);
+  const facts = shownReplicaOf(scene.kind.descriptor);
   const all: ReturnType<typeof fields> = [
     [
       'node',
@@ -84,7 +84,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
       cellOf(fact, node, scene),
       ...(fact.lasts ? seen : []),
     ]),
-    ...(scene.kind.face.leaderPer === 'shard'
+    ...(scene.kind.descriptor.leaderPer === 'shard'
       ? [['link', wireOf(node, scene), ['dim', '  to the leader']] as const]
       : []),
     ['keys', plain(node.keys)],

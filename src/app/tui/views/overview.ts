@@ -55,7 +55,7 @@ function nodeTable(
     title: ' ',
     cell: ({ id }): Span => (id === state.selected ? ['bold', glyphs.selected] : ' '),
   };
-  const isWide = left >= 10 && scene.kind.face.leaderPer === 'shard';
+  const isWide = left >= 10 && scene.kind.descriptor.leaderPer === 'shard';
   const lines = tableLines([mark, ...columns, ...(isWide ? [spark] : [])], shown, glyphs.more);
   return { lines, buckets: isWide ? buckets : 0 };
 }
@@ -84,7 +84,7 @@ function sparkTitle(seconds: number, peak: number, width: number): string {
  */
 function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): readonly Column<NodeView>[] {
   const text = (value: number | null): Span => (value === null ? ['dim', '?'] : String(value));
-  const ofMode = screenColumnsOf(scene.kind.face).map((column) => ({
+  const ofMode = screenColumnsOf(scene.kind.descriptor).map((column) => ({
     ...column,
     title: column.title.toLowerCase(),
     cell: (node: NodeView) => cellOf(column, node, scene),
@@ -101,7 +101,7 @@ function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): re
       ? [{ title: 'leader of', cell: (node: NodeView): Span => shardsWrittenAt(node, scene) }]
       : []),
     ...(isPlaced ? [{ title: 'region', cell: ({ region }: NodeView): Span => region ?? ['dim', '-'] }] : []),
-    ...(scene.kind.face.leaderPer === 'shard'
+    ...(scene.kind.descriptor.leaderPer === 'shard'
       ? [{ title: 'link', cell: (node: NodeView): Span => wireOf(node, scene) }]
       : []),
     ...ofMode.filter(({ isExtra }) => isExtra),

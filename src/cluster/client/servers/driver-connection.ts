@@ -39,11 +39,11 @@ export class DriverConnection implements NodeConnection {
   async ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const end = performance.now() + withinMs;
     const { name, kind, attached } = this.#cluster;
-    if (!kind.face.accepted.operations.includes(op.kind)) {
+    if (!kind.descriptor.accepted.operations.includes(op.kind)) {
       const detail = `${kind.engine.title} does not have the operation \`${op.kind}\``;
       return answerWith({ type: 'refused', code: 'unsupported', detail });
     }
-    if (attached !== undefined) guardAttached(attached, name, kind.face, op);
+    if (attached !== undefined) guardAttached(attached, name, kind.descriptor, op);
     return await this.#turns.run(() => this.#askNow(op, parts, end));
   }
 

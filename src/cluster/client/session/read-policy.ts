@@ -8,7 +8,7 @@ import { ReplabError } from '../../control/errors/errors.ts';
 import { byDistance, byPreference, nodesToAsk } from '../cluster-view.ts';
 import type { ClientRules } from '../client-rules.ts';
 import { observedRoles, selectNode } from '../selectors.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
 /** The rule by which a session chooses the node for a read. */
@@ -22,7 +22,7 @@ export type ReadPolicy =
 /** The policies in the form that people type. */
 export const policyWords = ['leader', 'follower', 'any', 'nearest', 'sticky', 'leader-for:1m'] as const;
 
-export function policyWordsIn({ leaderPer }: ModeFace): readonly string[] {
+export function policyWordsIn({ leaderPer }: ModeDescriptor): readonly string[] {
   return policyWords.filter((word) => leaderPer === 'shard' || !needsLeader(parseReadPolicy(word)));
 }
 

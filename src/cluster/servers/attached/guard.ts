@@ -2,7 +2,7 @@ import { isWrite, namedKeys, type Op } from '../../../replication/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { ownKeyPrefix } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
-import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 
 /** Throws unless the user has allowed writes. */
 export function requireWritePermission({ mayWrite }: Attachment, cluster: string): void {
@@ -15,7 +15,12 @@ export function requireWritePermission({ mayWrite }: Attachment, cluster: string
 }
 
 /** Throws if an operation could change more than the user has allowed. */
-export function guardAttached(attachment: Attachment, cluster: string, face: ModeFace, op: Op): void {
+export function guardAttached(
+  attachment: Attachment,
+  cluster: string,
+  descriptor: ModeDescriptor,
+  op: Op,
+): void {
   // Even a query can call a function that changes something.
   if (op.kind === 'sql' || op.kind === 'query')
     throw new ReplabError('unsupported', {
@@ -26,7 +31,7 @@ export function guardAttached(attachment: Attachment, cluster: string, face: Mod
   if (!isWrite(op)) return;
   requireWritePermission(attachment, cluster);
   // An engine with tables has all keys in replab's own table.
-  const hasTable = face.accepted.operations.includes('tables');
+  const hasTable = descriptor.accepted.operations.includes('tables');
   if (hasTable || namedKeys(op)!.every((key) => key.startsWith(ownKeyPrefix))) return;
   throw new ReplabError('unsupported', {
     cluster,

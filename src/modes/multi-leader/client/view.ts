@@ -39,8 +39,8 @@ export async function readRegionsWith(
   subject = setting,
 ): Promise<RegionsSnapshot> {
   const snapshot = withRegions(await cluster.freshSnapshot(), subject);
-  const { engine, face } = cluster.kind;
-  if (face.options.some(({ name }) => name === setting)) return snapshot;
+  const { engine, descriptor } = cluster.kind;
+  if (descriptor.options.some(({ name }) => name === setting)) return snapshot;
   throw new ReplabError('unsupported', {
     cluster: snapshot.cluster,
     detail: `${engine.title} has no ${subject}; the built-in nodes have them`,

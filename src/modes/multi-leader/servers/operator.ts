@@ -37,7 +37,7 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
         ),
       ),
     // `findUnsent` needs positions that the servers report themselves, and those with revisions have none.
-    members: dependencies.kind.face.hasSiblings(spec.options)
+    members: dependencies.kind.descriptor.hasSiblings(spec.options)
       ? refuseMembers(dependencies)
       : createMeshMembers(dependencies),
   };
@@ -61,7 +61,7 @@ function createMeshMembers(dependencies: OperatorDependencies): MemberOperator {
     },
     async release(node, removal) {
       const remaining = spec.nodes.filter((id) => id !== node);
-      const mode = dependencies.kind.face;
+      const mode = dependencies.kind.descriptor;
       const { options } = readConfiguration(dependencies);
       if (remaining.length === 0)
         throw refuse(`${node} is its last node`, `End the cluster: \`replab down -c ${cluster}\`.`);

@@ -43,7 +43,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
   return {
     async setUp(kept, isRestored = false) {
       const shards = kept ? await shardsWithoutEpoch(dependencies) : shardsOf(spec.shards);
-      const settings = liveOptions(spec, dependencies.kind.face);
+      const settings = liveOptions(spec, dependencies.kind.descriptor);
       // The logs of the baseline name disks that are gone, so these cannot vote.
       const led = await Promise.all(
         shards.map((shard) =>
@@ -89,7 +89,7 @@ async function set(
     return { ...leader, shard };
   });
   const before = leaders[0]!.status.settings;
-  refuseSettings(dependencies.kind.face, spec, settings, before);
+  refuseSettings(dependencies.kind.descriptor, spec, settings, before);
   const differing = leaders.filter(({ status }) => !holds(status.settings, settings));
   const toQuorum = differing.filter(
     ({ status }) => settings['failover'] === 'quorum' && status.settings['failover'] !== 'quorum',

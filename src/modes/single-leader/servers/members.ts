@@ -42,7 +42,7 @@ export function createServerMembers(
     async release(node, removal) {
       const { leader, options } = await lookAtLeader();
       const remaining = spec.nodes.filter((id) => id !== node);
-      const mode = dependencies.kind.face;
+      const mode = dependencies.kind.descriptor;
       const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
       if (remaining.length === 0)
         throw new ReplabError('unsupported', {

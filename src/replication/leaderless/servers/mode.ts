@@ -1,6 +1,6 @@
 import { scalar } from '../../../lib/shape.ts';
 import { levelOf, isRegional } from '../../levels.ts';
-import type { ModeFace, OptionSpec } from '../../mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
 import { createGauge } from '../../mode-page.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ModeFields } from '../../observer.ts';
@@ -84,7 +84,7 @@ function findQuorumMistake(options: ModeOptions, members: readonly NodeId[]): st
 }
 
 /** The mode `leaderless` on a real engine. */
-export function defineQuorumEngineMode(facts: QuorumEngineFacts): ModeFace<QuorumStatus> {
+export function defineQuorumEngineMode(facts: QuorumEngineFacts): ModeDescriptor<QuorumStatus> {
   const { name, accepted, roles, readRoles, replicasOfKey } = leaderless;
   return {
     name,

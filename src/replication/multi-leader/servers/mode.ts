@@ -1,4 +1,4 @@
-import type { ModeFace, OptionSpec } from '../../mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../request.ts';
 import { multiLeader } from '../mode.ts';
 import { listMeshFields, listRevisionMeshFields } from './fields.ts';
@@ -9,7 +9,7 @@ import { findTopologyMistake, meshOfflineOption, meshTopologyOption } from './to
 
 /** The facts in which real engines with several leaders differ. */
 export interface MeshEngineFacts
-  extends MeshRules, Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
+  extends MeshRules, Partial<Pick<ModeDescriptor, 'findOptionsMistake' | 'listWarnings'>> {
   readonly summary: string;
   /** The options besides `topology` and `offline`. */
   readonly options: readonly OptionSpec[];
@@ -17,7 +17,7 @@ export interface MeshEngineFacts
 }
 
 /** The mode `multi-leader` on a real engine. */
-export function defineMeshEngineMode(facts: MeshEngineFacts): ModeFace<MeshStatus> {
+export function defineMeshEngineMode(facts: MeshEngineFacts): ModeDescriptor<MeshStatus> {
   const { minority, majority } = multiLeader.roles;
   const { keepsRevisions = false } = facts;
   return {

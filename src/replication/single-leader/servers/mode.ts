@@ -1,4 +1,4 @@
-import type { ModeFace, OptionSpec } from '../../mode.ts';
+import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../request.ts';
 import { singleLeader } from '../mode.ts';
 import { createServerFields } from './fields.ts';
@@ -7,7 +7,7 @@ import type { ServerStatus } from './status.ts';
 
 /** The facts in which real engines with a single leader differ. */
 export interface LeaderEngineFacts extends Partial<
-  Pick<ModeFace, 'findOptionsMistake' | 'listWarnings' | 'presets'>
+  Pick<ModeDescriptor, 'findOptionsMistake' | 'listWarnings' | 'presets'>
 > {
   readonly summary: string;
   readonly options: readonly OptionSpec[];
@@ -19,10 +19,10 @@ export interface LeaderEngineFacts extends Partial<
 }
 
 /** The mode `single-leader` on a real engine. */
-export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeFace {
+export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor {
   const { operations, unit, electsSafely = false, ...own } = facts;
   const { name, roles, readRoles, replicasOfKey, hasSiblings } = singleLeader;
-  const face: ModeFace<ServerStatus> = {
+  const descriptor: ModeDescriptor<ServerStatus> = {
     name,
     roles,
     readRoles,
@@ -42,5 +42,5 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeFace {
         .toSorted((a, b) => b.status.received - a.status.received)[0]?.id ?? null,
     ...own,
   };
-  return face;
+  return descriptor;
 }

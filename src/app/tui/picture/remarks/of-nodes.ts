@@ -8,7 +8,7 @@ import { describeFinding, nameNodes, nameSeenKey, nameWho, quoteWritten, type Re
 
 export function tellSplitBrain(story: PictureStory): Remark | null {
   const leaders = story.nodes.filter(({ leads }) => leads).map(({ id }) => id);
-  if (story.kind.face.leaderPer !== 'shard' || leaders.length < 2) return null;
+  if (story.kind.descriptor.leaderPer !== 'shard' || leaders.length < 2) return null;
   const head = `${leaders.length === 2 ? 'Two' : leaders.length} leaders`;
   const writes = story.operations.filter(
     (one) => one.load === null && isAcknowledgedWrite(one) && leaders.includes(one.answer!.node!),
