@@ -12,7 +12,7 @@ export interface ModePage {
   readonly hasOneLead?: true;
   /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
   countLost?(snapshot: object): number;
-  createLossFinder?(life: RecordedLife): LossFinder;
+  createLossFinder?(incarnation: RecordedIncarnation): LossFinder;
   /** Why a running node cannot get a write acknowledged; null if it can. Absent if a write needs no other node. */
   findWriteObstacle?(situation: WriteSituation): WriteObstacle | null;
 }
@@ -40,7 +40,7 @@ export interface WriteObstacle {
 }
 
 /** A recording between two resets. */
-export interface RecordedLife {
+export interface RecordedIncarnation {
   readonly events: readonly SeenEvent[];
   readonly snapshots: readonly { readonly tMs: number }[];
   readonly writes: readonly PlacedWrite[];

@@ -5,16 +5,16 @@ import { joinWithAnd } from '../lib/text.ts';
 export type NodeId = string;
 
 /**
- * Identifies one life of a node's storage. A wiped or restored node gets a new id, so that no epoch, origin or actor
+ * Identifies one incarnation of a node's storage. A wiped or restored node gets a new id, so that no epoch, origin or actor
  * is used twice: otherwise a wiped voter could vote twice. The supervisor issues it, node.db keeps it, and it is
- * unique in the cluster. The number contains the node and the life, so that it can be printed without a table.
+ * unique in the cluster. The number contains the node and the incarnation, so that it can be printed without a table.
  */
 export type DiskId = number;
 
 /** No disk. The epoch of an empty log has it. */
 export const noDisk: DiskId = 0;
 
-const nodesPerLife = 1024;
+const nodesPerIncarnation = 1024;
 
 /** 1 for `n1`. Throws if `node` is not the name of a node. */
 function ordinalOf(node: NodeId): number {
@@ -30,29 +30,29 @@ export function isNodeName(text: string): boolean {
 /** True for the names that nodes of replab and of databases can have. */
 export function isNodeId(text: string): boolean {
   const match = /^n([1-9]\d{0,3})$/.exec(text);
-  return match !== null && Number(match[1]) < nodesPerLife;
+  return match !== null && Number(match[1]) < nodesPerIncarnation;
 }
 
-/** The `life`-th disk of a node; lives count from 1. */
-export function diskOf(node: NodeId, life = 1): DiskId {
+/** The `incarnation`-th disk of a node; incarnations count from 1. */
+export function diskOf(node: NodeId, incarnation = 1): DiskId {
   // The first disk of n0 must not be `noDisk`.
-  return (life - 1) * nodesPerLife + (ordinalOf(node) || nodesPerLife);
+  return (incarnation - 1) * nodesPerIncarnation + (ordinalOf(node) || nodesPerIncarnation);
 }
 
 /** The number of the disk among the disks of its node; 1 for the first. */
-export function lifeOf(disk: DiskId): number {
-  return Math.max(1, Math.ceil(disk / nodesPerLife));
+export function incarnationOf(disk: DiskId): number {
+  return Math.max(1, Math.ceil(disk / nodesPerIncarnation));
 }
 
 /** `n2` for the first disk of n2, `n2.2` for its second, `-` for no disk. */
 export function diskName(disk: DiskId): string {
   if (disk === noDisk) return '-';
-  const life = lifeOf(disk);
-  return life === 1 ? nodeOfDisk(disk) : `${nodeOfDisk(disk)}.${life}`;
+  const incarnation = incarnationOf(disk);
+  return incarnation === 1 ? nodeOfDisk(disk) : `${nodeOfDisk(disk)}.${incarnation}`;
 }
 
 export function nodeOfDisk(disk: DiskId): NodeId {
-  return `n${disk % nodesPerLife}`;
+  return `n${disk % nodesPerIncarnation}`;
 }
 
 /** The inverse of `diskName`; null if `text` does not name a disk. */

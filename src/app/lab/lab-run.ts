@@ -326,9 +326,9 @@ export class LabRun {
     const name = findClusterName(renameCluster(words, findFirstCluster(this.lab), own)) ?? own;
     const observation = await this.#ask(name, (cluster) => {
       // A lab can take a cluster down, and start another one with the same name.
-      const life = `${name} ${cluster.life()}`;
-      const traffic = this.#traffic.get(life) ?? new TrafficReader(cluster.dir, 'steps');
-      this.#traffic.set(life, traffic);
+      const trafficKey = `${name} ${cluster.incarnation()}`;
+      const traffic = this.#traffic.get(trafficKey) ?? new TrafficReader(cluster.dir, 'steps');
+      this.#traffic.set(trafficKey, traffic);
       return observeCluster(cluster, { keys: findShownKeys(this.lab, line), traffic });
     });
     this.#transcript.observations.set(line, observation);

@@ -3,7 +3,7 @@ import { comparePositions, parsePosition } from '../../replication/position.ts';
 import { findStaleReads, mayBeMissed, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';
-import { lifeOf } from '../../replication/node-id.ts';
+import { incarnationOf } from '../../replication/node-id.ts';
 import { listHomeCopies, type Observation, type SeenOperation } from './observation.ts';
 
 /** The texts that a value of a history stands for: none, one, or several siblings. */
@@ -116,7 +116,7 @@ function isReadAtHolders(read: SeenOperation, write: SeenOperation, { snapshot }
     answer!.replicas.length > 0 ? answer!.replicas : [answer!.node ?? ''],
   );
   const steady = snapshot.nodes.filter(
-    ({ id, disk, boot }) => holders!.includes(id) && lifeOf(disk) === 1 && boot === 1,
+    ({ id, disk, boot }) => holders!.includes(id) && incarnationOf(disk) === 1 && boot === 1,
   );
   return asked!.every((node) => steady.some(({ id }) => id === node));
 }

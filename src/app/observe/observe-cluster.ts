@@ -67,12 +67,12 @@ export class ClusterObserver {
   async look(recent?: Snapshot): Promise<Observation> {
     const cluster = this.#cluster;
     const { keys: chosen = [], signal } = this.#options;
-    const life = cluster.life();
+    const incarnation = cluster.incarnation();
     const known = this.#single?.operations;
-    if (this.#single?.stamp.startsWith(`${life} `) === false) this.#losses = null;
+    if (this.#single?.stamp.startsWith(`${incarnation} `) === false) this.#losses = null;
     // The operations come first, so that the snapshot and the values are at least as new.
-    const single = this.#readSingle(life);
-    const operations = [...single, ...readLoadOperations(cluster.dir, life)].toSorted(
+    const single = this.#readSingle(incarnation);
+    const operations = [...single, ...readLoadOperations(cluster.dir, incarnation)].toSorted(
       (a, b) => a.startMs - b.startMs,
     );
     let snapshot = recent !== undefined && single === known ? recent : await cluster.freshSnapshot();
@@ -113,10 +113,11 @@ export class ClusterObserver {
     return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
   }
 
-  #readSingle(life: string): readonly SeenOperation[] {
+  #readSingle(incarnation: string): readonly SeenOperation[] {
     const { dir } = this.#cluster;
-    const stamp = `${life} ${tryOr(() => statSync(paths.history(dir, manualHistory)).size, 0)}`;
-    if (this.#single?.stamp !== stamp) this.#single = { stamp, operations: readSingleOperations(dir, life) };
+    const stamp = `${incarnation} ${tryOr(() => statSync(paths.history(dir, manualHistory)).size, 0)}`;
+    if (this.#single?.stamp !== stamp)
+      this.#single = { stamp, operations: readSingleOperations(dir, incarnation) };
     return this.#single.operations;
   }
 

@@ -18,16 +18,16 @@ const tailBytes = { single: 4 << 20, load: 16 << 10 } as const;
 const headerBytes = 16 << 10;
 
 /** The last single commands of the cluster in `dir`. Empty if their history cannot be read. */
-export function readSingleOperations(dir: string, life: string): readonly SeenOperation[] {
+export function readSingleOperations(dir: string, incarnation: string): readonly SeenOperation[] {
   const lines = readEnds(paths.history(dir, manualHistory), tailBytes.single, 2 * keptOperations.single);
-  return parseOperations(manualHistory, lines, life);
+  return parseOperations(manualHistory, lines, incarnation);
 }
 
 /** The last answered operations of the newest load. */
-export function readLoadOperations(dir: string, life: string): readonly SeenOperation[] {
+export function readLoadOperations(dir: string, incarnation: string): readonly SeenOperation[] {
   const name = tryOr(() => historiesOf(dir), []).findLast((one) => one !== manualHistory);
   if (name === undefined) return [];
-  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 200), life)
+  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 200), incarnation)
     .filter(({ answer }) => answer !== null)
     .slice(-keptOperations.load);
 }
@@ -45,15 +45,15 @@ function readEnds(path: string, bytes: number, max: number): readonly string[] {
 
 /**
  * Pairs the lines of one of replab's histories. Unlike the reader of the checkers, it takes a part of a file, and skips
- * what it cannot pair. With `life`, a history of other data has no operations.
+ * what it cannot pair. With `incarnation`, a history of other data has no operations.
  */
 export function parseOperations(
   name: string,
   lines: readonly string[],
-  life?: string,
+  incarnation?: string,
 ): readonly SeenOperation[] {
   const header = parseFields(lines[0] ?? '');
-  if (life !== undefined && (header['life'] ?? life) !== life) return [];
+  if (incarnation !== undefined && (header['life'] ?? incarnation) !== incarnation) return [];
   const { setup = null } = header;
   const beganMs = Number(header['beganMs']) || 0;
   // The boxes and the messages of a user's program have the key k5 of a load as 5.

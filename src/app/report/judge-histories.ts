@@ -9,7 +9,7 @@ import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-read
 import { findStaleReadsOfLoadKeys } from './typed-after-load.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
-import { findLifeOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
+import { findIncarnationOf, findWriteLosses, type WriteLosses } from './write-losses.ts';
 import type { Witnessed } from './contradictions.ts';
 
 /** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
@@ -59,11 +59,11 @@ export async function judgeRecorded(
   const hasEnd = (history.logs ?? []).length > 0 || history.operations.some(({ final }) => final);
   const claims = isChecked ? report.claims.filter((claim) => hasEnd || !aboutTheEnd.has(claim.name)) : [];
   const isWhole = isChecked && keys.length === 0;
-  const life = findLifeOf(recorded, { events, snapshots });
-  const found = findWriteLosses(recorded, life, mode, { claims, isWhole });
+  const incarnation = findIncarnationOf(recorded, { events, snapshots });
+  const found = findWriteLosses(recorded, incarnation, mode, { claims, isWhole });
   const losses = new Map(found.losses);
   // Nodes report only a few conflicts a second, so the losses of a load come from its check alone.
-  const conflicts = findConflictParts(life.events, name === manualHistory ? history.operations : []);
+  const conflicts = findConflictParts(incarnation.events, name === manualHistory ? history.operations : []);
   const byLine = new Map(history.operations.map((one) => [one.line, one]));
   for (const [line, { isDiscarded }] of conflicts)
     if (isDiscarded) losses.set(line, 'discarded in a conflict');

@@ -3,7 +3,7 @@ import type { ModePage, PlacedWrite } from '../../replication/mode-page.ts';
 import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
 import { upheavals } from '../../verify/checkers/write-fates.ts';
 
-type Life = Pick<Recording, 'events' | 'snapshots'>;
+type RecordingPart = Pick<Recording, 'events' | 'snapshots'>;
 
 /** The fates of the acknowledged writes of a history, by the lines of their invocations. */
 export interface WriteLosses {
@@ -16,7 +16,10 @@ export interface WriteLosses {
 }
 
 /** The part of a recording between the resets around a history. */
-export function findLifeOf({ history, beganMs }: RecordedHistory, { events, snapshots }: Life): Life {
+export function findIncarnationOf(
+  { history, beganMs }: RecordedHistory,
+  { events, snapshots }: RecordingPart,
+): RecordingPart {
   const firstMs = beganMs + (history.operations.find(({ outcome }) => outcome === 'ok')?.endMs ?? 0);
   const resets = events.filter(({ name }) => name === 'reset').map(({ tMs }) => tMs);
   const fromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
@@ -28,7 +31,7 @@ export function findLifeOf({ history, beganMs }: RecordedHistory, { events, snap
 /** Joins the findings of the check with those of the mode. `isWhole`: the check had all keys. */
 export function findWriteLosses(
   { history, beganMs }: RecordedHistory,
-  life: Life,
+  incarnation: RecordingPart,
   mode: ModePage,
   { claims, isWhole }: { readonly claims: readonly CheckedClaim[]; readonly isWhole: boolean },
 ): WriteLosses {
@@ -41,7 +44,7 @@ export function findWriteLosses(
       ? []
       : [{ f, at, line, startMs: beganMs + (startMs ?? 0), endMs: beganMs + (endMs ?? 0) }],
   );
-  const find = mode.createLossFinder?.({ ...life, writes });
+  const find = mode.createLossFinder?.({ ...incarnation, writes });
   const doubtful = new Set<number>();
   let decided = 0;
   for (const write of writes) {
@@ -51,7 +54,7 @@ export function findWriteLosses(
     else if (found?.fate === 'doubtful') doubtful.add(write.line);
   }
   const endMs = beganMs + (history.operations.at(-1)?.startMs ?? 0);
-  const isOutdated = life.events.some(({ name, tMs }) => tMs > endMs && upheavals.has(name));
+  const isOutdated = incarnation.events.some(({ name, tMs }) => tMs > endMs && upheavals.has(name));
   const knowsAllLosses =
     (decided > 0 && decided === acknowledged.length) || (isWhole && !isOutdated && seesAllLosses(claims));
   return { losses, doubtful: knowsAllLosses ? new Set() : doubtful, knowsAllLosses };

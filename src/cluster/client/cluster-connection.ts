@@ -20,9 +20,9 @@ export interface ClusterConnection {
   /**
    * Identifies the cluster's present data. It changes with a `reset`, and differs for another cluster of the same name.
    */
-  life(): string;
+  incarnation(): string;
   /** See `ClusterRecord`. */
-  readonly unnamedLife?: string | undefined;
+  readonly unnamedIncarnation?: string | undefined;
   /** It ends the requests and the waits of this connection. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -63,7 +63,7 @@ export async function connectCluster(
   { name, signal, progress, root = stateRoot(), withinMs }: OpenOptions,
   loadKind: (spec: ClusterSpec) => Promise<ClientKind>,
 ): Promise<ClusterConnection> {
-  const { client, spec, life, unnamedLife, dir, attached, isOutdated } = await attach(
+  const { client, spec, incarnation, unnamedIncarnation, dir, attached, isOutdated } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs ?? helloMs),
@@ -87,10 +87,10 @@ export async function connectCluster(
     progress,
     signal,
     timeoutMs: withinMs,
-    unnamedLife,
-    life() {
+    unnamedIncarnation,
+    incarnation() {
       const now = readRecord(dir);
-      return now.type === 'record' ? now.record.life : life;
+      return now.type === 'record' ? now.record.life : incarnation;
     },
     request: (method, params, options = {}) => client.request(method, params, { ...own, ...options }),
     freshSnapshot: () => client.request('snapshot', { fresh: true }, own),

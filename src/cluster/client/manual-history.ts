@@ -52,8 +52,8 @@ export interface RecordOptions {
   /** The cluster's directory. */
   readonly dir: string;
   readonly nodes: readonly NodeId[];
-  /** Identifies the cluster's present data: `reset` begins another life. */
-  readonly life: string;
+  /** Identifies the cluster's present data: `reset` begins another incarnation. */
+  readonly incarnation: string;
   readonly rules: Pick<KeyRules, 'hasSiblings' | 'dropsWrites'>;
   /** The name of the user; null: the command has no user, so it is a process of its own. */
   readonly as: string | null;
@@ -78,7 +78,7 @@ export class ManualHistory {
   readonly #since: number;
   readonly #failure: unknown;
 
-  constructor({ dir, nodes, life, rules, as, process }: RecordOptions) {
+  constructor({ dir, nodes, incarnation, rules, as, process }: RecordOptions) {
     this.#path = paths.history(dir, manualHistory);
     this.#as = as;
     this.#axisMs = openAxisClock(dir);
@@ -87,10 +87,10 @@ export class ManualHistory {
       if (!existsSync(this.#path))
         begin(this.#path, {
           beganMs: roundRecordingTime(this.#axisMs()),
-          life,
+          life: incarnation,
           nodes,
           initial: null,
-          ...(beganWithBaseline(dir, life) ? { hadData: true } : {}),
+          ...(beganWithBaseline(dir, incarnation) ? { hadData: true } : {}),
           ...(rules.hasSiblings ? { siblings: true } : {}),
           ...(rules.dropsWrites ? { dropsWrites: true } : {}),
         });
@@ -160,9 +160,9 @@ export class ManualHistory {
   }
 }
 
-function beganWithBaseline(dir: string, life: string): boolean {
+function beganWithBaseline(dir: string, incarnation: string): boolean {
   const read = readRecord(dir);
-  return read.type === 'record' && read.record.baseline?.life === life;
+  return read.type === 'record' && read.record.baseline?.life === incarnation;
 }
 
 /** A read changes nothing, so a failed read is always definite. */

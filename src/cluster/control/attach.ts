@@ -23,8 +23,8 @@ export interface Attached {
   readonly client: ControlClient;
   readonly spec: ClusterSpec;
   /** The id of its data (see `ClusterRecord`) at the time of attaching. */
-  readonly life: string;
-  readonly unnamedLife: ClusterRecord['unnamedLife'];
+  readonly incarnation: string;
+  readonly unnamedIncarnation: ClusterRecord['unnamedLife'];
   readonly dir: string;
   /** The supervisor is one of the release f0f1354, whose snapshots have another form. */
   readonly isOutdated: boolean;
@@ -63,8 +63,16 @@ export async function attach(
     isDone: (seen) => seen.client !== null,
   });
   if (client === null) throw unresponsiveError(name, record, deadlineMs);
-  const { spec, life, unnamedLife, attached } = record;
-  return { client, dir, spec, life, unnamedLife, attached, isOutdated: isRunByFirstRelease(record) };
+  const { spec, life: incarnation, unnamedLife: unnamedIncarnation, attached } = record;
+  return {
+    client,
+    dir,
+    spec,
+    incarnation,
+    unnamedIncarnation,
+    attached,
+    isOutdated: isRunByFirstRelease(record),
+  };
 }
 
 /** Null when no process listens on the socket. */

@@ -128,10 +128,10 @@ export function newToken(): string {
   return randomBytes(16).toString('hex');
 }
 
-const lifeBytes = 6;
+const incarnationBytes = 6;
 
-export function newLife(): string {
-  return randomBytes(lifeBytes).toString('hex');
+export function newIncarnation(): string {
+  return randomBytes(incarnationBytes).toString('hex');
 }
 
 /** The mark in the environment of a cluster's processes. It identifies them, but gives no access to the cluster. */
@@ -148,8 +148,12 @@ function hashToken(token: string): string {
 }
 
 /** Each later release writes `recording` when it starts a cluster. */
-export function isRunByFirstRelease({ unnamedLife, recording, phase }: ClusterRecord): boolean {
-  return unnamedLife !== undefined && recording === undefined && phase === 'ready';
+export function isRunByFirstRelease({
+  unnamedLife: unnamedIncarnation,
+  recording,
+  phase,
+}: ClusterRecord): boolean {
+  return unnamedIncarnation !== undefined && recording === undefined && phase === 'ready';
 }
 
 export function readRecord(dir: string): ReadRecord {
@@ -235,11 +239,16 @@ function addMissingFields(record: ClusterRecord): ClusterRecord {
   const { shards = 1 } = record.spec as Partial<ClusterSpec>;
   const spec = { ...record.spec, shards };
   const { life: stored } = record as Partial<ClusterRecord>;
-  // A `newLife` is shorter than a hash. So most commands need not load node:crypto.
-  if (stored?.length === 2 * lifeBytes) return { ...record, spec };
-  const unnamedLife = hashToken(record.token);
-  const life = stored ?? unnamedLife;
-  return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec };
+  // A `newIncarnation` is shorter than a hash. So most commands need not load node:crypto.
+  if (stored?.length === 2 * incarnationBytes) return { ...record, spec };
+  const unnamedIncarnation = hashToken(record.token);
+  const incarnation = stored ?? unnamedIncarnation;
+  return {
+    ...record,
+    life: incarnation,
+    ...(incarnation === unnamedIncarnation && { unnamedLife: unnamedIncarnation }),
+    spec,
+  };
 }
 
 const texts = v.array(v.string());

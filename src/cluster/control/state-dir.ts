@@ -5,7 +5,7 @@ import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { clusterNamePattern } from '../../model/spec.ts';
 import { closestWord } from '../../lib/closest-word.ts';
-import { lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
+import { incarnationOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord, type ReadRecord } from './cluster-record.ts';
 import { ReplabError, stateFileError } from './errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
@@ -60,12 +60,12 @@ export const paths = {
   manualProcesses: (dir: string): string => join(dir, 'history', 'processes'),
   /** The sessions of users between commands, one file each. */
   sessions: (dir: string): string => join(dir, 'sessions'),
-  /** The stores `json:NAME` of `sink`. Each life of the cluster's data has its own. */
-  sinks: (dir: string, life: string): string => join(dir, 'sinks', life),
+  /** The stores `json:NAME` of `sink`. Each incarnation of the cluster's data has its own. */
+  sinks: (dir: string, incarnation: string): string => join(dir, 'sinks', incarnation),
   nodeLog: (dir: string, node: NodeId): string => join(dir, 'logs', `${node}.log`),
   /** A node's disk. Each new empty disk gets a new directory. */
   nodeData: (dir: string, node: NodeId, disk: DiskId): string =>
-    join(dir, 'nodes', node, `disk-${lifeOf(disk)}`),
+    join(dir, 'nodes', node, `disk-${incarnationOf(disk)}`),
   /** The disks to which `reset` returns. They are inside `nodes`, so that `down` of every release removes them. */
   baseline: (dir: string): string => join(dir, 'nodes', 'baseline'),
   baselineDisk: (dir: string, node: NodeId): string => join(paths.baseline(dir), node),

@@ -82,7 +82,7 @@ function driveKeys(cluster: ClusterConnection, plan: LoadPlan, id: string): Driv
   const workload: Workload = workloads[plan.workload as WorkloadName];
   assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
   // An attached cluster still has the keys of earlier attachments, whose loads had the same ids.
-  const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
+  const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.incarnation()}/${id}`;
   const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const model =
     workload.model === 'register' && keyRulesOf(cluster).hasSiblings

@@ -146,7 +146,7 @@ function createHeader(
   { model, claims }: DrivenWorkload,
 ): Header {
   return {
-    life: cluster.life(),
+    life: cluster.incarnation(),
     nodes: opening.nodes.map(({ id }) => id),
     initial: null,
     ...(model !== null && { model }),

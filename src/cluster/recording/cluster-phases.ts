@@ -3,14 +3,14 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 
-/** A `reset`, which begins a new life of the data. */
-export interface NewLife {
+/** A `reset`, which begins a new incarnation of the data. */
+export interface NewIncarnation {
   readonly resetMs: number;
   /** The first new node has started. Until shortly before that, old nodes may still send. */
   readonly startedMs: number;
 }
 
-export function listNewLives(events: readonly ClusterEvent[]): readonly NewLife[] {
+export function listNewIncarnations(events: readonly ClusterEvent[]): readonly NewIncarnation[] {
   return events.flatMap(({ name, tMs }, i) => {
     const started = name === 'reset' && events.find((one, k) => k > i && one.name === 'started');
     return started ? [{ resetMs: tMs, startedMs: started.tMs }] : [];

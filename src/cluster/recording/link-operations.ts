@@ -1,5 +1,5 @@
 import type { MessageMeaning, WriteMark } from '../../replication/message-notes.ts';
-import type { NewLife } from './cluster-phases.ts';
+import type { NewIncarnation } from './cluster-phases.ts';
 import type { MatchedMessage } from './match-messages.ts';
 import { OperationIndex } from './operation-index.ts';
 import type { OperationRef, RecordedHistory } from './recording.ts';
@@ -22,10 +22,10 @@ export class OperationLinker {
   readonly #byId = new Map<string, readonly OperationRef[]>();
   /** By receiver, sender, shard and sequence, in the order of sending. */
   readonly #unconfirmed = new Map<string, Unconfirmed[]>();
-  readonly #livesAhead: NewLife[];
+  readonly #incarnationsAhead: NewIncarnation[];
 
-  constructor(histories: readonly RecordedHistory[], lives: readonly NewLife[]) {
-    this.#livesAhead = [...lives];
+  constructor(histories: readonly RecordedHistory[], incarnations: readonly NewIncarnation[]) {
+    this.#incarnationsAhead = [...incarnations];
     this.#index = new OperationIndex(histories);
   }
 
@@ -35,8 +35,8 @@ export class OperationLinker {
   ): readonly OperationRef[] {
     if (bundled !== undefined) return [...new Set(bundled.flatMap((one) => this.link(message, one)))];
     const { from, to, shard, sentUs, arrivedUs } = message;
-    while ((this.#livesAhead[0]?.startedMs ?? Infinity) * 1000 <= sentUs)
-      this.#beginLife(this.#livesAhead.shift()!);
+    while ((this.#incarnationsAhead[0]?.startedMs ?? Infinity) * 1000 <= sentUs)
+      this.#beginIncarnation(this.#incarnationsAhead.shift()!);
     const known = id === undefined ? undefined : this.#byId.get(id);
     if (writes === undefined && confirms === undefined && (known !== undefined || serves === undefined))
       return known ?? noOperations;
@@ -60,7 +60,7 @@ export class OperationLinker {
   }
 
   /** After a `reset`, epochs and indexes count from 1 again. */
-  #beginLife({ resetMs }: NewLife): void {
+  #beginIncarnation({ resetMs }: NewIncarnation): void {
     this.#byId.clear();
     this.#unconfirmed.clear();
     this.#index.forgetBefore(resetMs);

@@ -9,7 +9,7 @@ import {
 import { findMode } from '../../replication/modes.ts';
 import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
-import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
+import { createAbsenceCheck, listNewIncarnations } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
 import { formatAxisTime, readBytesOrNull, splitLines } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
@@ -105,7 +105,7 @@ function explainMessages(
   { spec, histories, events }: Known,
 ): readonly RecordedMessage[] {
   const notes = findMode(spec.mode)?.notes;
-  const linker = new OperationLinker(histories, listNewLives(events));
+  const linker = new OperationLinker(histories, listNewIncarnations(events));
   const isAbsent = createAbsenceCheck(events);
   const messages: RecordedMessage[] = [];
   for (const message of matched) {

@@ -25,7 +25,7 @@ export interface HeldVersions {
 export interface QuorumControl extends ServerControl<QuorumStatus> {
   /**
    * Creates the empty place for replab's keys, and connects to the other servers. The place must not
-   * take late messages from before a reset, which gives `readSetting()` a new `life`.
+   * take late messages from before a reset, which gives `readSetting()` a new `incarnation`.
    */
   createKeySpace(): Promise<void>;
   listVersions(): Promise<ByPart<HeldVersions>>;

@@ -53,7 +53,7 @@ export interface ServerSetting extends ServerPace {
   /** The options in force. */
   readonly options: ModeOptions;
   /** See `ClusterRecord.life`. Absent for an attached server. */
-  readonly life?: string;
+  readonly incarnation?: string;
   /** The user's settings of all servers. */
   readonly config?: ServerConfig | undefined;
   /** The port on 127.0.0.1 of the link to each other node. It leads to its `peerService`, or else to its `endpoint.port`. */

@@ -34,9 +34,14 @@ export async function saveBaseline(
   const saved = control?.exportTo === undefined ? nodes : [first];
   const fingerprints = await readFingerprints(cluster);
   markManualHistory(dir);
-  const { life, spec } = record.now;
+  const { life: incarnation, spec } = record.now;
   record.change({
-    baseline: { nodes: saved.map(({ id }) => id), regions: spec.regions?.of ?? {}, fingerprints, life },
+    baseline: {
+      nodes: saved.map(({ id }) => id),
+      regions: spec.regions?.of ?? {},
+      fingerprints,
+      life: incarnation,
+    },
   });
   return { changed: true, event: events.append(null, 'baseline-saved', {}) };
 }

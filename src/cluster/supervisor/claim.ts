@@ -6,7 +6,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { recordOrThrow } from '../control/attach.ts';
 import {
   lineFormats,
-  newLife,
+  newIncarnation,
   newMark,
   newToken,
   readRecord,
@@ -153,7 +153,7 @@ function freshRecord(
       ? { spec: complete }
       : { spec: keepKnownOptions(kind.descriptor, complete), attached }),
     token: newToken(),
-    life: newLife(),
+    life: newIncarnation(),
     phase: 'starting',
     supervisor: self(),
     socket: chooseSocketPath(dir),

@@ -17,7 +17,7 @@ import { requireWire } from './commits.ts';
 import { createReadCheckHandlers } from './read-check.ts';
 
 /** The part of the supervisor that the methods need. */
-export interface Life {
+export interface Lifecycle {
   phase(): Snapshot['phase'];
   /** Resolves when the cluster is ready. Rejects when it could not get ready and is down again. */
   ready(progress: (line: string) => void): Promise<void>;
@@ -29,17 +29,17 @@ export interface Life {
  * All methods of the control socket. The socket has checked only the types of the parameters, so their values are
  * checked here.
  */
-export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
+export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): Handlers {
   const { loads } = cluster;
-  const world = { ...cluster, phase: () => life.phase() };
+  const world = { ...cluster, phase: () => lifecycle.phase() };
   const snapshot = (fresh: boolean): Promise<Snapshot> => snapshotOf(world, fresh);
 
   /**
    * Commands that change something call it first. It waits for the end of `up`, and refuses them once `down` has begun.
    */
   const whileUp = async (): Promise<void> => {
-    await life.ready(() => {});
-    if (life.phase() === 'stopping') throw new ReplabError('stopping', { cluster: cluster.spec.name });
+    await lifecycle.ready(() => {});
+    if (lifecycle.phase() === 'stopping') throw new ReplabError('stopping', { cluster: cluster.spec.name });
     const lost = cluster.record.lost();
     if (lost !== null) throw lost;
   };
@@ -49,7 +49,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
   return {
     hello: () => Promise.resolve({ spec: cluster.spec, pid: process.pid }),
     async ready(_params, { item }) {
-      await life.ready((progress) => item({ progress }));
+      await lifecycle.ready((progress) => item({ progress }));
       return await snapshot(true);
     },
     snapshot: ({ fresh, skipsDigests }) =>
@@ -100,7 +100,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     ...createTrafficHandlers(cluster, whileUp),
     ...createReadCheckHandlers(cluster, whileUp),
     loads: () => Promise.resolve({ loads: loads.running() }),
-    down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
+    down: ({ keep }, { item }) => lifecycle.down(keep, (progress) => item({ progress })),
   };
 }
 

@@ -5,7 +5,7 @@ import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
 import { nothingSynced, type LostUnsynced, type NodeProcess, type Synced } from '../servers/node-runner.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { diskOf, lifeOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
+import { diskOf, incarnationOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RunningCluster } from './cluster.ts';
@@ -157,7 +157,7 @@ export class NodeDisk {
 
   async #prepare(fill: (next: NextDisk) => Promise<unknown>): Promise<NextDisk> {
     const { node } = this;
-    const id = diskOf(node, lifeOf(this.id) + 1);
+    const id = diskOf(node, incarnationOf(this.id) + 1);
     const next = { node, id, dir: paths.nodeData(this.#world.dir, node, id) };
     await removeTree(next.dir);
     await this.#filling(next.dir, () => fill(next));

@@ -14,7 +14,7 @@ const haltMs = 5000;
  * The processes of one node, one after the other. `ManagedNode` runs one action at a time; only `end` may be called
  * during another action.
  */
-export class NodeLife {
+export class NodeLifecycle {
   readonly #id: NodeId;
   readonly #storage: NodeDisk;
   readonly #world: NodeDependencies;

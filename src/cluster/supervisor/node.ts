@@ -9,7 +9,7 @@ import type { ShutDownOrder } from '../../replication/protocol.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import { freeze, NodeDisk, turnTo } from './node-disk.ts';
 import type { Barrier } from './barrier.ts';
-import { NodeLife } from './node-life.ts';
+import { NodeLifecycle } from './node-life.ts';
 import {
   unchanged,
   type Acted,
@@ -26,7 +26,7 @@ export class ManagedNode {
   readonly #world: NodeDependencies;
   /** Otherwise `wait caught-up` would skip a follower that restarts for a copy, as if it were down. */
   #comesBack = false;
-  readonly #life: NodeLife;
+  readonly #lifecycle: NodeLifecycle;
   readonly #turns: SerialQueue;
   /** The times at which pauses end, by process. */
   readonly #pauseEnds: ExpiryTimers;
@@ -36,7 +36,7 @@ export class ManagedNode {
     this.storage = new NodeDisk(id, world);
     this.#world = world;
     this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
-    this.#life = new NodeLife(this.storage, world, this.#turns);
+    this.#lifecycle = new NodeLifecycle(this.storage, world, this.#turns);
     this.#pauseEnds = createExpiryTimers(
       () => performance.now(),
       () => {
@@ -52,26 +52,26 @@ export class ManagedNode {
 
   /** Null while the node has no process. */
   get process(): NodeProcess | null {
-    return this.#life.process;
+    return this.#lifecycle.process;
   }
 
   /** Null while the node does not serve. */
   get ready(): NodeReady | null {
-    return this.#life.ready;
+    return this.#lifecycle.ready;
   }
 
   /** The state that the operating system shows now. Between two processes of the supervisor's own restart, `starting`. */
   get state(): NodeState {
-    const { state } = this.#life;
+    const { state } = this.#lifecycle;
     return this.#comesBack && (state === 'stopped' || state === 'killed') ? 'starting' : state;
   }
 
   get endedBy(): string | null {
-    return this.#life.endedBy;
+    return this.#lifecycle.endedBy;
   }
 
   start(): Promise<Acted> {
-    return this.#turns.run(async () => (this.process === null ? await this.#life.start() : unchanged));
+    return this.#turns.run(async () => (this.process === null ? await this.#lifecycle.start() : unchanged));
   }
 
   /**
@@ -79,15 +79,15 @@ export class ManagedNode {
    * recorded before that. So if there is no space for it, the kill is refused and the process lives on.
    */
   kill(options: KillOptions): Promise<Acted> {
-    const aborted = this.#life.abortStart() ?? unchanged;
+    const aborted = this.#lifecycle.abortStart() ?? unchanged;
     return this.#turns.run(async () => {
       const process = this.process;
       if (process === null && !options.wipe) return aborted;
       const { lost, removeFormer } = await this.#prepareDeath(process, options);
-      const died = process === null ? aborted : await this.#life.die(process, options.process, lost);
+      const died = process === null ? aborted : await this.#lifecycle.die(process, options.process, lost);
       await removeFormer();
       if (!options.wipe) return died;
-      const event = this.#life.emit('wiped', { disk: diskName(this.disk) });
+      const event = this.#lifecycle.emit('wiped', { disk: diskName(this.disk) });
       return { ...died, changed: true, event: died.event ?? event };
     });
   }
@@ -100,18 +100,18 @@ export class ManagedNode {
     const { process, disk } = this;
     const carryOut = async (): Promise<void> => {
       if (process === null || this.process !== process || this.disk !== disk) return;
-      this.#life.emit('shut-down', { by, why });
-      this.#life.endedBy = why;
-      await this.#life.die(process, false, null);
+      this.#lifecycle.emit('shut-down', { by, why });
+      this.#lifecycle.endedBy = why;
+      await this.#lifecycle.die(process, false, null);
     };
     // This fails only when the cluster goes down, and that ends all processes.
     setTimeout(() => void this.#turns.run(carryOut).catch(() => {}), afterMs).unref();
   }
 
   stop(): Promise<Acted> {
-    const aborted = this.#life.abortStart() ?? unchanged;
+    const aborted = this.#lifecycle.abortStart() ?? unchanged;
     return this.#turns.run(async () =>
-      this.process === null ? aborted : await this.#life.stop(this.process),
+      this.process === null ? aborted : await this.#lifecycle.stop(this.process),
     );
   }
 
@@ -121,9 +121,9 @@ export class ManagedNode {
       if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
       this.#comesBack = only !== undefined;
       const stopping =
-        this.process === null ? Promise.resolve(null) : this.#life.stop(this.process, this.#comesBack);
+        this.process === null ? Promise.resolve(null) : this.#lifecycle.stop(this.process, this.#comesBack);
       const first = await stopping.finally(() => (this.#comesBack = false));
-      const { event } = await this.#life.start();
+      const { event } = await this.#lifecycle.start();
       return { ...unchanged, changed: true, event: first?.event ?? event };
     });
   }
@@ -138,7 +138,7 @@ export class ManagedNode {
       return {
         ...unchanged,
         changed: true,
-        event: this.#life.emit('paused', forMs === null ? {} : { forMs }),
+        event: this.#lifecycle.emit('paused', forMs === null ? {} : { forMs }),
       };
     });
   }
@@ -159,7 +159,7 @@ export class ManagedNode {
       this.#turns.refuseIfClosed();
       await copy.keep();
       const saved = { bytes: copy.bytes, frozenMs };
-      return { event: this.#life.emit('disk-saved', { name, ...saved }), ...saved };
+      return { event: this.#lifecycle.emit('disk-saved', { name, ...saved }), ...saved };
     });
   }
 
@@ -169,10 +169,10 @@ export class ManagedNode {
       const process = this.process;
       const { next, bytes } = await this.storage.prepareCopy(name);
       const removeFormer = await turnTo([next], this.#world);
-      if (process !== null) await this.#life.stop(process);
+      if (process !== null) await this.#lifecycle.stop(process);
       await removeFormer();
-      const event = this.#life.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
-      if (process !== null) await this.#life.start();
+      const event = this.#lifecycle.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
+      if (process !== null) await this.#lifecycle.start();
       return { event, bytes, frozenMs: 0 };
     });
   }
@@ -185,9 +185,9 @@ export class ManagedNode {
   renew(turned: Barrier<unknown>, emptied: Barrier<unknown>): Promise<Acted> {
     const renewed = this.#turns.run(async () => {
       await turned.arrive();
-      const process = this.process === null ? null : await this.#life.halt(this.process);
+      const process = this.process === null ? null : await this.#lifecycle.halt(this.process);
       await emptied.arrive();
-      return await this.#life.goOn(process);
+      return await this.#lifecycle.goOn(process);
     });
     renewed.catch((error: unknown) => {
       turned.fail(error);
@@ -222,7 +222,7 @@ export class ManagedNode {
   async end(graceMs: number): Promise<boolean> {
     const idle = this.#turns.close();
     this.#pauseEnds.stop();
-    const ended = await this.#life.end(graceMs);
+    const ended = await this.#lifecycle.end(graceMs);
     await idle;
     return ended;
   }
@@ -252,7 +252,7 @@ export class ManagedNode {
     this.#pauseEnds.set(nameOf(process), null);
     if (process.state() !== 'paused') return unchanged;
     process.resume();
-    return { ...unchanged, changed: true, event: this.#life.emit('resumed', {}) };
+    return { ...unchanged, changed: true, event: this.#lifecycle.emit('resumed', {}) };
   }
 
   /**

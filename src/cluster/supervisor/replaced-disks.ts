@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { diskLossBy } from '../../replication/events/disk-loss.ts';
-import { diskOf, lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
+import { diskOf, incarnationOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 
 /**
  * The disks that nodes lost before `up`: wiped, replaced by an older copy, or without unsynced data. Disks that a
@@ -12,5 +12,7 @@ export function replacedDisks(
 ): readonly DiskId[] {
   const since = events.slice(events.findLastIndex(({ name }) => name === 'reset') + 1);
   const losing = new Set(since.flatMap((event) => (diskLossBy(event) === null ? [] : [event.node])));
-  return nodes.flatMap(({ id, disk }) => (losing.has(id) ? [diskOf(id, Math.max(1, lifeOf(disk) - 1))] : []));
+  return nodes.flatMap(({ id, disk }) =>
+    losing.has(id) ? [diskOf(id, Math.max(1, incarnationOf(disk) - 1))] : [],
+  );
 }

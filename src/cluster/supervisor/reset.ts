@@ -1,7 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { newLife, type BaselineRecord } from '../control/cluster-record.ts';
+import { newIncarnation, type BaselineRecord } from '../control/cluster-record.ts';
 import { summarizeError, ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { forgetUsers, makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
@@ -67,7 +67,7 @@ async function resetInPlace(
   if (fingerprints === null) return null;
   try {
     if (!isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
-    const event = beginLife(cluster, baseline, true);
+    const event = beginIncarnation(cluster, baseline, true);
     await Promise.all(servers.map((server) => server.closeClients()));
     await servers[0]!.restore();
     return await resumeService(cluster, event, baseline, progress);
@@ -82,7 +82,7 @@ async function emptyInPlace(cluster: RunningCluster, progress: Progress): Promis
   try {
     const empty = await cluster.operator.planEmptying?.();
     if (empty == null) return null;
-    const event = beginLife(cluster, undefined);
+    const event = beginIncarnation(cluster, undefined);
     // Clients of the old data must not go on with their connections.
     await Promise.all(cluster.nodes.map(({ id }) => cluster.proxy.discard(id)));
     await empty();
@@ -133,20 +133,20 @@ async function turnToNew(cluster: RunningCluster, baseline: BaselineRecord | und
     for (const { storage } of cluster.nodes) nexts.push(await storage.prepareEmpty());
   else nexts.push(...(await prepareBaselineDisks(cluster, baseline.nodes)));
   const removeFormers = await turnTo(nexts, cluster);
-  return { event: beginLife(cluster, baseline), removeFormers };
+  return { event: beginIncarnation(cluster, baseline), removeFormers };
 }
 
 /**
  * With the new id, tokens from before the reset are refused. If the record cannot be written, nodes answer that the
  * writes behind these tokens are lost. Returns the number of the event.
  */
-function beginLife(
+function beginIncarnation(
   { record, events }: RunningCluster,
   baseline: BaselineRecord | undefined,
   inPlace = false,
 ): number {
-  const life = newLife();
-  record.tryChange({ life, ...(baseline && { baseline: { ...baseline, life } }) });
+  const incarnation = newIncarnation();
+  record.tryChange({ life: incarnation, ...(baseline && { baseline: { ...baseline, life: incarnation } }) });
   return events.append(
     null,
     'reset',

@@ -71,7 +71,7 @@ async function loadRunner(
         members,
         peers,
         hubs: roster.hubs,
-        life: record.now.life,
+        incarnation: record.now.life,
         config: spec.config,
         ...cluster().faults.pacer.paceOf(node),
         options: configuration?.options ?? spec.options,

@@ -13,7 +13,7 @@ import { BootError } from '../servers/node-runner.ts';
 import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
 import { type RunningCluster, createCluster, type ClusterStart } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
-import { type Life, createHandlers } from './methods.ts';
+import { type Lifecycle, createHandlers } from './methods.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
 import { limitToAttached } from './attached.ts';
@@ -68,7 +68,7 @@ const lookMs = 1000;
 const askMs = 5000;
 
 /** One cluster, from its claim to its end. */
-export class Supervisor implements Life {
+export class Supervisor implements Lifecycle {
   readonly claim: Claim;
   /** The number of the event `up`; 0 before that event. */
   event = 0;

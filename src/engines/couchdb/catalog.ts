@@ -17,18 +17,18 @@ export async function enrollMembers(connection: CouchConnection, members: readon
 }
 
 /**
- * `PUT /DATABASE` would name the files after the current second. Two lives of a cluster could then share a name, and a
+ * `PUT /DATABASE` would name the files after the current second. Two incarnations of a cluster could then share a name, and a
  * late message of the first would bring its data back.
  */
 export async function createDatabase(
   connection: CouchConnection,
   database: string,
   members: readonly NodeId[],
-  life: string,
+  incarnation: string,
 ): Promise<void> {
   const names = members.map(nameErlangNode);
   const map = {
-    shard_suffix: [...Buffer.from(`.${1e9 + (hash48(life) % 1e9)}`)],
+    shard_suffix: [...Buffer.from(`.${1e9 + (hash48(incarnation) % 1e9)}`)],
     changelog: names.map((name) => ['add', wholeRange, name]),
     by_node: Object.fromEntries(names.map((name) => [name, [wholeRange]])),
     by_range: { [wholeRange]: names },

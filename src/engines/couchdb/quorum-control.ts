@@ -23,7 +23,7 @@ import {
   pullCatalog,
 } from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
-import { markLife } from '../../cluster/servers/disk-life.ts';
+import { markIncarnation } from '../../cluster/servers/disk-life.ts';
 import { catalogDatabase } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';
@@ -112,9 +112,9 @@ export class CouchQuorumControl implements QuorumControl {
   createKeySpace(): Promise<void> {
     const { endpoint, readSetting } = this.#view;
     return this.#use(async (connection) => {
-      const { members, life } = readSetting();
-      await markLife(this.#node!);
-      await createDatabase(connection, endpoint.database!, members, life!);
+      const { members, incarnation } = readSetting();
+      await markIncarnation(this.#node!);
+      await createDatabase(connection, endpoint.database!, members, incarnation!);
       // A call opens the connection at once. By itself, the server tries only once a second.
       for (const id of this.#listPeers())
         await connection.get(locateShard(catalogDatabase, id)).catch(nullOnStatus(500));

@@ -9,7 +9,7 @@ import {
   type ConfigValues,
   type SettingRow,
 } from '../../cluster/servers/setting-table.ts';
-import { requireSameLife } from '../../cluster/servers/disk-life.ts';
+import { requireSameIncarnation } from '../../cluster/servers/disk-life.ts';
 import { nameErlangNode } from './documents.ts';
 import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';
@@ -39,7 +39,7 @@ export const couchQuorumRecipe: ServerRecipe<QuorumControl> = {
   stopSignal: 'SIGKILL',
   control: (view) => new CouchQuorumControl(view),
   async prepare(node) {
-    await requireSameLife(node);
+    await requireSameIncarnation(node);
     return await prepareCouchServer(node, quorumRows, joinedErlangRows);
   },
 };

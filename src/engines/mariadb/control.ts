@@ -143,9 +143,9 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     const used = new Set([...taken.map(Number), ...(await this.#readState()).map(({ server }) => server)]);
     const [row] = await this.admin.acting().readRows('SELECT @@global.server_id');
     if (!used.has(Number(row![0]))) return;
-    let life = 1;
-    while (used.has(diskOf(this.node.id, life))) life += 1;
-    const id = diskOf(this.node.id, life);
+    let incarnation = 1;
+    while (used.has(diskOf(this.node.id, incarnation))) incarnation += 1;
+    const id = diskOf(this.node.id, incarnation);
     await this.admin.ask(`SET GLOBAL server_id = ${id}, SESSION server_id = ${id}`);
     this.#hasClientsOfOldId = true;
   }

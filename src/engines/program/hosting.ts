@@ -15,7 +15,7 @@ export const programHosting: EngineHosting = {
       bootMs: 3 * programLimits.initMs,
       disk: plainDisk,
       start(options) {
-        network.enterLife(record.now.life);
+        network.enterIncarnation(record.now.life);
         return new ProgramProcess(options, program, network);
       },
     });

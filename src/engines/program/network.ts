@@ -29,7 +29,7 @@ export class ProgramNetwork {
   readonly members = new Map<NodeId, Member>();
   readonly #totals = new Map<NodeId, NodeTotals>();
   #services: ReadonlyMap<string, Service> = new Map();
-  #life: string | undefined | null = null;
+  #incarnation: string | undefined | null = null;
   #lastId = -1;
   /** The size of the largest write of each key in each service, and their sum. */
   #stored = { sizes: new Map<string, number>(), bytes: 0 };
@@ -39,10 +39,10 @@ export class ProgramNetwork {
   }
 
   /** Empties the services if the cluster has new data, as after a reset. */
-  enterLife(life: string | undefined): void {
-    if (life === this.#life) return;
-    this.#life = life;
-    this.#services = createServices(createRng(life ?? ''));
+  enterIncarnation(incarnation: string | undefined): void {
+    if (incarnation === this.#incarnation) return;
+    this.#incarnation = incarnation;
+    this.#services = createServices(createRng(incarnation ?? ''));
     this.#stored = { sizes: new Map(), bytes: 0 };
     this.clients.forgetUsers();
     for (const totals of this.#totals.values()) delete totals.topology;

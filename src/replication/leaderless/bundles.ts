@@ -57,7 +57,7 @@ export function isBundle(message: Message): message is Bundle {
 /** The messages of a bundle, or the message itself. */
 export function unbundle(message: Message): readonly LeaderlessMessage[] {
   if (!isBundle(message)) return [message as LeaderlessMessage];
-  const { ids, keys, versions, for: life } = message;
+  const { ids, keys, versions, for: incarnation } = message;
   switch (message.class) {
     case 'fetch':
       return ids.map((id, i) => ({ class: 'fetch', id, key: keys[i]! }));
@@ -67,7 +67,7 @@ export function unbundle(message: Message): readonly LeaderlessMessage[] {
       return ids.map((id, i) => ({
         class: 'store',
         id,
-        for: life,
+        for: incarnation,
         key: keys[i]!,
         versions: unpackVersions(versions[i]!),
       }));
@@ -88,7 +88,7 @@ function joinGroup(groups: Group[], effect: SendEffect): Group | null {
   if (
     group === undefined ||
     group.characters >= bundleCharacters ||
-    lifeIn(group.messages[0]!) !== lifeIn(message)
+    incarnationIn(group.messages[0]!) !== incarnationIn(message)
   )
     groups.push((group = { first: effect, messages: [], characters: 0 }));
   group.messages.push(message);
@@ -103,7 +103,7 @@ function canBundle(message: LeaderlessMessage): message is Bundled {
   return message.class === 'fetched' || message.class === 'stored';
 }
 
-function lifeIn(message: Bundled): Bundle['for'] {
+function incarnationIn(message: Bundled): Bundle['for'] {
   return message.class === 'store' ? message.for : null;
 }
 
@@ -115,7 +115,7 @@ function packBundle(messages: readonly Bundled[]): Bundle {
     if ('versions' in message) versions.push(packVersions(message.versions));
   }
   const first = messages[0]!;
-  return { class: first.class, for: lifeIn(first), ids: messages.map(({ id }) => id), keys, versions };
+  return { class: first.class, for: incarnationIn(first), ids: messages.map(({ id }) => id), keys, versions };
 }
 
 function packVersions(versions: KeyVersions): PackedVersions {

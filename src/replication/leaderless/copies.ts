@@ -106,13 +106,13 @@ export class WriteCopies {
     for (const node of task.replicas) {
       if (holders.has(node) || (task.isSloppy && detector.isSuspected(node))) continue;
       if (node !== core.self)
-        core.send(node, { class: 'store', id, for: detector.lifeOf(node), key, versions });
+        core.send(node, { class: 'store', id, for: detector.incarnationOf(node), key, versions });
       else if (keys.join(key, versions) !== 'refused') holders.add(node);
     }
     standIns.choose((home) => holders.has(home));
     for (const { node, home } of standIns.awaited) {
       if (node !== core.self)
-        core.send(node, { class: 'hint', id, for: detector.lifeOf(node), home, key, versions });
+        core.send(node, { class: 'hint', id, for: detector.incarnationOf(node), home, key, versions });
       else if (hints.add(home, key, versions)) standIns.noteAnswer(node);
     }
     this.#advance(write);

@@ -6,7 +6,7 @@ import type { Boot, ModeOptions } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
 import type { VersionVector } from '../version-vector.ts';
 import { LargeMessages } from './large-messages.ts';
-import type { Asker, LeaderlessMessage, OperationId, ReplicaLife } from './message.ts';
+import type { Asker, LeaderlessMessage, OperationId, ReplicaIncarnation } from './message.ts';
 import { PartitionClocks } from './partition-clocks.ts';
 import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
@@ -55,8 +55,8 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
     this.#process = `${disk}.${count}`;
   }
 
-  /** True if this process, with this disk, is the one of that life. Its replica may have been created again. */
-  isSameProcess({ disk, boot }: ReplicaLife): boolean {
+  /** True if this process, with this disk, is the one of that incarnation. Its replica may have been created again. */
+  isSameProcess({ disk, boot }: ReplicaIncarnation): boolean {
     return disk === this.#disk && boot === this.#boot;
   }
 

@@ -1,7 +1,7 @@
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput } from '../protocol.ts';
 import type { LeaderlessCore } from './core.ts';
-import type { MessageOf, ReplicaLife } from './message.ts';
+import type { MessageOf, ReplicaIncarnation } from './message.ts';
 
 interface Peer {
   heardAtMs: number;
@@ -12,7 +12,7 @@ interface Peer {
   patienceMs: number;
   suspected: boolean;
   /** The newest heartbeat, null before the first one. */
-  last: { readonly life: ReplicaLife; readonly sentAt: number } | null;
+  last: { readonly incarnation: ReplicaIncarnation; readonly sentAt: number } | null;
 }
 
 /** All nodes send each other heartbeats. A node suspects a peer that was silent for too long. */
@@ -55,16 +55,19 @@ export class FailureDetector {
   }
 
   /** The present replica of a peer, as far as this node knows; null before the peer's first heartbeat. */
-  lifeOf(node: NodeId): ReplicaLife | null {
-    return this.#peers.get(node)?.last?.life ?? null;
+  incarnationOf(node: NodeId): ReplicaIncarnation | null {
+    return this.#peers.get(node)?.last?.incarnation ?? null;
   }
 
   onHeartbeat({ from, disk, boot }: MessageInput, { sentAt, startedAt }: MessageOf<'heartbeat'>): void {
     const peer = this.#peers.get(from)!;
     const { last } = peer;
-    const order = last === null ? 1 : disk - last.life.disk || boot - last.life.boot || sentAt - last.sentAt;
+    const order =
+      last === null
+        ? 1
+        : disk - last.incarnation.disk || boot - last.incarnation.boot || sentAt - last.sentAt;
     if (order <= 0) return;
-    peer.last = { life: { disk, boot, startedAt }, sentAt };
+    peer.last = { incarnation: { disk, boot, startedAt }, sentAt };
     peer.heardAtMs = this.#core.now;
     if (!peer.suspected) return;
     peer.suspected = false;

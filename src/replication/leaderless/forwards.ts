@@ -48,8 +48,8 @@ export class Forwards {
     const { self, ring } = this.#core;
     const willing = replicas.filter((node) => this.#mayTake(node) && !refusedBy.includes(node));
     const to = willing.find((node) => ring.regionOf(node) === ring.regionOf(self)) ?? willing[0];
-    const life = to === undefined ? null : this.#detector.lifeOf(to);
-    if (to === undefined || life === null) {
+    const incarnation = to === undefined ? null : this.#detector.incarnationOf(to);
+    if (to === undefined || incarnation === null) {
       const why = replicas.includes(self)
         ? `the disk of ${self} is full, and it hears no other`
         : `${self} hears no`;
@@ -60,7 +60,7 @@ export class Forwards {
     }
     const operation = this.#core.newOperation();
     const withinMs = (untilMs - this.#core.now) * timeShare;
-    this.#core.send(to, { class: 'forward', ...operation, for: life, request, withinMs });
+    this.#core.send(to, { class: 'forward', ...operation, for: incarnation, request, withinMs });
     this.#waiting.add(operation.id, { task, untilMs, to, refusedBy });
   }
 
@@ -84,8 +84,9 @@ export class Forwards {
   }
 
   /** False for a frame that came before, or so late that this replica cannot know whether it came before. */
-  isNew({ from, disk, boot }: MessageInput, { number, for: life }: MessageOf<'forward'>): boolean {
-    if (!this.#core.isSameProcess(life) || life.startedAt !== this.#core.startedAt) return false;
+  isNew({ from, disk, boot }: MessageInput, { number, for: incarnation }: MessageOf<'forward'>): boolean {
+    if (!this.#core.isSameProcess(incarnation) || incarnation.startedAt !== this.#core.startedAt)
+      return false;
     let taken = this.#taken.get(from);
     if (taken === undefined || taken.disk !== disk || taken.boot !== boot) {
       taken = { disk, boot, numbers: new Set(), forgotten: 0 };
@@ -102,7 +103,7 @@ export class Forwards {
   }
 
   #mayTake(node: NodeId): boolean {
-    return this.#detector.lifeOf(node) !== null && !this.#detector.isSuspected(node);
+    return this.#detector.incarnationOf(node) !== null && !this.#detector.isSuspected(node);
   }
 }
 

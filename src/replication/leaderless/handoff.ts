@@ -69,12 +69,12 @@ export class Handoff {
   #deliver(home: NodeId): void {
     const { core, detector } = this.#parts;
     const delivery = this.#deliveries.get(home) ?? this.#prepare(home);
-    const life = detector.lifeOf(home);
-    if (delivery === null || life === null || detector.isSuspected(home)) return;
+    const incarnation = detector.incarnationOf(home);
+    if (delivery === null || incarnation === null || detector.isSuspected(home)) return;
     if (core.now - delivery.sentAtMs < repeatMs) return;
     delivery.sentAtMs = core.now;
     const rows = delivery.rows.map(({ key, text }) => [key, parseVersions(text)] as const);
-    core.send(home, { class: 'handoff', id: delivery.id, for: life, rows });
+    core.send(home, { class: 'handoff', id: delivery.id, for: incarnation, rows });
   }
 
   #prepare(home: NodeId): Delivery | null {

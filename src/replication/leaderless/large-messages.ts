@@ -17,7 +17,7 @@ export class LargeMessages {
   admit(to: NodeId, message: LeaderlessMessage, now: number): boolean {
     const size = estimateSize(message);
     if (size < largeCharacters || message.class === 'heartbeat') return true;
-    // A message for a new life of the receiver, or with more versions of its key, is no copy.
+    // A message for a new incarnation of the receiver, or with more versions of its key, is no copy.
     const clock = 'versions' in message ? message.versions.clock : null;
     const name = JSON.stringify([
       to,

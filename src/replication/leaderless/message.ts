@@ -8,12 +8,12 @@ import type { KeyVersions } from './siblings.ts';
 
 /**
  * Identifies an operation that waits for other nodes: `disk.boot.number`. It is never used again, so an answer to an
- * earlier life of a node is never taken for an answer to the present one.
+ * earlier incarnation of a node is never taken for an answer to the present one.
  */
 export type OperationId = string;
 
-/** The life of one replica, from its creation to its end. */
-export interface ReplicaLife {
+/** One incarnation of a replica, from its creation to its end. */
+export interface ReplicaIncarnation {
   readonly disk: DiskId;
   readonly boot: number;
   readonly startedAt: number;
@@ -26,14 +26,14 @@ export type LeaderlessMessage =
    */
   | { readonly class: 'heartbeat'; readonly sentAt: number; readonly startedAt: number }
   /**
-   * Asks a replica of the key to join these versions with its own. `for`: the life of the receiver that a write is
+   * Asks a replica of the key to join these versions with its own. `for`: the incarnation of the receiver that a write is
    * meant for. A node that starts later was down at the time of the write, so it must not get the write from a queue.
-   * Every life accepts a repair, and the write of a node that has not heard the receiver yet (null).
+   * Every incarnation accepts a repair, and the write of a node that has not heard the receiver yet (null).
    */
   | {
       readonly class: 'store';
       readonly id: OperationId;
-      readonly for: ReplicaLife | 'read-repair' | null;
+      readonly for: ReplicaIncarnation | 'read-repair' | null;
       readonly key: string;
       readonly versions: KeyVersions;
     }
@@ -41,7 +41,7 @@ export type LeaderlessMessage =
   | {
       readonly class: 'hint';
       readonly id: OperationId;
-      readonly for: ReplicaLife | null;
+      readonly for: ReplicaIncarnation | null;
       readonly home: NodeId;
       readonly key: string;
       readonly versions: KeyVersions;
@@ -50,7 +50,7 @@ export type LeaderlessMessage =
   | {
       readonly class: 'handoff';
       readonly id: OperationId;
-      readonly for: ReplicaLife;
+      readonly for: ReplicaIncarnation;
       readonly rows: readonly KeyRow[];
     }
   | {
@@ -76,7 +76,7 @@ export type LeaderlessMessage =
       readonly class: 'forward';
       readonly id: OperationId;
       readonly number: number;
-      readonly for: ReplicaLife;
+      readonly for: ReplicaIncarnation;
       readonly request: Request;
       readonly withinMs: number;
     }

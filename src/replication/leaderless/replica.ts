@@ -239,10 +239,10 @@ function serveFetch({ core, keys, hints }: LeaderlessParts, from: NodeId, messag
 }
 
 function takeVersions({ core, keys, hints }: LeaderlessParts, message: WithVersions): boolean {
-  const { for: life } = message;
-  if (life !== null && life !== 'read-repair' && !core.isSameProcess(life)) return false;
+  const { for: incarnation } = message;
+  if (incarnation !== null && incarnation !== 'read-repair' && !core.isSameProcess(incarnation)) return false;
   if (message.class === 'handoff') return message.rows.every((row) => keys.join(...row) !== 'refused');
   const { key, versions } = message;
-  if (message.class === 'store') return keys.join(key, versions, life === 'read-repair') !== 'refused';
+  if (message.class === 'store') return keys.join(key, versions, incarnation === 'read-repair') !== 'refused';
   return core.ring.placeKey(key).standIns.includes(core.self) && hints.add(message.home, key, versions);
 }

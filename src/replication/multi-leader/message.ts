@@ -20,7 +20,7 @@ export interface Have {
 export interface StreamWish {
   /** A new id asks for all changes after `have` again. */
   readonly stream: string;
-  /** The life of the leader that is asked. */
+  /** The incarnation of the leader that is asked. */
   readonly life: string;
   /** Origins whose changes are wanted, although the topology brings them another way. */
   readonly origins: readonly ActorId[];

@@ -78,8 +78,8 @@ const readElsewhere =
   'the last read lacks a write, but it may only be stale, because another node took the write; `replab lost` compares with the leader';
 
 function mayHideLoss({ figures }: Finding, { logs, marksFinal }: Subject, history: History): boolean {
-  const { life, siblings, dropsWrites } = history.header;
-  const hasOneLeader = life !== undefined && siblings !== true && dropsWrites !== true;
+  const { life: incarnation, siblings, dropsWrites } = history.header;
+  const hasOneLeader = incarnation !== undefined && siblings !== true && dropsWrites !== true;
   const isBlind = logs.length === 0 && (!marksFinal || (figures?.['overwritten'] ?? 0) > 0);
   return hasOneLeader && isBlind && mayHaveUpheaval(history);
 }

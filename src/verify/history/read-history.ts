@@ -161,7 +161,7 @@ function headerOf(form: Form | undefined): Header | null {
   if (value['schema'] !== schema) {
     throw new HistoryMistake(line, `schema is ${shortText(value['schema'])}; expected ${schema}`);
   }
-  const { life, initial, model, siblings, dropsWrites, hadData, appended } = value;
+  const { life: incarnation, initial, model, siblings, dropsWrites, hadData, appended } = value;
   const nodes = namesIn('nodes', value['nodes'], line);
   const claims = namesIn('claims', value['claims'], line);
   const setup = setupIn(value['setup'], line);
@@ -169,7 +169,7 @@ function headerOf(form: Form | undefined): Header | null {
     throw new HistoryMistake(line, `model is ${shortText(model)}; expected a name`);
   }
   return {
-    ...(typeof life === 'string' ? { life } : {}),
+    ...(typeof incarnation === 'string' ? { life: incarnation } : {}),
     ...(initial === undefined ? {} : { initial }),
     ...(nodes === undefined ? {} : { nodes }),
     ...(model === undefined ? {} : { model }),

@@ -15,7 +15,7 @@ export class SimDisk {
   readonly #make: (disk: DiskId) => MemoryStore;
   readonly #rng: Rng;
   /** The number of the disk, from 1. It is part of the disk's id, so that each disk has another id. */
-  #life = 1;
+  #incarnation = 1;
   /** True if a process has opened this disk before. */
   #used = false;
   #forgets = false;
@@ -30,7 +30,7 @@ export class SimDisk {
   }
 
   get id(): DiskId {
-    return diskOf(this.#node, this.#life);
+    return diskOf(this.#node, this.#incarnation);
   }
 
   /** Called when a new process opens the disk. */
@@ -50,7 +50,7 @@ export class SimDisk {
 
   /** Replaces the disk by an empty one. No earlier promise, acknowledgement or epoch belongs to its new id. */
   wipe(): void {
-    this.#life += 1;
+    this.#incarnation += 1;
     this.#replace();
   }
 
@@ -66,7 +66,7 @@ export class SimDisk {
   /** Replaces the disk by the saved copy: its log, state, promises and discarded entries, under a new id. */
   restore(): void {
     assert(this.#saved !== null, 'only what was saved comes back', { node: this.#node });
-    this.#life += 1;
+    this.#incarnation += 1;
     this.#replace();
     this.store.load(this.#saved);
   }
@@ -81,7 +81,7 @@ export class SimDisk {
     this.#machine.hit('diskLosesUnsynced', 'kills');
     this.#machine.hit('diskLosesUnsynced', 'lostCommits', commits);
     if (commits === 0) return 0;
-    this.#life += 1;
+    this.#incarnation += 1;
     this.store.loseUnsynced(commits, this.id);
     return commits;
   }

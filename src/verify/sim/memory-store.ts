@@ -58,7 +58,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
   const data = memoryData(dataFile, turn, keepPromise, logKind);
   const files = filesOf(nodeFile, dataFile);
   const node = memoryNode(nodeFile, disk, () => data.log.last().epoch);
-  const life: Life = { alive: true, stale: false };
+  const status: StoreStatus = { alive: true, stale: false };
   const dropTurn = (): void => {
     turn.open = false;
     turn.unlogged = 0;
@@ -67,7 +67,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
   };
   const crash = (): void => {
     dropTurn();
-    life.alive = false;
+    status.alive = false;
     files.failNext(null);
   };
   return {
@@ -76,7 +76,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
     state: data.state,
     snapshots: data.snapshots,
     versions: data.versions,
-    ...turnsOf(life, turn, { log: data.log, files, dropTurn }),
+    ...turnsOf(status, turn, { log: data.log, files, dropTurn }),
     checkpoint() {
       throw new Error('a simulated disk has no file');
     },
@@ -84,10 +84,10 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
     abandon: crash,
     crash,
     reopen() {
-      assert(!life.alive, 'a disk is opened by one process at a time');
+      assert(!status.alive, 'a disk is opened by one process at a time');
       node.countBoot();
-      life.alive = true;
-      life.stale = false;
+      status.alive = true;
+      status.stale = false;
     },
     failNextCommit: files.failNext,
     failNextWrite: dataFile.failNextWrite,
@@ -96,7 +96,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
     setForgetting: dataFile.remember,
     unsynced: dataFile.remembered,
     loseUnsynced(commits, as) {
-      assert(!life.alive, 'a disk forgets when its machine dies', { commits });
+      assert(!status.alive, 'a disk forgets when its machine dies', { commits });
       data.lose(commits);
       node.rename(as);
     },
@@ -112,7 +112,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
   };
 }
 
-interface Life {
+interface StoreStatus {
   /** True while a process has the disk open. */
   alive: boolean;
   /** True from a failed turn until the host has recovered from it. */
@@ -127,11 +127,11 @@ interface TurnParts {
 
 type Turns = Pick<MemoryStore, 'begin' | 'commit' | 'rollback' | 'recover'>;
 
-function turnsOf(life: Life, turn: TurnState, { log, files, dropTurn }: TurnParts): Turns {
+function turnsOf(status: StoreStatus, turn: TurnState, { log, files, dropTurn }: TurnParts): Turns {
   return {
     begin() {
       assert(
-        life.alive && !turn.open && !life.stale,
+        status.alive && !turn.open && !status.stale,
         'a turn begins after the one before has ended or was recovered from',
       );
       log.startTurn();
@@ -141,10 +141,10 @@ function turnsOf(life: Life, turn: TurnState, { log, files, dropTurn }: TurnPart
       assert(turn.open, 'a turn is committed once');
       assert(turn.unlogged === 0, 'what a turn wrote is in the log');
       const entries = log.fresh();
-      life.stale = true;
+      status.stale = true;
       try {
         files.commit();
-        life.stale = false;
+        status.stale = false;
         return entries;
       } finally {
         dropTurn();
@@ -152,9 +152,9 @@ function turnsOf(life: Life, turn: TurnState, { log, files, dropTurn }: TurnPart
     },
     rollback: dropTurn,
     recover() {
-      assert(life.alive, 'a store is used while it is open');
+      assert(status.alive, 'a store is used while it is open');
       dropTurn();
-      life.stale = false;
+      status.stale = false;
     },
   };
 }

@@ -32,7 +32,7 @@ export function clusterAt(
     },
     kind: kindOf(),
     dir: '',
-    life: () => 'now',
+    incarnation: () => 'now',
     request: () => Promise.reject(new Error('not asked for here')),
     freshSnapshot: snapshot,
     recentSnapshot: snapshot,

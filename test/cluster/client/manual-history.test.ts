@@ -16,7 +16,7 @@ const open = (dir: string, as: string | null = null, process: number | null = nu
   new ManualHistory({
     dir,
     nodes,
-    life: 'one',
+    incarnation: 'one',
     rules: { hasSiblings: false, dropsWrites: false },
     as,
     process,

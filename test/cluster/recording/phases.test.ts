@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createAbsenceCheck, listNewLives } from '../../../src/cluster/recording/cluster-phases.ts';
+import { createAbsenceCheck, listNewIncarnations } from '../../../src/cluster/recording/cluster-phases.ts';
 import { OperationLinker } from '../../../src/cluster/recording/link-operations.ts';
 import type { RecordedHistory } from '../../../src/cluster/recording/recording.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
@@ -18,7 +18,7 @@ function parseEvents(text: string): readonly ClusterEvent[] {
 function createLink(events: string) {
   const write = { id: 0, f: 'write', key: 'x', input: '1', outcome: 'info', startMs: 10, endMs: null };
   const history = { history: { operations: [write] }, beganMs: 0 } as unknown as RecordedHistory;
-  const linker = new OperationLinker([history], listNewLives(parseEvents(events)));
+  const linker = new OperationLinker([history], listNewIncarnations(parseEvents(events)));
   return (ms: number, kind: 'append' | 'ack', note: MessageNote): number => {
     const [from, to] = kind === 'append' ? ['n1', 'n2'] : ['n2', 'n1'];
     const times = { sentUs: ms * 1000, arrivedUs: ms * 1000 + 1, againUs: null, brokenUs: null };

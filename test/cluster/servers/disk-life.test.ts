@@ -1,16 +1,21 @@
 import { expect, test } from 'vitest';
-import { readDiskLife, requireSameLife } from '../../../src/cluster/servers/disk-life.ts';
+import { readDiskIncarnation, requireSameIncarnation } from '../../../src/cluster/servers/disk-life.ts';
 import type { ServerNode } from '../../../src/cluster/servers/server.ts';
 import { tempDir } from '../../support/until.ts';
 
 test('a node starts with the disk of an earlier life only as a part of a reset', async () => {
   const dir = tempDir();
   const start = (life: string, isFirstStart = false) =>
-    requireSameLife({ id: 'n3', dir, isFirstStart, readSetting: () => ({ life }) } as ServerNode);
+    requireSameIncarnation({
+      id: 'n3',
+      dir,
+      isFirstStart,
+      readSetting: () => ({ incarnation: life }),
+    } as ServerNode);
   await start('first');
   await start('first');
   await expect(start('second')).rejects.toThrow(/before a reset.*kill n3 --wipe/);
-  expect(readDiskLife(dir)).toBe('first');
+  expect(readDiskIncarnation(dir)).toBe('first');
   await start('second', true);
-  expect(readDiskLife(dir)).toBe('second');
+  expect(readDiskIncarnation(dir)).toBe('second');
 });

@@ -231,7 +231,7 @@ async function askCluster(
       const logs = hasLogs || !history.endsWith('\n') ? [] : await readLogRecords(cluster);
       const isAsked = claims?.includes('lost-writes') ?? logs.length === 0;
       const fates = isAsked ? await findHistoryFates(cluster, id) : undefined;
-      if (readHeader(history)?.life !== cluster.life()) return null;
+      if (readHeader(history)?.life !== cluster.incarnation()) return null;
       if (logs.length === 0) return { bytes: recorded, fates };
       const nodes = [...new Set(logs.map(({ node }) => node))];
       const current = id === manualHistory ? replaceNodes(history, nodes) : history;

@@ -88,7 +88,7 @@ export async function withUser<T>(
     const history = new ManualHistory({
       dir,
       nodes: spec.nodes,
-      life: cluster.life(),
+      incarnation: cluster.incarnation(),
       rules: keyRulesOf(cluster),
       as,
       process: takeProcess(held),

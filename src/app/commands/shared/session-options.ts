@@ -77,7 +77,7 @@ export function showsEpoch({ as, token, 'show-epoch': isAsked }: SessionWords): 
 export async function tokenIn(
   context: Context,
   word: string,
-  { name, spec, kind, life }: ClusterConnection,
+  { name, spec, kind, incarnation }: ClusterConnection,
 ): Promise<SessionToken> {
   const shards = parseShards(word);
   if (shards !== null) {
@@ -93,7 +93,7 @@ export async function tokenIn(
       cluster: name,
       mode: spec.mode,
       // A position does not say to which data it belongs, so replab assumes the current data.
-      life: life(),
+      life: incarnation(),
       shards: Object.fromEntries(texts.map(([shard, seen]) => [shard, { wrote: seen, read: seen }])),
     };
   }

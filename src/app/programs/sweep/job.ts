@@ -78,7 +78,7 @@ export class SweepJob {
     const { cluster, options, judge } = this.parts;
     const isFirst = this.clean.length === 0;
     if (!isFirst) await this.reset();
-    const life = cluster.life();
+    const incarnation = cluster.incarnation();
     const run = await this.run('always');
     const { program, commits } = run;
     if (program.exit !== 0 && run.looks.length > 0) {
@@ -114,7 +114,7 @@ export class SweepJob {
         jobsHint +
         keptHint
       );
-    if (cluster.life() !== life)
+    if (cluster.incarnation() !== incarnation)
       return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';
     if (commits.length === 0)
       return blame(

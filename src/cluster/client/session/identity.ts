@@ -63,9 +63,9 @@ const lookAgainMs = 15;
  */
 export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> {
   const { as } = options;
-  // The life is fixed here: if a reset comes before the token is saved, the next command must refuse the token.
-  const life = options.cluster.life();
-  const cluster = { ...options.cluster, life: () => life };
+  // The incarnation is fixed here: if a reset comes before the token is saved, the next command must refuse the token.
+  const incarnation = options.cluster.incarnation();
+  const cluster = { ...options.cluster, incarnation: () => incarnation };
   const home = paths.sessions(cluster.dir);
   makePrivateDir(home);
   const lock = await takeLock(join(home, `${encodeFileName(as)}.lock`), options);

@@ -22,7 +22,7 @@ export interface SessionToken {
   readonly schema: 'replab.token/1';
   readonly cluster: string;
   readonly mode: string;
-  /** The life of the data that these positions belong to: see `ClusterConnection.life`. */
+  /** The incarnation of the data that these positions belong to: see `ClusterConnection.incarnation`. */
   readonly life?: string;
   readonly shards: Readonly<Record<string, ShardToken>>;
   /** In a mode without a log: for each key, the versions that the session has read. */
@@ -52,7 +52,7 @@ export interface SeenPositions {
 export type Contexts = ReadonlyMap<string, string>;
 
 /** The cluster that a token belongs to. */
-export type TokenCluster = Pick<ClusterConnection, 'name' | 'spec' | 'life' | 'unnamedLife'>;
+export type TokenCluster = Pick<ClusterConnection, 'name' | 'spec' | 'incarnation' | 'unnamedIncarnation'>;
 
 export const nothingSeen: SeenPositions = { wrote: {}, read: {} };
 
@@ -157,7 +157,7 @@ export function mergeContexts(a: Contexts, b: Contexts): Contexts {
 }
 
 export function tokenOf(
-  { name, spec, life }: TokenCluster,
+  { name, spec, incarnation }: TokenCluster,
   { wrote, read }: SeenPositions,
   contexts: Contexts,
 ): IssuedToken {
@@ -166,7 +166,7 @@ export function tokenOf(
     schema: 'replab.token/1',
     cluster: name,
     mode: spec.mode,
-    life: life(),
+    life: incarnation(),
     shards: Object.fromEntries(
       shards.map((shard) => [
         shard,
@@ -188,17 +188,22 @@ export function parseToken(text: string, source: string): SessionToken {
   } catch {
     throw badToken(source, 'It is no JSON');
   }
-  const { schema, cluster, mode, life, shards, contexts } = (value ?? {}) as Partial<
-    Record<keyof SessionToken, unknown>
-  >;
+  const {
+    schema,
+    cluster,
+    mode,
+    life: incarnation,
+    shards,
+    contexts,
+  } = (value ?? {}) as Partial<Record<keyof SessionToken, unknown>>;
   if (isNewerFormat(schema, 'replab.token/1'))
     throw badToken(source, `A newer replab has made it: its schema is ${schema}`);
   if (schema !== 'replab.token/1') throw badToken(source, 'Its schema is not replab.token/1');
   if (!v.is(tokenOutline, value)) throw badToken(source, 'It names no cluster, no mode or no shards');
-  if (!v.is(v.optional(v.string()), life))
+  if (!v.is(v.optional(v.string()), incarnation))
     throw badToken(source, 'It does not say of which data its positions are');
   const more = contexts === undefined ? {} : { contexts };
-  const token = { schema, cluster, mode, life, shards, ...more } as SessionToken;
+  const token = { schema, cluster, mode, life: incarnation, shards, ...more } as SessionToken;
   seenIn(token, source);
   contextsIn(token, source);
   return token;
@@ -228,8 +233,8 @@ export function refuseForeignToken(token: SessionToken, cluster: TokenCluster): 
  * counts like a position that the user types.
  */
 export function isOfPresentData(token: SessionToken, cluster: TokenCluster): boolean {
-  const life = token.life ?? cluster.unnamedLife;
-  return life === undefined || life === cluster.life();
+  const incarnation = token.life ?? cluster.unnamedIncarnation;
+  return incarnation === undefined || incarnation === cluster.incarnation();
 }
 
 export function seenIn({ shards }: SessionToken, source: string): SeenPositions {

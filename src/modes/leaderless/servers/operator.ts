@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { within } from '../../../cluster/control/poll.ts';
 import { paths } from '../../../cluster/control/state-dir.ts';
-import { oldDiskHarm, readDiskLife } from '../../../cluster/servers/disk-life.ts';
+import { oldDiskHarm, readDiskIncarnation } from '../../../cluster/servers/disk-life.ts';
 import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
@@ -34,8 +34,8 @@ export function createQuorumOperator(dependencies: OperatorDependencies): Cluste
     },
     planEmptying: () => planEmptying(dependencies),
     refuseOtherDisk(node, name) {
-      const life = readDiskLife(paths.savedDisk(record.dir, node, name));
-      if (life === null || life === record.now.life) return;
+      const incarnation = readDiskIncarnation(paths.savedDisk(record.dir, node, name));
+      if (incarnation === null || incarnation === record.now.life) return;
       throw new ReplabError('unsupported', {
         cluster: spec.name,
         detail: `The copy ${name} of ${node} ${oldDiskHarm}`,

@@ -133,7 +133,7 @@ interface Batch {
 class ReadHead {
   readonly #cluster: ClusterConnection;
   readonly #source: ChangeSource;
-  readonly #life: string;
+  readonly #incarnation: string;
   #reader: NodeReader | null = null;
   /** The last entry that was read, and the last one that the consumer knows. Null before the first read. */
   #seen: { readonly read: Position; readonly yielded: Position } | null = null;
@@ -141,7 +141,7 @@ class ReadHead {
   #unconfirmed: Hash48 | null;
 
   constructor(cluster: ClusterConnection, source: ChangeSource) {
-    [this.#cluster, this.#source, this.#life] = [cluster, source, cluster.life()];
+    [this.#cluster, this.#source, this.#incarnation] = [cluster, source, cluster.incarnation()];
     this.#unconfirmed = source.chain ?? null;
   }
 
@@ -187,7 +187,8 @@ class ReadHead {
     const log = await readLogHistory(reader);
     const found = findPosition(log, start);
     const position = formatPosition(start);
-    const isReset = this.#seen !== null && found !== 'yes' && this.#cluster.life() !== this.#life;
+    const isReset =
+      this.#seen !== null && found !== 'yes' && this.#cluster.incarnation() !== this.#incarnation;
     if (found === 'forked' || isReset) {
       const { yielded = start } = this.#seen ?? {};
       if (samePosition(yielded, start))

@@ -34,7 +34,7 @@ export async function findHistoryFates(
   let number = 0;
   for await (const line of readHistoryLines(
     paths.history(cluster.dir, history),
-    cluster.life(),
+    cluster.incarnation(),
     () => true,
   )) {
     number += 1;

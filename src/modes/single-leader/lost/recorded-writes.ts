@@ -46,7 +46,7 @@ export async function findRecordedWrites(
   const found: RecordedWrite[] = [];
   for (const history of historiesOf(cluster.dir)) {
     const file = paths.history(cluster.dir, history);
-    for await (const line of readHistoryLines(file, cluster.life(), isWanted)) {
+    for await (const line of readHistoryLines(file, cluster.incarnation(), isWanted)) {
       if (line.isDamaged) damage.add(describeDamagedHistory(history));
       if (line.type !== 'ok') continue;
       const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
@@ -70,7 +70,7 @@ export function readWrite(history: string, line: RecordedLine): Omit<RecordedWri
 /** Yields nothing for a history of other data. `isWanted` saves the time to parse a line. */
 export async function* readHistoryLines(
   file: string,
-  life: string,
+  incarnation: string,
   isWanted: (text: string) => boolean,
 ): AsyncGenerator<RecordedLine> {
   const input = createReadStream(file);
@@ -81,7 +81,7 @@ export async function* readHistoryLines(
       if (wasDamaged) yield { isDamaged: true };
       const line =
         isHeader || isWanted(text) ? tryOr(() => JSON.parse(text) as RecordedLine, null) : undefined;
-      if (isHeader && line?.life !== life) {
+      if (isHeader && line?.life !== incarnation) {
         if (line === null) yield { isDamaged: true };
         return;
       }

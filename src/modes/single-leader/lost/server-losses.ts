@@ -91,7 +91,7 @@ function explainUnseenWrites({ attached, kind, dir }: ClusterConnection): string
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
   const file = paths.history(cluster.dir, history);
-  const { attempts, workload, isDamaged } = await readAttempts(file, cluster.life());
+  const { attempts, workload, isDamaged } = await readAttempts(file, cluster.incarnation());
   // The times of the manual history count from the creation of its file.
   const beganMs = history === manualHistory ? statSync(file).birthtimeMs : null;
   const byKey = Map.groupBy(attempts, ({ line }) => line.key ?? null);
@@ -119,12 +119,12 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   return { writes, damage: isDamaged ? [describeDamagedHistory(history)] : [] };
 }
 
-async function readAttempts(file: string, life: string) {
+async function readAttempts(file: string, incarnation: string) {
   const open = new Map<number | undefined, Attempted>();
   const attempts = new Set<Attempted>();
   let [number, floor, workload]: [number, string | undefined, string | undefined] = [0, undefined, undefined];
   let isDamaged = false;
-  for await (const line of readHistoryLines(file, life, () => true)) {
+  for await (const line of readHistoryLines(file, incarnation, () => true)) {
     number += 1;
     isDamaged ||= line.isDamaged === true;
     workload ??= line.load?.workload;

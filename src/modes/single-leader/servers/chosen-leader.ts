@@ -10,9 +10,9 @@ import type { OperatorDependencies } from '../../../cluster/supervisor/operator.
 
 /** With new data, the first node leads. */
 export function readLeaderRecord({ record }: OperatorDependencies): LeaderRecord {
-  const { writers, life, nodes } = record.now;
-  if (writers?.life === life) return writers;
-  return { life, node: nodes[0]!.id, disk: nodes[0]!.disk, isElected: false, former: [] };
+  const { writers, life: incarnation, nodes } = record.now;
+  if (writers?.life === incarnation) return writers;
+  return { life: incarnation, node: nodes[0]!.id, disk: nodes[0]!.disk, isElected: false, former: [] };
 }
 
 /** The previous leader stays among the former ones until it follows. */

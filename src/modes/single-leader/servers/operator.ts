@@ -86,7 +86,7 @@ class LeaderKeeper {
   #waiting = 0;
   /** The last leader that was seen. */
   #seen: {
-    readonly life: string;
+    readonly incarnation: string;
     readonly id: NodeId;
     readonly epoch: string;
     readonly atMs: number;
@@ -154,16 +154,16 @@ class LeaderKeeper {
   }
 
   #remember(look: ServersLook): void {
-    const { life } = this.#world.record.now;
+    const { life: incarnation } = this.#world.record.now;
     const leader = look.leader!;
-    this.#seen = { life, id: leader.id, epoch: epochOfServer(look, leader), atMs: performance.now() };
+    this.#seen = { incarnation, id: leader.id, epoch: epochOfServer(look, leader), atMs: performance.now() };
   }
 
   /** The servers do not say when they noticed the loss, so only the time without a leader is known. */
   #noteElection(look: ServersLook): void {
     const { leader, options } = look;
     const { events, record } = this.#world;
-    const before = this.#seen?.life === record.now.life ? this.#seen : null;
+    const before = this.#seen?.incarnation === record.now.life ? this.#seen : null;
     if (leader === null) return;
     const epoch = epochOfServer(look, leader);
     // An old leader that answers while the new one misses a probe has not been elected again.

@@ -46,7 +46,7 @@ export async function* catchUpStore(
       node,
     );
     const snapshot = readSnapshot(cluster, view, source.shard);
-    if (cluster.life() !== source.life) throw new ReplabError('sink-foreign');
+    if (cluster.incarnation() !== source.life) throw new ReplabError('sink-foreign');
     const step = await applySnapshot(snapshot, sink, (done, all) => {
       if (done < all) asked.onProgress(`copying a snapshot of ${view.id}: part ${done} of ${all}`);
     });

@@ -58,23 +58,23 @@ const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
 
 export async function readSinkProgress(
   pending: StoreTransaction,
-  { life, shard, rule }: SinkSource,
+  { life: incarnation, shard, rule }: SinkSource,
 ): Promise<SinkProgress> {
-  const kept: Kept = (await pending.get<Kept>(progressKey)) ?? { life, rule, shards: {} };
+  const kept: Kept = (await pending.get<Kept>(progressKey)) ?? { life: incarnation, rule, shards: {} };
   const found: unknown = kept.schema ?? schema;
   if (isNewerFormat(found, schema)) throw new ReplabError('sink-newer', { found, known: schema });
   if (found !== schema)
     throw new ReplabError('sink-misfit', {
       detail: `its progress has the unknown format ${JSON.stringify(found)}`,
     });
-  if (kept.life !== life) throw new ReplabError('sink-foreign');
+  if (kept.life !== incarnation) throw new ReplabError('sink-foreign');
   if (kept.rule !== rule) throw new ReplabError('sink-other-rule', { kept: kept.rule, given: rule });
   const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
   const highestEpoch = kept.tokens?.[shard] ?? positions.at(-1)?.epoch ?? zeroEpoch;
   const write = (reached: readonly Position[], token: Epoch, mark?: string): Promise<void> =>
     pending.set(progressKey, {
       schema,
-      life,
+      life: incarnation,
       rule,
       shards: { ...kept.shards, [shard]: reached.map(formatPosition) },
       tokens: { ...kept.tokens, [shard]: compareEpochs(token, highestEpoch) > 0 ? token : highestEpoch },

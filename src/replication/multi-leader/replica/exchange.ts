@@ -20,7 +20,7 @@ export class LeaderExchange {
   readonly ledger: Ledger;
   readonly delivery: Delivery;
   readonly #core: MultiLeaderCore;
-  readonly #life: string;
+  readonly #incarnation: string;
   readonly #peers = new Map<NodeId, PeerLeader>();
   readonly #detours: Detours;
   /** The disk, the boot and the time of each node's newest `have`. */
@@ -34,7 +34,7 @@ export class LeaderExchange {
     this.ledger = new Ledger(core, epoch);
     this.delivery = new Delivery(core, this.ledger);
     this.#configuredAtMs = core.now;
-    this.#life = core.drawId();
+    this.#incarnation = core.drawId();
     this.#detours = new Detours(core, this.ledger, this.#peers);
     this.#committedIndex = core.inRegion.status().durable.index;
   }
@@ -64,7 +64,7 @@ export class LeaderExchange {
   }
 
   onHave({ from, disk, boot }: MessageInput, message: Have): void {
-    // A late message of an earlier life must not replace the current one. The first number that differs decides.
+    // A late message of an earlier incarnation must not replace the current one. The first number that differs decides.
     const moment = [disk, boot, message.sentAt];
     const order =
       this.#newest
@@ -73,7 +73,7 @@ export class LeaderExchange {
         .find((by) => by !== 0) ?? 0;
     if (order < 0) return;
     this.#newest.set(from, moment);
-    if (this.#peers.get(from)?.life !== message.life) {
+    if (this.#peers.get(from)?.incarnation !== message.life) {
       this.#forget(from);
       this.#peers.set(from, new PeerLeader(this.#core, from, message));
     }
@@ -82,7 +82,7 @@ export class LeaderExchange {
     peer.isSuspected = false;
     peer.heardAtMs = this.#core.now;
     peer.have = joinClocks(peer.have, message.have);
-    if (message.wish?.life === this.#life) peer.sender.onWish(message.wish);
+    if (message.wish?.life === this.#incarnation) peer.sender.onWish(message.wish);
     this.#flush([peer]);
   }
 
@@ -182,7 +182,7 @@ export class LeaderExchange {
     this.#core.send(node, {
       class: 'have',
       actor,
-      life: this.#life,
+      life: this.#incarnation,
       sentAt: this.#core.now,
       have,
       wish: peer?.wish ?? null,

@@ -10,12 +10,12 @@ interface IncomingState extends Pick<StatePart, 'id' | 'parts' | 'have' | 'stamp
   arrived: number;
 }
 
-/** One life of the leader of another region, and the streams to and from it. */
+/** One incarnation of the leader of another region, and the streams to and from it. */
 export class PeerLeader {
   readonly node: NodeId;
   readonly region: string;
   readonly actor: ActorId;
-  readonly life: string;
+  readonly incarnation: string;
   readonly sender: ChangeSender;
   have: VersionVector = [];
   heardAtMs: number;
@@ -31,20 +31,25 @@ export class PeerLeader {
   #start: number | null = null;
   #nextSeq = 0;
 
-  constructor(core: MultiLeaderCore, node: NodeId, { actor, life }: Have) {
+  constructor(core: MultiLeaderCore, node: NodeId, { actor, life: incarnation }: Have) {
     this.#core = core;
     this.node = node;
     this.region = core.settings.regions.regionOf(node);
     this.actor = actor;
-    this.life = life;
+    this.incarnation = incarnation;
     this.heardAtMs = core.now;
     this.sender = new ChangeSender(core, this);
     this.#stream = core.drawId();
   }
 
   get wish(): StreamWish {
-    const { life, origins, state } = this;
-    return { stream: this.#stream, life, origins, state: state && { id: state.id, parts: state.arrived } };
+    const { incarnation, origins, state } = this;
+    return {
+      stream: this.#stream,
+      life: incarnation,
+      origins,
+      state: state && { id: state.id, parts: state.arrived },
+    };
   }
 
   /** Asks for everything that this leader lacks. Messages of the old stream then cause no further questions. */

@@ -1,4 +1,4 @@
-import { createGauge, type LossFinder, type ModePage, type RecordedLife } from '../../mode-page.ts';
+import { createGauge, type LossFinder, type ModePage, type RecordedIncarnation } from '../../mode-page.ts';
 import { isNamed, type SeenEvent } from '../../events/event.ts';
 import {
   compareEpochs,
@@ -30,7 +30,7 @@ export function createLeaderPage(unit: string): ModePage {
 }
 
 /** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
-function createLossFinder({ events }: RecordedLife): LossFinder {
+function createLossFinder({ events }: RecordedIncarnation): LossFinder {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields.shard ?? 0));
   const finders = new Map([...byShard].map(([shard, own]) => [shard, createShardFinder(own)]));
   return ({ at }) => {

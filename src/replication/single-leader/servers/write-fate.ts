@@ -1,6 +1,6 @@
 import { findBoundary } from '../../../lib/sorted.ts';
 import type { LogPoint } from '../../log-point.ts';
-import type { LossFinder, RecordedLife } from '../../mode-page.ts';
+import type { LossFinder, RecordedIncarnation } from '../../mode-page.ts';
 import type { EpochView, PositionView } from '../../position-view.ts';
 import { parsePosition, sameEpoch } from '../../position.ts';
 import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
@@ -40,9 +40,9 @@ interface ServersSnapshot {
 }
 
 /** Judges by the last leader that the recording shows. Unlike `replab lost`, it cannot ask for the value of a key. */
-export function createServerLossFinder(life: RecordedLife): LossFinder {
-  const snapshots: readonly ServersSnapshot[] = life.snapshots;
-  const lastSwitch = life.events.findLast(({ name }) => name === 'up' || name === 'down');
+export function createServerLossFinder(incarnation: RecordedIncarnation): LossFinder {
+  const snapshots: readonly ServersSnapshot[] = incarnation.snapshots;
+  const lastSwitch = incarnation.events.findLast(({ name }) => name === 'up' || name === 'down');
   // While `down` stops the nodes, an old leader can be the last one that answers.
   const endMs = lastSwitch?.name === 'down' ? lastSwitch.tMs : Infinity;
   const last = snapshots.findLast(({ tMs, leaders }) => tMs <= endMs && leaders?.some((one) => one.newest));
@@ -51,7 +51,7 @@ export function createServerLossFinder(life: RecordedLife): LossFinder {
   if (!leader || !newest || !sameEpoch(leader.epoch, newest.epoch)) return () => ({ fate: 'unknown' });
   const end = { branch: newest.branch, offset: Infinity };
   const hasLeader = snapshots.findLast(({ tMs }) => tMs <= endMs) === last;
-  const byEnd = life.writes.toSorted((a, b) => a.endMs - b.endMs);
+  const byEnd = incarnation.writes.toSorted((a, b) => a.endMs - b.endMs);
   return (write) => {
     const before = byEnd[findBoundary(byEnd, (one) => one.endMs < write.startMs) - 1];
     const nodes = snapshots[findBoundary(snapshots, ({ tMs }) => tMs < write.startMs) - 1]?.nodes ?? [];

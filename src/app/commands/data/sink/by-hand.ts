@@ -21,7 +21,7 @@ export function openTarget(context: Context, target: string, { creates = false }
     creates,
     withinMs: context.timeoutMs,
     ownFolder: () =>
-      withCluster(context, (cluster) => Promise.resolve(paths.sinks(cluster.dir, cluster.life()))),
+      withCluster(context, (cluster) => Promise.resolve(paths.sinks(cluster.dir, cluster.incarnation()))),
   });
 }
 

@@ -50,7 +50,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const named = asked.from === null ? null : selectNode(asked.from, seen, context);
     const view = chooseLog(seen, named);
     store = await openTarget(context, target, { creates: true });
-    const source = { life: cluster.life(), shard, rule: rule.file && basename(rule.file) };
+    const source = { life: cluster.incarnation(), shard, rule: rule.file && basename(rule.file) };
     const progress = await readSinkProgress(new StoreTransaction(store), source);
     const reader = openNodeReader(view, { cluster: cluster.name, shard });
     const history = await readLogHistory(reader).finally(() => reader.close());

@@ -14,7 +14,7 @@ const lockWaitMs = 1000;
 export function readOwnStores(
   cluster: ClusterConnection,
 ): Promise<readonly { readonly name: string; readonly documents: readonly StoredText[] }[]> {
-  const folder = paths.sinks(cluster.dir, cluster.life());
+  const folder = paths.sinks(cluster.dir, cluster.incarnation());
   return Promise.all(
     tryOr(() => readdirSync(folder), []).map(async (file) => {
       const all = await openFolderStore(join(folder, file), { withinMs: lockWaitMs, creates: false }).list(
