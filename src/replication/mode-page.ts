@@ -57,7 +57,9 @@ export interface PlacedWrite {
 /** `how` has a few words. `doubtful`: a new leader may lack the write. `unknown`: the recording says nothing about it. */
 export type LossFinder = (
   write: PlacedWrite,
-) => { readonly fate: 'lost'; readonly how: string } | { readonly fate: 'kept' | 'doubtful' | 'unknown' };
+) =>
+  | { readonly outcome: 'lost'; readonly how: string }
+  | { readonly outcome: 'kept' | 'doubtful' | 'unknown' };
 
 /** A number of each replica that changes over time. */
 export interface Gauge {

@@ -18,7 +18,7 @@ export function followLast(recording: Recording, key: string): readonly Recorded
   );
 }
 
-const describeMessage = (one: RecordedMessage): string => `${one.from}>${one.to} ${one.class} ${one.fate}`;
+const describeMessage = (one: RecordedMessage): string => `${one.from}>${one.to} ${one.class} ${one.outcome}`;
 
 /** Waits until the last command on `key` has exactly these messages, because the last records come a little late. */
 export async function expectRoute(

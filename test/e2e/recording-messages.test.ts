@@ -53,7 +53,9 @@ test('a write is followed through held links, pauses and kills, and clocks that 
   await ok('cut', 'n2:n1');
   expect((await say(['put', 'y', '3', '--at', 'n2', '--timeout', '1s'])).exit).toBe(9);
   const fatesToN1 = () =>
-    followLast(readRecording(dirOf(shell)), 'y').flatMap(({ to, fate }) => (to === 'n1' ? [fate] : []));
+    followLast(readRecording(dirOf(shell)), 'y').flatMap(({ to, outcome: fate }) =>
+      to === 'n1' ? [fate] : [],
+    );
   await until('the held write', () => fatesToN1()[0] === 'held');
   await ok('kill', 'n2');
   expect(new Set(fatesToN1())).toEqual(new Set(['lost']));
@@ -87,7 +89,7 @@ test('the fates under loss, duplicates and reordering equal the counts of the fa
     const sinceMs = recording.events.find(({ name }) => name === 'ready')!.tMs;
     const sent = allMessages(recording).filter(({ from, sentMs }) => from === 'n1' && sentMs > sinceMs);
     const duplicated = sent.length - new Set(sent.map(({ sentMs }) => sentMs)).size;
-    return { sent, lost: sent.filter(({ fate }) => fate === 'lost').length, duplicated };
+    return { sent, lost: sent.filter(({ outcome: fate }) => fate === 'lost').length, duplicated };
   };
   await until(
     'the last records',
@@ -98,7 +100,9 @@ test('the fates under loss, duplicates and reordering equal the counts of the fa
   );
   const { sent, ...found } = count();
   expect(found).toEqual({ lost: counts['lost'], duplicated: counts['duplicated'] });
-  expect(sent.filter(({ fate }) => fate === 'delayed').length).toBeGreaterThanOrEqual(counts['reordered']!);
+  expect(sent.filter(({ outcome: fate }) => fate === 'delayed').length).toBeGreaterThanOrEqual(
+    counts['reordered']!,
+  );
   expect(sent.filter(({ arrivedMs, sentMs }) => (arrivedMs ?? Infinity) <= sentMs)).toEqual([]);
 
   await ok('wait', 'caught-up');

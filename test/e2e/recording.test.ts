@@ -92,7 +92,9 @@ test('a healthy cluster loses no message while its nodes start or stop', async (
   const messages = allMessages(recording);
   expect(messages.length).toBeGreaterThan(10);
   // A message that is under way when `reset` begins is really lost, so only the others count.
-  expect(messages.filter(({ to, sentMs, fate }) => fate === 'lost' && !wasUp(to, sentMs))).toEqual([]);
+  expect(messages.filter(({ to, sentMs, outcome: fate }) => fate === 'lost' && !wasUp(to, sentMs))).toEqual(
+    [],
+  );
 });
 
 test('a copy equals the recording and has no secret; damaged files give gaps', async () => {
@@ -152,7 +154,7 @@ test('a copy equals the recording and has no secret; damaged files give gaps', a
   ]);
   const blind = damage('recording/n2.1.ndjson', (path) => rmSync(path));
   expect(blind.gaps).toEqual([expect.stringMatching(/messages of n2 are missing/)]);
-  expect(new Set(allMessages(blind).flatMap(({ to, fate }) => (to === 'n2' ? [fate] : [])))).toEqual(
+  expect(new Set(allMessages(blind).flatMap(({ to, outcome: fate }) => (to === 'n2' ? [fate] : [])))).toEqual(
     new Set(['unknown']),
   );
   expect(() => damage('recording/about.json', (path) => truncateSync(path, 20))).toThrow(

@@ -67,7 +67,7 @@ export class RecordedObserver {
     const conflicts = listRecordedConflicts(past.slice(reset + 1), single);
     return markAnomalies(
       { kind, snapshot, operations, keys, conflicts, traffic: this.#traffic.lookAt(nowMs) },
-      (write) => findLoss?.(placeWrite(write)).fate === 'lost',
+      (write) => findLoss?.(placeWrite(write)).outcome === 'lost',
     );
   }
 }

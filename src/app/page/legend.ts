@@ -26,10 +26,10 @@ const bars =
       pen.box(`crowd ${style}`, [8 + i * 5, 17 - height], 4, height);
   };
 const stub =
-  (fate: string, shape: PenMark): Sample =>
+  (outcome: string, shape: PenMark): Sample =>
   (pen) => {
-    pen.line(`message ${fate}`, [1, 10], [22, 10]);
-    pen.mark(`message ${fate} end`, shape, [24, 10]);
+    pen.line(`message ${outcome}`, [1, 10], [22, 10]);
+    pen.mark(`message ${outcome} end`, shape, [24, 10]);
   };
 
 export function writeLegend(view: FigureView): Markup {
@@ -50,19 +50,21 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
   const events = visible.events.single.filter((i) => timeline.events[i]!.kind !== 'detail');
   const states = timeline.states.filter(isInView);
   const counted = visible.operations.crowd.map((i) => timeline.operations[i]!);
-  const fates = new Set(visible.messages.crowd.map((i) => timeline.messages[i]!.fate));
-  const has = (fate: string, arrives: boolean): boolean =>
-    messages.some((message) => message.fate === fate && (message.arrivedMs !== null) === arrives);
+  const messageOutcomes = new Set(visible.messages.crowd.map((i) => timeline.messages[i]!.fate));
+  const has = (outcome: string, arrives: boolean): boolean =>
+    messages.some((message) => message.fate === outcome && (message.arrivedMs !== null) === arrives);
   const ends = (outcome: string): boolean => operations.some((operation) => operation.outcome === outcome);
   const entries: readonly Sign[] = [
     [counted.length > 0, 'operations (count)', bars('write')],
-    [fates.size > 0, 'messages (count)', bars('delivered')],
+    [messageOutcomes.size > 0, 'messages (count)', bars('delivered')],
     [
-      counted.some(({ outcome }) => outcome !== 'ok') || fates.has('held') || fates.has('delayed'),
+      counted.some(({ outcome }) => outcome !== 'ok') ||
+        messageOutcomes.has('held') ||
+        messageOutcomes.has('delayed'),
       'refused, unknown or late',
       bars('unknown'),
     ],
-    [counted.some(({ loss }) => loss !== null) || fates.has('lost'), 'lost', bars('gone')],
+    [counted.some(({ loss }) => loss !== null) || messageOutcomes.has('lost'), 'lost', bars('gone')],
     [operations.some(({ kind }) => kind === 'write'), 'write', mark('mark write', 'square')],
     [operations.some(({ kind }) => kind === 'read'), 'read', mark('mark read', 'dot')],
     [operations.some(({ loss }) => loss !== null), 'lost write', mark('mark gone', 'bigCross')],

@@ -41,8 +41,8 @@ export function wordOutcome({ outcome, loss }: PageOperation): string {
   return loss === null ? word : `${word}, then lost: ${loss}`;
 }
 
-export function wordFate({ fate, sentMs, arrivedMs }: PageMessage): string {
-  if (arrivedMs !== null) return `${fate}, arrived after ${printElapsed(arrivedMs - sentMs)}`;
-  if (fate === 'held') return 'still held at the end';
-  return fate === 'lost' ? fate : 'no arrival is recorded';
+export function wordMessageOutcome({ fate: outcome, sentMs, arrivedMs }: PageMessage): string {
+  if (arrivedMs !== null) return `${outcome}, arrived after ${printElapsed(arrivedMs - sentMs)}`;
+  if (outcome === 'held') return 'still held at the end';
+  return outcome === 'lost' ? outcome : 'no arrival is recorded';
 }

@@ -1,4 +1,4 @@
-import type { MessageFate, RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import type { MessageOutcome, RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import { requireKind } from '../../engines/engines.ts';
 import { count } from '../../lib/text.ts';
 import { formatRegions } from '../../model/regions.ts';
@@ -84,7 +84,7 @@ export interface RunCounts {
   /** A lower bound, unless `areLostWritesComplete`. */
   readonly lostWrites: number;
   readonly areLostWritesComplete: boolean;
-  readonly messages: Readonly<Record<'all' | MessageFate, number>>;
+  readonly messages: Readonly<Record<'all' | MessageOutcome, number>>;
 }
 
 export function countRun(
@@ -96,8 +96,8 @@ export function countRun(
   const countOf = (is: (one: TimedOperation) => boolean): number => operations.filter(is).length;
   const countDone = (kind: string): number =>
     countOf((one) => one.operation.outcome === 'ok' && one.kind === kind);
-  const byFate = { all: messages.length, delivered: 0, delayed: 0, held: 0, lost: 0, unknown: 0 };
-  for (const { fate } of messages) byFate[fate] += 1;
+  const byOutcome = { all: messages.length, delivered: 0, delayed: 0, held: 0, lost: 0, unknown: 0 };
+  for (const { outcome } of messages) byOutcome[outcome] += 1;
   return {
     operations: operations.length,
     answeredReads: countDone('read'),
@@ -110,7 +110,7 @@ export function countRun(
       judged.length > 0 && judged.every(({ stale, isWhole }) => stale !== null && isWhole),
     lostWrites: countOf(({ loss }) => loss !== null),
     areLostWritesComplete: judged.length > 0 && judged.every((one) => one.knowsAllLosses),
-    messages: byFate,
+    messages: byOutcome,
   };
 }
 

@@ -132,9 +132,9 @@ function labelMissing(
       [first, { label: { text: `${sayKey(operation)} ${text}`, tone, at } }],
     ];
     // A log sends a lost copy again, but a coordinator does not.
-    if (copies.every((one) => one.class === 'store' && one.fate === 'lost'))
+    if (copies.every((one) => one.class === 'store' && one.outcome === 'lost'))
       return tell(`does not reach ${to}`, 'bad');
-    if (read === undefined || first.fate === 'unknown') return [];
+    if (read === undefined || first.outcome === 'unknown') return [];
     if (arrivedMs === Infinity) return tell(`does not reach ${to}`, 'warn');
     if (first.sentMs < read.fromMs)
       return tell(`takes ${sayElapsed(arrivedMs - first.sentMs)} to reach ${to}`, 'warn');
@@ -154,7 +154,11 @@ function labelOvertaking(effect: TimedOperation, messagesOf: MessagesOf): readon
   const ofCause = groupCopies(messagesOf.get(cause)!);
   return [...groupCopies(messagesOf.get(effect)!)].flatMap(([to, copies]): Told[] => {
     const late = ofCause.get(to);
-    if (late === undefined || to === cause.operation.node || late.some(({ fate }) => fate === 'unknown'))
+    if (
+      late === undefined ||
+      to === cause.operation.node ||
+      late.some(({ outcome }) => outcome === 'unknown')
+    )
       return [];
     const [effectMs, causeMs] = [findArrival(copies), findArrival(late)];
     const first = copies.find(({ arrivedMs }) => arrivedMs === effectMs);

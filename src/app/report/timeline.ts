@@ -172,7 +172,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
     messages: drawn.messages.map((one) => ({
       sentMs: one.sentMs,
       arrivedMs: one.arrivedMs,
-      fate: one.fate,
+      fate: one.outcome,
       text: one.text,
       label: telling.get(one)?.label ?? labelOwnMessage(one),
       from: findNodeLane(one.from)!,

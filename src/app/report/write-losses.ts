@@ -5,7 +5,7 @@ import { upheavals } from '../../verify/checkers/write-fates.ts';
 
 type RecordingPart = Pick<Recording, 'events' | 'snapshots'>;
 
-/** The fates of the acknowledged writes of a history, by the lines of their invocations. */
+/** The outcomes of the acknowledged writes of a history, by the lines of their invocations. */
 export interface WriteLosses {
   /** The writes that are gone, each with the reason. */
   readonly losses: ReadonlyMap<number, string>;
@@ -49,9 +49,9 @@ export function findWriteLosses(
   let decided = 0;
   for (const write of writes) {
     const found = find?.(write);
-    if (found?.fate === 'lost') losses.set(write.line, found.how);
-    if (found?.fate === 'kept' || losses.has(write.line)) decided += 1;
-    else if (found?.fate === 'doubtful') doubtful.add(write.line);
+    if (found?.outcome === 'lost') losses.set(write.line, found.how);
+    if (found?.outcome === 'kept' || losses.has(write.line)) decided += 1;
+    else if (found?.outcome === 'doubtful') doubtful.add(write.line);
   }
   const endMs = beganMs + (history.operations.at(-1)?.startMs ?? 0);
   const isOutdated = incarnation.events.some(({ name, tMs }) => tMs > endMs && upheavals.has(name));

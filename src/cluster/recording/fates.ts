@@ -5,9 +5,9 @@ import type { BlindTime } from './blind-times.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { LinkTimes } from './link-times.ts';
 import type { MatchedMessage } from './match-messages.ts';
-import type { MessageFate } from './recording.ts';
+import type { MessageOutcome } from './recording.ts';
 
-export interface FateEvidence {
+export interface OutcomeEvidence {
   readonly events: readonly ClusterEvent[];
   readonly faults: readonly FaultsRecord[];
   readonly blind: ReadonlyMap<NodeId, readonly BlindTime[]>;
@@ -20,17 +20,17 @@ export interface FateEvidence {
 const drainUs = 100_000;
 const alwaysBlind: readonly BlindTime[] = [{ fromUs: 0, toUs: Infinity, isFailure: true }];
 
-/** Decides the fates of messages. It calls a message lost only if the records prove that. */
-export class FateJudge {
-  readonly #evidence: FateEvidence;
+/** Decides the outcomes of messages. It calls a message lost only if the records prove that. */
+export class OutcomeJudge {
+  readonly #evidence: OutcomeEvidence;
   readonly #links = new Map<NodeId, Map<NodeId, LinkTimes>>();
   readonly #discardsUs = new Map<NodeId, readonly number[]>();
 
-  constructor(evidence: FateEvidence) {
+  constructor(evidence: OutcomeEvidence) {
     this.#evidence = evidence;
   }
 
-  judge(message: MatchedMessage, arrivedUs: number | null): MessageFate {
+  judge(message: MatchedMessage, arrivedUs: number | null): MessageOutcome {
     const { from, to, sentUs } = message;
     const link = this.#linkOf(from, to);
     if (arrivedUs !== null) return link.judgeArrival(message.class, sentUs, arrivedUs);
@@ -61,7 +61,7 @@ export class FateJudge {
   }
 }
 
-function listDiscardsUs(id: NodeId, { events, beginningsUs }: FateEvidence): readonly number[] {
+function listDiscardsUs(id: NodeId, { events, beginningsUs }: OutcomeEvidence): readonly number[] {
   const times = events.flatMap(({ name, node, tMs, fields }): readonly number[] => {
     const atUs = tMs * 1000;
     // The event of a reset comes before the nodes halt. The frames are gone when the node begins again.

@@ -33,14 +33,14 @@ export class LinkTimes {
     sentUs: number,
     arrivedUs: number,
   ): 'delivered' | 'delayed' | 'held' {
-    let fate: 'delivered' | 'delayed' = 'delivered';
+    let outcome: 'delivered' | 'delayed' = 'delivered';
     for (let i = this.#firstAfter(sentUs); (this.#periods[i]?.fromUs ?? Infinity) <= arrivedUs; i += 1) {
       const { toUs, judgement } = this.#periods[i]!;
       // A message that arrives during a cut had passed the proxy before it.
       if (judgement.state !== 'pass' && toUs <= arrivedUs) return 'held';
-      if (judgement.state === 'pass' && isSlow(judgement, messageClass)) fate = 'delayed';
+      if (judgement.state === 'pass' && isSlow(judgement, messageClass)) outcome = 'delayed';
     }
-    return fate;
+    return outcome;
   }
 
   /** True if a fault stopped the link for all of this time. */

@@ -10,7 +10,7 @@ import { findMode } from '../../replication/modes.ts';
 import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewIncarnations } from './cluster-phases.ts';
-import { FateJudge } from './fates.ts';
+import { OutcomeJudge } from './fates.ts';
 import { formatAxisTime, readBytesOrNull, splitLines } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from '../../lib/sorted.ts';
@@ -60,7 +60,7 @@ export function openMessages(
   const ofNodes = mapValues(nodes, ({ batches }) => batches);
   const readLosses = (): readonly LossRecord[] => losses.batches.flatMap((batch) => batch.read());
   const readAll = (): readonly RecordedMessage[] => {
-    const fates = new FateJudge({
+    const outcomeJudge = new OutcomeJudge({
       events: known.events,
       faults: faults.batches.flatMap((batch) => batch.read()),
       blind,
@@ -72,7 +72,7 @@ export function openMessages(
     const matched = matchMessages(ofNodes, readLosses());
     return explainMessages(
       matched.filter(({ sentUs, end }) => sentUs >= keptFromUs && end !== 'replaced'),
-      fates,
+      outcomeJudge,
       known,
     );
   };
@@ -88,7 +88,9 @@ export function openMessages(
           0,
           findBoundary(messages, ({ sentMs }) => sentMs <= toMs),
         )
-        .filter(({ sentMs, arrivedMs, fate }) => (arrivedMs ?? (fate === 'held' ? endMs : sentMs)) >= fromMs);
+        .filter(
+          ({ sentMs, arrivedMs, outcome }) => (arrivedMs ?? (outcome === 'held' ? endMs : sentMs)) >= fromMs,
+        );
     },
   };
 }
@@ -101,7 +103,7 @@ export function readFaultTimes(journals: ReadonlyMap<string, readonly JournalFil
 
 function explainMessages(
   matched: readonly MatchedMessage[],
-  fates: FateJudge,
+  outcomeJudge: OutcomeJudge,
   { spec, histories, events }: Known,
 ): readonly RecordedMessage[] {
   const notes = findMode(spec.mode)?.notes;
@@ -117,14 +119,14 @@ function explainMessages(
     if (arrivedUs === null && message.end === null && operations.length === 0 && isAbsent(to, sentUs / 1000))
       continue;
     for (const us of againUs === null ? [arrivedUs] : [arrivedUs, ...againUs]) {
-      const [arrivedMs, fate] = [us === null ? null : us / 1000, fates.judge(message, us)];
+      const [arrivedMs, outcome] = [us === null ? null : us / 1000, outcomeJudge.judge(message, us)];
       messages.push({
         from,
         to,
         class: message.class,
         sentMs: sentUs / 1000,
         arrivedMs,
-        fate,
+        outcome,
         text,
         gist: meaning.gist,
         operations,

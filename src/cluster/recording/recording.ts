@@ -35,7 +35,7 @@ export interface Recording {
   readMessages(fromMs: number, toMs: number): readonly RecordedMessage[];
   /** When the nodes have answered clients. The recordings of earlier releases lack this. */
   readAnswers(): readonly NodeAnswer[];
-  /** All messages with their contents, but without their fates and operations. */
+  /** All messages with their contents, but without their outcomes and operations. */
   readTraffic(): NodeTraffic;
 }
 
@@ -56,7 +56,7 @@ export interface RecordedHistory {
  * - `lost`: it never arrived, and never will.
  * - `unknown`: the recording cannot tell, for example because the receiver died before it wrote its last records.
  */
-export type MessageFate = 'delivered' | 'delayed' | 'held' | 'lost' | 'unknown';
+export type MessageOutcome = 'delivered' | 'delayed' | 'held' | 'lost' | 'unknown';
 
 export interface RecordedMessage {
   readonly from: NodeId;
@@ -65,7 +65,7 @@ export interface RecordedMessage {
   readonly sentMs: number;
   /** Null: no arrival is recorded. A duplicate is a message of its own with the same `sentMs`. */
   readonly arrivedMs: number | null;
-  readonly fate: MessageFate;
+  readonly outcome: MessageOutcome;
   /** The contents in a few words, such as `1@n1/5 to 1@n1/7`; may be empty. */
   readonly text: string;
   readonly gist?: MessageGist | undefined;

@@ -8,10 +8,10 @@ import { promisesOf } from './promises.ts';
 import { initialValueShown } from './provenance.ts';
 import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
-import { addWriteFates, excuseLaterLoss } from './write-fates.ts';
+import { addWriteOutcomes, excuseLaterLoss } from './write-fates.ts';
 import { HistoryMistake } from '../history/mistake.ts';
 import type { SkippedLines } from '../history/skipped.ts';
-import type { Header, History, Operation, OperationOutcome, WriteFates } from '../history/operation.ts';
+import type { Header, History, Operation, OperationOutcome, WriteOutcomes } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import { writeElle } from '../history/write-elle.ts';
 import { readVisibility, type ReplicaVisibility } from '../history/replica-facts.ts';
@@ -29,7 +29,7 @@ export interface CheckRequest {
   readonly shrink?: boolean;
   readonly exported: boolean;
   /** Absent unless the history belongs to a running cluster with a single leader. */
-  readonly fates?: WriteFates | undefined;
+  readonly writeOutcomes?: WriteOutcomes | undefined;
 }
 
 export interface CheckedClaim {
@@ -121,7 +121,7 @@ export function checkHistory(
   const fits = (checker: Checker, subject: Subject): boolean =>
     reasonNotApplicable(checker, subject) === null &&
     (madeFor === undefined || madeFor.includes(checker.name));
-  const asked = addWriteFates(checkers, history, request.fates).flatMap((checker) =>
+  const asked = addWriteOutcomes(checkers, history, request.writeOutcomes).flatMap((checker) =>
     parts
       .filter(({ subject }) =>
         request.claims === null ? fits(checker, subject) : request.claims.includes(checker.name),
@@ -133,7 +133,12 @@ export function checkHistory(
     history.header.hadData === true && request.initial === undefined && mayUseOlderData(history.operations);
   const claims = asked.map(({ checker, subject, keys }) => {
     progress(`checking ${checker.name}`);
-    const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, request.fates);
+    const promise = excuseLaterLoss(
+      checker,
+      promisedBy?.(checker.name) ?? null,
+      history,
+      request.writeOutcomes,
+    );
     // The counter of the user's own program may be behind until the end, as in Maelstrom.
     const isEventual =
       history.header.setup?.mode === 'custom' && subject.kind === 'counter' && request.claims === null;

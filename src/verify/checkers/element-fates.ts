@@ -9,10 +9,10 @@ export interface ElementReads {
 }
 
 /** See the figures of `lost-writes`. */
-export type ElementFate = 'survivors' | 'lost' | 'stale' | 'neverRead' | 'undecided';
+export type ElementOutcome = 'survivors' | 'lost' | 'stale' | 'neverRead' | 'undecided';
 
 /** Decides for each element whether it was kept, lost or never read. */
-export class Fates {
+export class ElementOutcomes {
   readonly seen: ReadonlyMap<string, ElementReads>;
   readonly lastRead: Operation | null;
   readonly #starts: readonly number[];
@@ -42,7 +42,7 @@ export class Fates {
   /**
    * Decides by reads that are marked as final. An element that one of them shows is not lost, even if nodes differ.
    */
-  byFinalReads(write: Operation, shown: ElementReads | undefined): ElementFate {
+  byFinalReads(write: Operation, shown: ElementReads | undefined): ElementOutcome {
     if (shown !== undefined) return 'survivors';
     return this.lastRead !== null && this.lastRead.start > write.end ? 'lost' : 'neverRead';
   }
@@ -51,7 +51,7 @@ export class Fates {
    * Decides as Jepsen's set-full: an element is lost if a read that began after it was known misses it, and no later
    * read shows it.
    */
-  byAllReads(write: Operation, shown: ElementReads | undefined, element: string): ElementFate {
+  byAllReads(write: Operation, shown: ElementReads | undefined, element: string): ElementOutcome {
     const known = Math.min(write.end, shown?.first.end ?? Infinity);
     const { lastRead } = this;
     if (lastRead === null || (shown === undefined && lastRead.start < known)) return 'neverRead';

@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';
 import { copyName } from './copies.ts';
-import { Fates, type ElementFate, type ElementReads } from './element-fates.ts';
+import { ElementOutcomes, type ElementOutcome, type ElementReads } from './element-fates.ts';
 import { logPositionsOf, type LogPositions } from './log-positions.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
 import {
@@ -137,11 +137,11 @@ function tallyOf(
     }
     return { read, copies };
   });
-  const fates = new Fates(reads);
+  const outcomes = new ElementOutcomes(reads);
   for (const [element, attempts] of writes) {
     const copies = copiesOf(element, attempts, kind, logPositions);
     for (const [i, { copy, write }] of copies.entries()) {
-      const shown = fates.seen.get(copy);
+      const shown = outcomes.seen.get(copy);
       figures.total += 1;
       if (write === null) {
         if (shown !== undefined) figures.recovered += 1;
@@ -154,12 +154,12 @@ function tallyOf(
         survival === 'kept' && shown === undefined
           ? reads.find(({ read }) => read.final && logPositions!.mustShow(read, write))?.read
           : undefined;
-      const fate = fateOf(survival, bound, () =>
-        marksFinal ? fates.byFinalReads(write, shown) : fates.byAllReads(write, shown, copy),
+      const outcome = elementOutcomeOf(survival, bound, () =>
+        marksFinal ? outcomes.byFinalReads(write, shown) : outcomes.byAllReads(write, shown, copy),
       );
-      figures[fate] += 1;
-      if (fate === 'stale') figures.survivors += 1;
-      if (fate !== 'lost') continue;
+      figures[outcome] += 1;
+      if (outcome === 'stale') figures.survivors += 1;
+      if (outcome !== 'lost') continue;
       lost.push(write);
       finding ??=
         survival === 'lost'
@@ -169,7 +169,7 @@ function tallyOf(
               copy,
               copies.slice(0, i + 1).map((one) => one.write!),
               shown,
-              bound ?? fates.lastRead!,
+              bound ?? outcomes.lastRead!,
             );
     }
   }
@@ -180,11 +180,11 @@ function tallyOf(
  * Decides by the logs if they are known. A write that they contain is kept, unless a final read that has to show it
  * does not.
  */
-function fateOf(
+function elementOutcomeOf(
   survival: Survival | null,
   missing: Operation | undefined,
-  shown: () => ElementFate,
-): ElementFate {
+  shown: () => ElementOutcome,
+): ElementOutcome {
   if (survival === null) return shown();
   if (survival !== 'kept') return survival;
   return missing === undefined ? 'survivors' : 'lost';

@@ -2,7 +2,7 @@
  * Reads cannot show each loss: a later write hides it, or a failover follows the last read. So the verdict of `lost-writes` on a
  * history of a single leader also takes what the running cluster knows. Without that, such a doubt makes it `unknown`.
  */
-import type { History, WriteFates } from '../history/operation.ts';
+import type { History, WriteOutcomes } from '../history/operation.ts';
 import { unknown, type Checker, type Finding } from './checker.ts';
 import { lostWrites } from './lost-writes.ts';
 import type { Promised } from './promise.ts';
@@ -19,14 +19,14 @@ function mayHaveUpheaval({ happened }: History): boolean {
   return happened?.some(({ name }) => upheavals.has(name)) ?? true;
 }
 
-/** The same checkers, of which `lost-writes` also takes `fates`. */
-export function addWriteFates<One extends Checker>(
+/** The same checkers, of which `lost-writes` also takes `outcomes`. */
+export function addWriteOutcomes<One extends Checker>(
   checkers: readonly One[],
   history: History,
-  fates: WriteFates | undefined,
+  outcomes: WriteOutcomes | undefined,
 ): readonly One[] {
   const check: Checker['check'] = (subject, outOfTime) =>
-    joinFates(lostWrites.check(subject, outOfTime), subject, history, fates);
+    joinOutcomes(lostWrites.check(subject, outOfTime), subject, history, outcomes);
   return checkers.map((one) => (one.name === lostWrites.name ? { ...one, check } : one));
 }
 
@@ -35,27 +35,27 @@ export function excuseLaterLoss(
   { name }: Checker,
   promise: Promised | null,
   history: History,
-  fates: WriteFates | undefined,
+  outcomes: WriteOutcomes | undefined,
 ): Promised | null {
-  const isLater = name === lostWrites.name && (fates?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
+  const isLater = name === lostWrites.name && (outcomes?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
   return isLater && promise !== null
     ? { state: 'allowed', why: 'the cluster lost writes after the load had ended' }
     : promise;
 }
 
-function joinFates(
+function joinOutcomes(
   finding: Finding,
   subject: Subject,
   history: History,
-  fates: WriteFates | undefined,
+  outcomes: WriteOutcomes | undefined,
 ): Finding {
   const withFigures = (other: Finding, counts = {}): Finding =>
     finding.figures === undefined ? other : { ...other, figures: { ...finding.figures, ...counts } };
-  if (fates === undefined)
+  if (outcomes === undefined)
     return finding.verdict === 'valid' && mayHideLoss(finding, subject, history)
       ? withFigures(unknown(needsCluster))
       : finding;
-  const [lostLines, undecidedLines] = [new Set(fates.lost), new Set(fates.undecided)];
+  const [lostLines, undecidedLines] = [new Set(outcomes.lost), new Set(outcomes.undecided)];
   const gone = subject.operations.filter(({ line }) => lostLines.has(line));
   if (gone.length > 0) {
     const why = `${describeOperation(gone[0]!)} was acknowledged, and the cluster has gone on without it`;
@@ -66,7 +66,7 @@ function joinFates(
   }
   if (finding.verdict === 'violated') return mayBeStale(finding, subject) ? unknown(readElsewhere) : finding;
   if (finding.verdict === 'unknown') return finding;
-  if (fates.doubt !== null) return withFigures(unknown(fates.doubt));
+  if (outcomes.doubt !== null) return withFigures(unknown(outcomes.doubt));
   const undecided = subject.operations.filter(({ line }) => undecidedLines.has(line)).length;
   const reason = `the leader may lack ${undecided} of the acknowledged writes (\`replab lost\` lists them as undecided)`;
   return undecided > 0 ? withFigures(unknown(reason), { undecided }) : finding;

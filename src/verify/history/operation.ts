@@ -74,7 +74,7 @@ export interface LogRecord {
 }
 
 /** What a running cluster knows about the acknowledged writes of one of its histories, by the lines of their invocations. */
-export interface WriteFates {
+export interface WriteOutcomes {
   readonly lost: readonly number[];
   readonly undecided: readonly number[];
   /** A clause that says why the cluster could not judge the writes; null if it could. */

@@ -5,7 +5,7 @@ import type { Scheduler } from './scheduler.ts';
 
 export interface BadLinkHooks {
   arrive(frame: SimFrame): void;
-  tell(fate: FrameStatus, frame: SimFrame): void;
+  tell(status: FrameStatus, frame: SimFrame): void;
 }
 
 /** Carries the frames of connections over slow, lossy or otherwise bad links, in virtual time. */

@@ -161,8 +161,8 @@ export class Clients {
       else arrive();
     };
     const { shape } = this.#world.judge(flow);
-    const fate = shape.length === 0 ? null : drawOutcome(shape, requestTraffic, client.rng);
-    const lateMs = fate?.line == null ? 0 : latenessMs(shape, null, fate.line);
+    const outcome = shape.length === 0 ? null : drawOutcome(shape, requestTraffic, client.rng);
+    const lateMs = outcome?.line == null ? 0 : latenessMs(shape, null, outcome.line);
     clock.after(drawMs(client.rng, requestMs) + lateMs, arriveOrWait);
   }
 }

@@ -39,12 +39,12 @@ export class Dialogue implements Watcher {
     this.#line(`${from} → ${to}`, what);
   }
 
-  told(fate: FrameStatus, from: Sender, to: NodeId, message: Message): void {
+  told(status: FrameStatus, from: Sender, to: NodeId, message: Message): void {
     if (this.#words.isPulse(message)) return;
     const heldSince = this.#held.get(message);
-    if (fate === 'held') this.#held.set(message, this.#clock.now);
+    if (status === 'held') this.#held.set(message, this.#clock.now);
     const late = heldSince === undefined ? '' : `  (held since ${heldSince.toFixed(0)})`;
-    const note = fate === 'delivered' ? late : `  (${fate})`;
+    const note = status === 'delivered' ? late : `  (${status})`;
     this.#line(`${from.node} → ${to}`, `${this.#words.message(message)}${note}`);
   }
 

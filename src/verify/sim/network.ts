@@ -30,7 +30,7 @@ export interface NetworkHooks {
   judge(flow: Flow): Judgement;
   arrive(to: NodeId, from: Sender, message: Message, lane: Lane): void;
   /** For the dialogue and the counts. A held frame is reported once, when the hold first stops it. */
-  tell(fate: FrameStatus, from: Sender, to: NodeId, message: Message): void;
+  tell(status: FrameStatus, from: Sender, to: NodeId, message: Message): void;
 }
 
 /** The sending side of a lane. It has a connection, or messages that wait for the next one, but never both. */
@@ -77,7 +77,7 @@ export class Network {
     this.#rng = rng;
     this.#flows = new Flows((flow) => hooks.judge(flow), clock, rng.fork('links'));
     this.#badLinks = new BadLinks(this.#flows, clock, {
-      tell: (fate, frame) => this.#tell(fate, frame),
+      tell: (status, frame) => this.#tell(status, frame),
       arrive: (frame) => this.#atReceiver(frame),
     });
   }
@@ -228,8 +228,8 @@ export class Network {
     });
   }
 
-  #tell(fate: FrameStatus, { connection: { sender, to }, message }: SimFrame): void {
-    this.#hooks.tell(fate, sender, to, message);
+  #tell(status: FrameStatus, { connection: { sender, to }, message }: SimFrame): void {
+    this.#hooks.tell(status, sender, to, message);
   }
 
   #atReceiver({ connection, message }: SimFrame): void {

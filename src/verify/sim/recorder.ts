@@ -56,13 +56,13 @@ export class Recorder<S extends ReplicaStatus = ReplicaStatus> implements Watche
     });
   }
 
-  told(fate: FrameStatus, from: Sender, to: NodeId, message: Message): void {
+  told(status: FrameStatus, from: Sender, to: NodeId, message: Message): void {
     const { now } = this.#clock;
-    this.frames[fate] += 1;
-    this.#fold(`${now} ${from.node}>${to} ${fate} ${message.class}`);
-    if (fate !== 'delivered')
+    this.frames[status] += 1;
+    this.#fold(`${now} ${from.node}>${to} ${status} ${message.class}`);
+    if (status !== 'delivered')
       this.#keep(
-        () => `${stamp(now)}  ${from.node} → ${to}  ${this.#trial.words.message(message)} (${fate})`,
+        () => `${stamp(now)}  ${from.node} → ${to}  ${this.#trial.words.message(message)} (${status})`,
       );
   }
 

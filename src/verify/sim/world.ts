@@ -66,7 +66,8 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
           const { node, disk, boot } = from;
           this.node(to).arrive({ type: 'message', from: node, disk, boot, message }, lane);
         },
-        tell: (fate, from, to, message) => this.#each((watcher) => watcher.told?.(fate, from, to, message)),
+        tell: (status, from, to, message) =>
+          this.#each((watcher) => watcher.told?.(status, from, to, message)),
       },
       this.clock,
       this.rng.fork('network'),

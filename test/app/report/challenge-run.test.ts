@@ -23,7 +23,7 @@ async function draw(
     class: 'custom',
     sentMs,
     arrivedMs: null,
-    fate: 'lost',
+    outcome: 'lost',
     text: label,
     gist: undefined,
     operations: [],

@@ -18,7 +18,7 @@ function findLosses(events: readonly Told[], ...positions: readonly string[]) {
   });
   return positions
     .map((at) => find({ f: 'write', at, startMs: 0, endMs: 0 }))
-    .map((found) => (found.fate === 'lost' ? found.how : null));
+    .map((found) => (found.outcome === 'lost' ? found.how : null));
 }
 
 test('a write after the fork is lost, also after a later failover', () => {

@@ -87,7 +87,17 @@ function send(
 ): RecordedMessage {
   const operations = [{ history: 0, operation }];
   const sentMs = (operation + 1) * 1000;
-  return { from, to, class: 'changes', sentMs, arrivedMs, fate: 'delivered', text: '', operations, ...more };
+  return {
+    from,
+    to,
+    class: 'changes',
+    sentMs,
+    arrivedMs,
+    outcome: 'delivered',
+    text: '',
+    operations,
+    ...more,
+  };
 }
 
 const first: Happened = [0, 'n1', 'promoted', { at: '1@n1/1', after: '0@-/0' }];
@@ -289,7 +299,7 @@ test('a reply has the time at which its node answered, if exactly one answer fit
 });
 
 test('the round in which a write asks for versions is hidden at first, unlike that of a read', async () => {
-  const fetch = { from: 'n1', to: 'n3', class: 'fetch', fate: 'delivered', text: 'x' };
+  const fetch = { from: 'n1', to: 'n3', class: 'fetch', outcome: 'delivered', text: 'x' };
   const messages = [0, 1].map((operation) => {
     const sentMs = operation * 1000 + 1010;
     return { ...fetch, sentMs, arrivedMs: sentMs + 1, operations: [{ history: 0, operation }] };

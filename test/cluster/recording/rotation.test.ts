@@ -35,7 +35,7 @@ test('old messages are deleted, the rest is whole, and a gap says from when on',
   const messages = recording.readMessages(0, Infinity);
   expect(messages.length).toBeGreaterThan(500);
   expect(messages.map(({ sentMs }) => sentMs)).toEqual(sentUs.slice(-messages.length).map((us) => us / 1000));
-  expect(new Set(messages.map(({ fate }) => fate))).toEqual(new Set(['delivered']));
+  expect(new Set(messages.map(({ outcome: fate }) => fate))).toEqual(new Set(['delivered']));
   expect(recording.gaps.filter((gap) => /messages/i.test(gap))).toEqual([
     expect.stringMatching(/^Messages begin at /),
   ]);

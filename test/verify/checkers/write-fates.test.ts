@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
-import type { WriteFates } from '../../../src/verify/history/operation.ts';
+import type { WriteOutcomes } from '../../../src/verify/history/operation.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { happenedLine } from '../../../src/verify/history/setup.ts';
 import { writeHistory } from '../../../src/verify/history/write-history.ts';
@@ -10,7 +10,7 @@ const overwritten = lanes`1: |- write x=1 @n1 -| |- write x=2 @n2 -| |- read x �
 const byHand = lanes`1: |- write x=1 @n1 -| |- read x → 1 @n1 -|`;
 const atFollower = lanes`1: |- write x=1 @n1 -| |- read x → nil @n2 -|`;
 const atLeader = lanes`1: |- write x=1 @n1 -| |- read x → nil @n1 -|`;
-const kept: WriteFates = { lost: [], undecided: [], doubt: null };
+const kept: WriteOutcomes = { lost: [], undecided: [], doubt: null };
 
 test.for([
   ['a load without a failover', overwritten, [], undefined, 'valid'],
@@ -30,7 +30,7 @@ test.for([
   const request = { file: 'l1', kind: null, initial: undefined, budgetMs: 5000, exported: false };
   const { report } = checkHistory(
     readHistory(text),
-    { ...request, claims: ['lost-writes'], fates },
+    { ...request, claims: ['lost-writes'], writeOutcomes: fates },
     () => 0,
     () => {},
   );

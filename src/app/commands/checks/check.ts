@@ -24,8 +24,8 @@ import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
 import { withCompletion, duration, flag, oneOf, optional, text, UsageError } from '../params.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
-import { findHistoryFates } from '../../../modes/single-leader/lost/history-fates.ts';
-import { readKeptFates } from './kept-fates.ts';
+import { findHistoryOutcomes } from '../../../modes/single-leader/lost/history-fates.ts';
+import { readKeptOutcomes } from './kept-fates.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
@@ -106,17 +106,17 @@ export const checkCommand = defineCommand({
     const own = { ...context, cluster: owner };
     const present =
       isById || asksForLosses ? await askCluster(own, resolve(given), recorded, claims, isById) : null;
-    const fates =
-      present?.fates ??
+    const writeOutcomes =
+      present?.writeOutcomes ??
       (asksForLosses
-        ? readKeptFates(clusterDir(context.root, owner), basename(given, '.ndjson'))
+        ? readKeptOutcomes(clusterDir(context.root, owner), basename(given, '.ndjson'))
         : undefined);
     const { report, exported } = await checkInThread(
       context,
       {
         file,
         bytes: present?.bytes ?? recorded,
-        fates,
+        writeOutcomes,
         format: options.format === 'guess' ? null : options.format,
         kind: options.model === 'guess' ? null : options.model,
         initial,
@@ -213,7 +213,7 @@ async function askCluster(
   recorded: Buffer<ArrayBuffer>,
   claims: readonly string[] | null,
   isById: boolean,
-): Promise<Pick<ToChecker, 'bytes' | 'fates'> | null> {
+): Promise<Pick<ToChecker, 'bytes' | 'writeOutcomes'> | null> {
   const hasLogs = recorded.includes('"process":"log"');
   // The promises to a load end with it, so its logs are enough unless the user asks for losses.
   if (hasLogs && claims?.includes('lost-writes') !== true) return null;
@@ -230,14 +230,14 @@ async function askCluster(
         throw new ReplabError('load-running', { cluster: cluster.name, id });
       const logs = hasLogs || !history.endsWith('\n') ? [] : await readLogRecords(cluster);
       const isAsked = claims?.includes('lost-writes') ?? logs.length === 0;
-      const fates = isAsked ? await findHistoryFates(cluster, id) : undefined;
+      const writeOutcomes = isAsked ? await findHistoryOutcomes(cluster, id) : undefined;
       if (readHeader(history)?.life !== cluster.incarnation()) return null;
-      if (logs.length === 0) return { bytes: recorded, fates };
+      if (logs.length === 0) return { bytes: recorded, writeOutcomes };
       const nodes = [...new Set(logs.map(({ node }) => node))];
       const current = id === manualHistory ? replaceNodes(history, nodes) : history;
       return {
         bytes: Buffer.from(current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('')),
-        fates,
+        writeOutcomes,
       };
     });
   } catch (error) {

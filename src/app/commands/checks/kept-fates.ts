@@ -5,14 +5,14 @@ import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots
 import { readObserverMemory } from '../../../cluster/supervisor/observer-file.ts';
 import { hasDoubtfulLeader } from '../../../replication/single-leader/servers/observer.ts';
 import { upheavals } from '../../../verify/checkers/write-fates.ts';
-import type { WriteFates } from '../../../verify/history/operation.ts';
+import type { WriteOutcomes } from '../../../verify/history/operation.ts';
 import { hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 
 /**
  * A cluster that is down cannot list what a failover or a restart after a load has lost. So such an event leaves a doubt,
  * unless the last snapshot before `down` shows that nothing is lost. A `reset` ends what the history can claim.
  */
-export function readKeptFates(dir: string, load: string): WriteFates | undefined {
+export function readKeptOutcomes(dir: string, load: string): WriteOutcomes | undefined {
   const events = readRecordedEvents(dir, []);
   const end = events.findLast((event) => event.name === 'load-stopped' && event.fields.id === load)?.seq;
   if (end === undefined) return undefined;
@@ -32,6 +32,6 @@ export function readKeptFates(dir: string, load: string): WriteFates | undefined
   return leaveOpen('a node took over or started again after the load, and may lack its writes');
 }
 
-function leaveOpen(why: string): WriteFates {
+function leaveOpen(why: string): WriteOutcomes {
   return { lost: [], undecided: [], doubt: `${why}; check the history while its cluster is up` };
 }

@@ -2,7 +2,14 @@ import { max, min } from 'd3-array';
 import { findHighlightedOperations, printSubject, type PageSubject } from '../draw/view.ts';
 import { tag, type MarkupChild } from '../markup.ts';
 import type { PageMessage, TimeRange, Timeline } from '../page-data.ts';
-import { nameLane, printCount, printElapsed, printInstant, wordFate, wordOutcome } from '../wording.ts';
+import {
+  nameLane,
+  printCount,
+  printElapsed,
+  printInstant,
+  wordMessageOutcome,
+  wordOutcome,
+} from '../wording.ts';
 
 const linesMax = 40;
 
@@ -41,7 +48,7 @@ export function describeSubject(timeline: Timeline, { list, index }: PageSubject
 
 function describeJourney(timeline: Timeline, message: PageMessage): string {
   const route = `${nameLane(timeline, message.from)} → ${nameLane(timeline, message.to)}`;
-  return `${route} at ${printInstant(message.sentMs)}: ${wordFate(message)}`;
+  return `${route} at ${printInstant(message.sentMs)}: ${wordMessageOutcome(message)}`;
 }
 
 export function writeLines([title, ...lines]: readonly string[]): MarkupChild {

@@ -45,9 +45,9 @@ export function drawMessageLines({ timeline, viewport, visible, laneYs, pen, fro
   }
 }
 
-function chooseEndMark({ fate }: PageMessage): 'cross' | 'pause' | 'dot' {
-  if (fate === 'lost') return 'cross';
-  return fate === 'held' ? 'pause' : 'dot';
+function chooseEndMark({ fate: outcome }: PageMessage): 'cross' | 'pause' | 'dot' {
+  if (outcome === 'lost') return 'cross';
+  return outcome === 'held' ? 'pause' : 'dot';
 }
 
 export function drawOperationLines({ timeline, viewport, visible, laneYs, pen, frontPen }: Easel): void {
@@ -119,8 +119,8 @@ export function drawCrowds(easel: Easel): void {
     return [lane, fromMs, loss === null ? (outcome === 'ok' ? 2 : 1) : 0];
   });
   drawCrowd(easel, visible.messages.crowd, ['lost', 'held', 'delivered'], (i) => {
-    const { from, sentMs, fate } = timeline.messages[i]!;
-    return [from, sentMs, fate === 'lost' ? 0 : fate === 'held' || fate === 'delayed' ? 1 : 2];
+    const { from, sentMs, fate: outcome } = timeline.messages[i]!;
+    return [from, sentMs, outcome === 'lost' ? 0 : outcome === 'held' || outcome === 'delayed' ? 1 : 2];
   });
 }
 

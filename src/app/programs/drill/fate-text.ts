@@ -2,7 +2,7 @@
 import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { AddressConnections } from '../../../model/address.ts';
-import { isReadOnlyError, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
+import { isReadOnlyError, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
 import type { DrillScenario } from './scenarios.ts';
 
 interface ScenarioFacts {
@@ -22,11 +22,11 @@ const readOnlyFix = 'close a connection that gets a read-only error';
 const manyTimeouts = 'each dead connection of a pool costs one timeout, so a longer --within may pass';
 const keepalive = 'in production, TCP keepalive might end the wait; a proxy cannot trigger it';
 
-export function describeFate(
-  fate: ServerFate,
+export function describeServerOutcome(
+  outcome: ServerOutcome,
   { scenario, withinMs, failed, connections, errors, caveats }: ScenarioFacts,
 ): ScenarioJudgement {
-  const verdict = fate.verdict === 'leaks' ? 'hangs' : fate.verdict;
+  const verdict = outcome.verdict === 'leaks' ? 'hangs' : outcome.verdict;
   const { atOldLeader, readersAtLeader = 0 } = connections;
   const within = exactDuration(withinMs);
   const isSilent = scenario.addresses.includes('silent');
@@ -36,36 +36,36 @@ export function describeFate(
       ? [`${countWithVerb(readersAtLeader, 'reading connection', 'stay')} at the new leader`]
       : []),
   ];
-  switch (fate.verdict) {
+  switch (outcome.verdict) {
     case 'recovered': {
       const time =
-        fate.afterMs < 50
+        outcome.afterMs < 50
           ? 'at once'
-          : `${(fate.afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
+          : `${(outcome.afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
       return {
         verdict,
         summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
-        recoveredMs: fate.afterMs,
+        recoveredMs: outcome.afterMs,
         notes: [
           ...caveats,
           ...stays.map((stay) => `${stay}, which the probe does not notice`),
-          ...(fate.slowMs === undefined
+          ...(outcome.slowMs === undefined
             ? []
-            : [`each request now takes at least ${shortDuration(fate.slowMs)}`]),
+            : [`each request now takes at least ${shortDuration(outcome.slowMs)}`]),
         ],
       };
     }
     case 'crashed':
       return {
         verdict,
-        summary: `crashed: ${fate.how}`,
+        summary: `crashed: ${outcome.how}`,
         errors,
         fix: 'handle the errors of each connection, also while it is idle',
       };
     case 'leaks':
       return {
         verdict,
-        summary: `the server still keeps ${count(fate.queries, 'connection')} with an unanswered query after ${within}; probes pass on others`,
+        summary: `the server still keeps ${count(outcome.queries, 'connection')} with an unanswered query after ${within}; probes pass on others`,
         errors,
         fix: timeoutFix,
         notes: [keepalive],
@@ -73,7 +73,7 @@ export function describeFate(
     case 'hangs':
       return {
         verdict,
-        summary: `${countWithVerb(fate.hanging, 'request', 'still hang')} after ${within}${fate.othersPass ? '; later ones pass' : ''}`,
+        summary: `${countWithVerb(outcome.hanging, 'request', 'still hang')} after ${within}${outcome.othersPass ? '; later ones pass' : ''}`,
         errors,
         fix: errors.some(isReadOnlyError) ? readOnlyFix : timeoutFix,
         notes: isSilent ? [keepalive] : [],
@@ -81,7 +81,7 @@ export function describeFate(
     case 'never-recovered':
       return {
         verdict,
-        summary: `never recovered: ${stays[0] ?? `probes still ${fate.stillFails ? 'fail' : 'wait'} after ${within}`}`,
+        summary: `never recovered: ${stays[0] ?? `probes still ${outcome.stillFails ? 'fail' : 'wait'} after ${within}`}`,
         errors,
         fix: chooseReconnectFix(isSilent, connections, errors),
         notes: isSilent ? [manyTimeouts, keepalive] : [],

@@ -5,13 +5,13 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
-import { describeFate } from './fate-text.ts';
+import { describeServerOutcome } from './fate-text.ts';
 import { QueryHolder } from './hold-queries.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';
 import { hasFailed, judgeRecovery } from './recovery.ts';
 import type { ScenarioCourse, ScenarioRun } from './result.ts';
-import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerFate } from './verdicts.ts';
+import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
 
 /** A probe may fail before the system has reported the end of its server. */
@@ -92,23 +92,23 @@ export class ScenarioTrial {
     const before = { output: server.output.read(), bytes: server.output.size, probes: prober.probes.length };
     const backMs = await this.#act();
     const backBytes = server.output.size;
-    const [position, fate] = await Promise.all([cluster.readPosition(), this.#awaitFate(backMs)]);
-    if (fate.verdict === 'crashed')
+    const [position, outcome] = await Promise.all([cluster.readPosition(), this.#awaitOutcome(backMs)]);
+    if (outcome.verdict === 'crashed')
       this.#steps.push({ atMs: prober.nowMs, text: 'replab finds the server down' });
     const sinceFault = prober.probes.slice(before.probes);
     // The errors during the outage are expected, and explain only a crash.
     const output = server.output.read(
-      fate.verdict === 'crashed' ? before.bytes : backBytes,
+      outcome.verdict === 'crashed' ? before.bytes : backBytes,
       'end',
       searchedBytes,
     );
     const error =
       findLastError(output, before.output) ??
-      (['hangs', 'leaks'].includes(fate.verdict)
+      (['hangs', 'leaks'].includes(outcome.verdict)
         ? null
         : findLastError(prober.output.failed, prober.output.passed));
     const connections = await cluster.countConnections();
-    const judgement = describeFate(fate, {
+    const judgement = describeServerOutcome(outcome, {
       scenario,
       withinMs,
       // The queries that the proxy held before a freeze are no cost of the failover.
@@ -117,13 +117,13 @@ export class ScenarioTrial {
       caveats: [...this.#caveats],
       errors: error === null ? [] : [error],
     });
-    if (fate.verdict === 'hangs' || fate.verdict === 'never-recovered')
+    if (outcome.verdict === 'hangs' || outcome.verdict === 'never-recovered')
       await this.#requireSoundDatabase(position?.epoch);
     this.#record = structuredClone(this.record);
     this.#parts.progress('checking the probe');
-    if (fate.verdict === 'never-recovered' && !isReadOnlyError(error ?? ''))
+    if (outcome.verdict === 'never-recovered' && !isReadOnlyError(error ?? ''))
       await this.#checks.confirmFailure();
-    if (fate.verdict !== 'recovered') return judgement;
+    if (outcome.verdict !== 'recovered') return judgement;
     await this.#checks.confirmRecovery(sinceFault);
     if (this.#miss !== null) throw this.#miss;
     return judgement;
@@ -226,7 +226,7 @@ export class ScenarioTrial {
     await holder.holdOld();
   }
 
-  async #awaitFate(backMs: number): Promise<ServerFate> {
+  async #awaitOutcome(backMs: number): Promise<ServerOutcome> {
     const { cluster, prober, server, withinMs } = this.#parts;
     for (let leakEndMs: number | null = null; ;) {
       const { probes, nowMs, patienceMs } = prober;
@@ -252,9 +252,9 @@ export class ScenarioTrial {
     }
   }
 
-  async #preferCrash(fate: ServerFate): Promise<ServerFate> {
+  async #preferCrash(outcome: ServerOutcome): Promise<ServerOutcome> {
     const how = await this.#parts.server.findCrash();
-    return how === null ? fate : { verdict: 'crashed', how };
+    return how === null ? outcome : { verdict: 'crashed', how };
   }
 
   async #probe(): Promise<void> {

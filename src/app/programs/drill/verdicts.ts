@@ -13,7 +13,7 @@ export const drillVerdicts = {
 type DrillVerdict = keyof typeof drillVerdicts;
 export type ScenarioWeight = (typeof drillVerdicts)[DrillVerdict]['weight'] | 'accepted';
 
-export type ServerFate =
+export type ServerOutcome =
   | Recovery
   | { readonly verdict: 'crashed'; readonly how: string }
   /** The probes pass, but requests of the server still wait for a dead node. */

@@ -214,12 +214,12 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
-  const fate = {
+  const outcome = {
     arrive: '',
     lose: ` ${noun} ${is} lost.`,
     leave: isCut ? ` ${noun} cannot pass the cut.` : ` ${noun} ${does} not arrive yet.`,
   }[kind];
-  return `${beginSentence(clauses.join('; '))}.${fate}`;
+  return `${beginSentence(clauses.join('; '))}.${outcome}`;
 }
 
 function describeDeed(message: PassingMessage, to: string, story: PictureStory): string {

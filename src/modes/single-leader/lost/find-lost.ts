@@ -140,7 +140,7 @@ function describeEntry(
   if (acknowledged === false || !isWriteEntry(entry)) return [];
   const unkept = copies.some(({ isInLog }) => isInLog) ? 'stranded' : 'discarded';
   const position = { shard, at: formatPosition(entry.at) };
-  const fate = {
+  const outcome = {
     client: record?.client ?? entry.writes?.[0]?.client ?? null,
     // The first release did not store the time of a discarded entry.
     time: entry.wall === 0 ? null : new Date(entry.wall).toISOString(),
@@ -150,13 +150,13 @@ function describeEntry(
     nodes,
   } as const;
   const keys = readKeyWrites(entry.body);
-  if (keys.length > 0) return keys.map((write) => ({ ...position, ...write, entry: null, ...fate }));
+  if (keys.length > 0) return keys.map((write) => ({ ...position, ...write, entry: null, ...outcome }));
   const isPages = entry.body.kind === 'pages';
   // A recorded deletion may have changed nothing. Then its position is that of another write.
   const named = isPages && record?.value !== null ? record : undefined;
   const { key = null, value = null, operation = null } = named ?? {};
   const content = { text: describeBody(entry), body: isPages ? null : entry.body };
-  return [{ ...position, key, value, operation, was: null, wasKnown: false, entry: content, ...fate }];
+  return [{ ...position, key, value, operation, was: null, wasKnown: false, entry: content, ...outcome }];
 }
 
 function describeRecord(record: RecordedWrite): LostChange {

@@ -2,22 +2,22 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { paths } from '../../../cluster/control/state-dir.ts';
 import { describeFilter } from '../../../cluster/servers/setting-table.ts';
 import type { LostChange } from '../../../model/lost-report.ts';
-import type { WriteFates } from '../../../verify/history/operation.ts';
+import type { WriteOutcomes } from '../../../verify/history/operation.ts';
 import { withLeaders } from '../client/view.ts';
 import { readHistoryLines, readWrite } from './recorded-writes.ts';
 
 /** Finds the writes of one history among those that `lost` lists. Undefined if the mode has no such list. */
-export async function findHistoryFates(
+export async function findHistoryOutcomes(
   cluster: ClusterConnection,
   history: string,
-): Promise<WriteFates | undefined> {
+): Promise<WriteOutcomes | undefined> {
   const { engine, rules } = cluster.kind;
   if (rules.losses === null) return undefined;
-  const fates = { lost: [] as number[], undecided: [] as number[], doubt: null };
-  if (withLeaders(await cluster.freshSnapshot(), 'log').lost.acknowledged === 0) return fates;
+  const outcomes = { lost: [] as number[], undecided: [] as number[], doubt: null };
+  if (withLeaders(await cluster.freshSnapshot(), 'log').lost.acknowledged === 0) return outcomes;
   const report = await rules.losses.find(cluster, { progress: () => {}, describeBody: () => '' });
   if (!engine.logsEntries && report.onlyRecorded !== true)
-    return { ...fates, doubt: report.unknown[0] ?? null };
+    return { ...outcomes, doubt: report.unknown[0] ?? null };
   // On a real engine, several writes can have recorded the same position.
   const identify = ({
     shard,
@@ -42,7 +42,7 @@ export async function findHistoryFates(
     if (line.type !== 'ok' || line.f === 'read') continue;
     const state = states.get(identify({ shard: 0, at: line.at ?? '', ...readWrite(history, line) }));
     if (state !== undefined)
-      fates[state === 'undecided' ? 'undecided' : 'lost'].push(invoked.get(line.process)!);
+      outcomes[state === 'undecided' ? 'undecided' : 'lost'].push(invoked.get(line.process)!);
   }
-  return { ...fates, doubt: describeFilter(engine.filters, cluster.spec.config) };
+  return { ...outcomes, doubt: describeFilter(engine.filters, cluster.spec.config) };
 }

@@ -12,7 +12,10 @@ import { describeFilter } from '../../../cluster/servers/setting-table.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import type { Lineage } from '../../../replication/single-leader/servers/lineage.ts';
-import { judgeWriteByPoint, type WriteFate } from '../../../replication/single-leader/servers/write-fate.ts';
+import {
+  judgeWriteByPoint,
+  type WriteOutcome,
+} from '../../../replication/single-leader/servers/write-fate.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
@@ -104,11 +107,11 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
   const writes = acknowledged.flatMap((write): LostChange[] => {
     const { key, value, operation, client } = readWrite(history, write.line);
-    let fate = judgeWriteByPoint(leader.lineage, leader.end, write.line, [write.floor]);
-    if (fate === 'unknown' && key !== null)
-      fate = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
-    if (fate === 'kept') return [];
-    const state = fate === 'lost' ? 'missing' : 'undecided';
+    let outcome = judgeWriteByPoint(leader.lineage, leader.end, write.line, [write.floor]);
+    if (outcome === 'unknown' && key !== null)
+      outcome = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
+    if (outcome === 'kept') return [];
+    const state = outcome === 'lost' ? 'missing' : 'undecided';
     const { time: sinceNs, at = '' } = write.line;
     const time =
       beganMs === null || sinceNs === undefined ? null : new Date(beganMs + sinceNs / 1e6).toISOString();
@@ -144,7 +147,7 @@ async function readAttempts(file: string, incarnation: string) {
 }
 
 /** `others`: all writes that may have changed the key. */
-function judgeByValue(write: Attempted, now: unknown, others: readonly Attempted[]): WriteFate {
+function judgeByValue(write: Attempted, now: unknown, others: readonly Attempted[]): WriteOutcome {
   const { f, value } = write.line;
   if ((f === 'add' || f === 'append') && Array.isArray(now)) return now.includes(value) ? 'kept' : 'lost';
   const left = findValueLeft(write);

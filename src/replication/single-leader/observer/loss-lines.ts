@@ -79,7 +79,7 @@ function atRiskText({ leaders, options, lost: { atRisk } }: LossFacts): readonly
     const it = entries === 1 ? 'it' : 'them';
     const has = `${node} has ${count(entries, 'entry')} that ${leader} lacks`;
     if (options?.['rejoin'] === 'refuse') return `${has}, and will not follow ${leader} (rejoin is refuse)`;
-    const fate = options?.['rejoin'] === 'keep' ? `keep ${it} aside` : `discard ${it}`;
-    return `${has}, and will ${fate} when it follows ${leader}`;
+    const outcome = options?.['rejoin'] === 'keep' ? `keep ${it} aside` : `discard ${it}`;
+    return `${has}, and will ${outcome} when it follows ${leader}`;
   });
 }

@@ -36,7 +36,7 @@ function createLossFinder({ events }: RecordedIncarnation): LossFinder {
   return ({ at }) => {
     const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
     const how = position && finders.get(shard)?.(position);
-    return how ? { fate: 'lost', how } : { fate: 'unknown' };
+    return how ? { outcome: 'lost', how } : { outcome: 'unknown' };
   };
 }
 

@@ -5,7 +5,7 @@ import type { EpochView, PositionView } from '../../position-view.ts';
 import { parsePosition, sameEpoch } from '../../position.ts';
 import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
 
-export type WriteFate = 'kept' | 'lost' | 'unknown';
+export type WriteOutcome = 'kept' | 'lost' | 'unknown';
 
 /**
  * Whether the log that ends at `end` has a write. The recorded position may be later than the write, so the write is lost
@@ -16,7 +16,7 @@ export function judgeWriteByPoint(
   end: LogPoint,
   write: { readonly f?: string | undefined; readonly at?: string | undefined },
   floors: readonly (string | undefined)[],
-): WriteFate {
+): WriteOutcome {
   const [point, ...earlier] = [write.at, ...floors].map((text) => {
     const position = parsePosition(text ?? '');
     return position && findPoint(lineage, position);
@@ -48,20 +48,20 @@ export function createServerLossFinder(incarnation: RecordedIncarnation): LossFi
   const last = snapshots.findLast(({ tMs, leaders }) => tMs <= endMs && leaders?.some((one) => one.newest));
   const lineage = last?.branches ?? [];
   const [leader, newest] = [last?.leaders?.find((one) => one.newest), lineage.at(-1)];
-  if (!leader || !newest || !sameEpoch(leader.epoch, newest.epoch)) return () => ({ fate: 'unknown' });
+  if (!leader || !newest || !sameEpoch(leader.epoch, newest.epoch)) return () => ({ outcome: 'unknown' });
   const end = { branch: newest.branch, offset: Infinity };
   const hasLeader = snapshots.findLast(({ tMs }) => tMs <= endMs) === last;
   const byEnd = incarnation.writes.toSorted((a, b) => a.endMs - b.endMs);
   return (write) => {
     const before = byEnd[findBoundary(byEnd, (one) => one.endMs < write.startMs) - 1];
     const nodes = snapshots[findBoundary(snapshots, ({ tMs }) => tMs < write.startMs) - 1]?.nodes ?? [];
-    const fate = judgeWriteByPoint(lineage, end, write, [
+    const outcome = judgeWriteByPoint(lineage, end, write, [
       before?.at,
       ...nodes.map((one) => one.received?.text),
     ]);
-    if (fate === 'lost') return { fate, how: `${leader.id} took over without it` };
-    if (fate === 'unknown') return { fate: 'doubtful' };
+    if (outcome === 'lost') return { outcome, how: `${leader.id} took over without it` };
+    if (outcome === 'unknown') return { outcome: 'doubtful' };
     // A leader that is gone may have had the only copy.
-    return { fate: hasLeader ? 'kept' : 'unknown' };
+    return { outcome: hasLeader ? 'kept' : 'unknown' };
   };
 }

@@ -84,8 +84,8 @@ function rowOf({
   acknowledged,
 }: LostChange): readonly TableCell[] {
   const written = value === null ? '(deleted)' : quoted(value);
-  const fate = since === null || since === 'untouched' ? '' : `, ${since} since`;
-  const where = `${state} ${prepositions[state]} ${nodes.join()}${fate}`.trim();
+  const outcome = since === null || since === 'untouched' ? '' : `, ${since} since`;
+  const where = `${state} ${prepositions[state]} ${nodes.join()}${outcome}`.trim();
   return [
     prefixShard(shard, at),
     showName(key),
