@@ -173,7 +173,7 @@ describe('examples work as they stand', () => {
         await own.ok('put', 'x', '1');
         await own.ok('wait', 'caught-up', '-q');
       }
-      const { look } = await commands[name].load();
+      const { effectCheck: look } = await commands[name].load();
       // The lines of a `shell` may write.
       isChanged = look !== undefined || name === 'shell' || before[run] !== undefined;
       if (before[run] !== undefined) await own.ok(...before[run]);

@@ -91,11 +91,11 @@ test('a write stays lost while the search for losses fails, as during a rewind',
     await own.ok(...line.split(' '));
   await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, async (open) => {
     const observer = new ClusterObserver(open, {});
-    expect((await observer.look()).operations[0]!.isLost).toBe(true);
+    expect((await observer.poll()).operations[0]!.isLost).toBe(true);
     const find = vi.spyOn(open.kind.rules.losses!, 'find').mockRejectedValue(new ReplabError('interrupted'));
     onTestFinished(() => find.mockRestore());
     await own.ok('heal');
-    expect([(await observer.look()).operations[0]!.isLost, find.mock.calls.length]).toEqual([true, 1]);
+    expect([(await observer.poll()).operations[0]!.isLost, find.mock.calls.length]).toEqual([true, 1]);
   });
 });
 

@@ -34,7 +34,7 @@ export function logEndedLine(running: RunningLine, root: string, nameCluster: ()
   const { command, words } = running;
   const { name } = command;
   const isLogged =
-    (command.look !== undefined || readers.includes(name) || words.includes('--restore')) &&
+    (command.effectCheck !== undefined || readers.includes(name) || words.includes('--restore')) &&
     command.ofOthers !== true;
   if (isLogged && name !== 'attach') appendLine(running, root, nameCluster);
 }

@@ -44,7 +44,7 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
         (command.unwindMs === undefined ? backstopMs : 0);
   const ended = Promise.withResolvers<never>();
   const end = ({ code, given }: ReplabError): void => {
-    const error = new ReplabError(code, { ...given, ...lookFacts(options) });
+    const error = new ReplabError(code, { ...given, ...effectFacts(options) });
     aborter.abort(error);
     ended.reject(error);
   };
@@ -69,11 +69,11 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
 }
 
 /** The command line that shows whether an aborted command took effect. */
-function lookFacts({ command, input, cluster }: CommandRunOptions) {
-  const look = command.look?.(input);
+function effectFacts({ command, input, cluster }: CommandRunOptions) {
+  const check = command.effectCheck?.(input);
   const effect = command.goesOn === undefined ? {} : { goesOn: command.goesOn };
-  if (look === undefined) return effect;
-  const [name, ...args] = look;
+  if (check === undefined) return effect;
+  const [name, ...args] = check;
   return {
     command: command.name,
     look: formatAdvice(advise(name, cluster, args)),

@@ -46,7 +46,7 @@ export interface Command {
    * The command, with its arguments, that shows whether this one took effect. The user needs it after an
    * interruption or a timeout. Commands that change nothing have none, and `cli/log-line.ts` does not log them.
    */
-  look?(input: AnyInput): CommandWords;
+  effectCheck?(input: AnyInput): CommandWords;
   /** A sentence about what goes on after an interruption, if there is more to say than that it may take effect. */
   readonly goesOn?: string;
   /** Throws ReplabError. */
@@ -351,13 +351,16 @@ export type CommandResult =
 
 /** Ties the types of `run`'s input to the declared arguments and options. */
 export function defineCommand<const A extends Args, const O extends Options>(
-  command: Omit<Command, 'args' | 'options' | 'run' | 'endless' | 'waitMs' | 'removesCluster' | 'look'> & {
+  command: Omit<
+    Command,
+    'args' | 'options' | 'run' | 'endless' | 'waitMs' | 'removesCluster' | 'effectCheck'
+  > & {
     readonly args: A;
     readonly options: O;
     endless?(input: InputOf<A, O>): boolean;
     waitMs?(input: InputOf<A, O>): number;
     removesCluster?(input: InputOf<A, O>): boolean;
-    look?(input: InputOf<A, O>): CommandWords;
+    effectCheck?(input: InputOf<A, O>): CommandWords;
     run(context: Context, input: InputOf<A, O>): Promise<CommandResult>;
   },
 ): Command {

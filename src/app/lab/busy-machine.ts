@@ -30,15 +30,15 @@ function readIdleMs(): number {
 export const meterMachine: MachineMeter = () => {
   let stallMs = 0;
   let lookedAt = readIdleMs();
-  const look = (): void => {
+  const poll = (): void => {
     const now = readIdleMs();
     stallMs = Math.max(stallMs, now - lookedAt - resolutionMs);
     lookedAt = now;
   };
-  const timer = setInterval(look, resolutionMs).unref();
+  const timer = setInterval(poll, resolutionMs).unref();
   return () => {
     clearInterval(timer);
-    look();
+    poll();
     // The load counts all processes of the host, also if a container may use only some of its cores.
     const cores = cpus().length || availableParallelism();
     return { load: loadavg()[0]!, cores, stallMs };

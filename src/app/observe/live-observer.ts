@@ -8,10 +8,10 @@ import { orUnknown } from './node-values.ts';
 import type { Observation } from './observation.ts';
 import { ClusterObserver, stampContents } from './observe-cluster.ts';
 
-/** The largest share of a core that looking may take, and the limits of the pause between two looks. */
+/** The largest share of a core that looking may take, and the limits of the pause between two polls. */
 const share = 0.1;
 const pauseMs = { min: 500, max: 2000 } as const;
-/** A command writes two lines to its history. This wait lets one look see both. */
+/** A command writes two lines to its history. This wait lets one poll see both. */
 const settleMs = 40;
 
 export interface ObservationListener {
@@ -33,7 +33,7 @@ export class LiveObserver {
   readonly #stopping = new AbortController();
   #snapshot: Snapshot | null = null;
   #isDue = false;
-  /** Not null from a change until the end of the pause after its look. */
+  /** Not null from a change until the end of the pause after its poll. */
   #timer: NodeJS.Timeout | null = null;
   #watcher: FSWatcher | null = null;
 
@@ -67,27 +67,27 @@ export class LiveObserver {
 
   #noteChange(): void {
     this.#isDue = true;
-    if (this.#timer === null) this.#lookIn(settleMs);
+    if (this.#timer === null) this.#pollIn(settleMs);
   }
 
-  #lookIn(ms: number): void {
+  #pollIn(ms: number): void {
     if (this.#stopping.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.#look().catch(this.#listener.failed), ms);
+    this.#timer = setTimeout(() => void this.#poll().catch(this.#listener.failed), ms);
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     if (!this.#isDue || this.#snapshot === null) {
       this.#timer = null;
       return;
     }
-    // Without a watcher, only the next look can notice a read.
+    // Without a watcher, only the next poll can notice a read.
     this.#isDue = !this.#watchHistories();
     const used = process.cpuUsage();
-    const seen = await orUnknown(this.#observer.look(this.#snapshot));
+    const seen = await orUnknown(this.#observer.poll(this.#snapshot));
     if (seen !== null && !this.#stopping.signal.aborted) this.#listener.seen(seen);
     // The wait for a slow node must not lengthen the pause too.
     const { user, system } = process.cpuUsage(used);
-    this.#lookIn(Math.min(pauseMs.max, Math.max(pauseMs.min, (user + system) / 1000 / share)));
+    this.#pollIn(Math.min(pauseMs.max, Math.max(pauseMs.min, (user + system) / 1000 / share)));
   }
 
   /** A read changes no snapshot. The watcher ends at its first event, because a load causes fifty a second. */

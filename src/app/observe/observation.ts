@@ -19,7 +19,7 @@ export interface Observation {
   readonly conflicts: readonly ListedConflict[];
   /** The stores that `sink` fills inside the cluster's folder. Only labs read them. */
   readonly stores?: readonly SeenStore[];
-  /** The recent messages, and those that are under way. Absent if it is not known when the look was made. */
+  /** The recent messages, and those that are under way. Absent if it is not known when the poll was made. */
   readonly traffic?: SeenTraffic;
 }
 
@@ -118,7 +118,7 @@ export function findLastCommand({ operations }: Observation): SeenOperation | un
   return operations.findLast(({ load }) => load === null);
 }
 
-/** True if nothing has happened between two looks that would make what the first one showed old news. */
+/** True if nothing has happened between two polls that would make what the first one showed old news. */
 export function isSameEpisode(a: Observation, b: Observation): boolean {
   const stamp = (seen: Observation): string =>
     JSON.stringify([

@@ -26,7 +26,7 @@ import { readOutsideStores } from './outside-stores.ts';
 export interface ObserveOptions {
   /** The only keys that are read. Without them: those that were just used, those that differ, and the first ones. */
   readonly keys?: readonly string[] | undefined;
-  /** Adds the messages. It has to be the same reader for each look at a cluster. */
+  /** Adds the messages. It has to be the same reader for each poll of a cluster. */
   readonly traffic?: TrafficReader | undefined;
   /** Ends the reads at the nodes. */
   readonly signal?: AbortSignal;
@@ -37,7 +37,7 @@ export async function observeCluster(
   cluster: ClusterConnection,
   options: ObserveOptions = {},
 ): Promise<Observation> {
-  const seen = await new ClusterObserver(cluster, options).look();
+  const seen = await new ClusterObserver(cluster, options).poll();
   // Stores are read whole, and only the steps of a lab show how they change.
   return options.traffic === undefined ? seen : { ...seen, stores: await readOutsideStores(cluster) };
 }
@@ -63,8 +63,8 @@ export class ClusterObserver {
     this.#options = options;
   }
 
-  /** `recent` saves a round of probes, unless a single command has run since the last look. */
-  async look(recent?: Snapshot): Promise<Observation> {
+  /** `recent` saves a round of probes, unless a single command has run since the last poll. */
+  async poll(recent?: Snapshot): Promise<Observation> {
     const cluster = this.#cluster;
     const { keys: chosen = [], signal } = this.#options;
     const incarnation = cluster.incarnation();
@@ -87,7 +87,7 @@ export class ClusterObserver {
       signal,
     } as const;
     let values = await readNodeValues(cluster, snapshot, wanted, search);
-    // A write can arrive between the snapshot and the values. No later look corrects a single one.
+    // A write can arrive between the snapshot and the values. No later poll corrects a single one.
     if (recent === undefined && isSomeNodeBehind(snapshot) && values.every(isEqualEverywhere)) {
       const later = await cluster.freshSnapshot();
       if (stampContents(later) !== stampContents(snapshot))

@@ -35,7 +35,7 @@ export class RecordedObserver {
   }
 
   /** The result has nothing that happened after `nowMs`. */
-  lookAt(nowMs: number): Observation {
+  observeAt(nowMs: number): Observation {
     const { kind, snapshots, events: all } = this.#run;
     const snapshot = snapshots[Math.max(0, countUntil(snapshots, nowMs) - 1)]!;
     const past = all.slice(0, countUntil(all, nowMs));
@@ -66,7 +66,7 @@ export class RecordedObserver {
     });
     const conflicts = listRecordedConflicts(past.slice(reset + 1), single);
     return markAnomalies(
-      { kind, snapshot, operations, keys, conflicts, traffic: this.#traffic.lookAt(nowMs) },
+      { kind, snapshot, operations, keys, conflicts, traffic: this.#traffic.seenAt(nowMs) },
       (write) => findLoss?.(placeWrite(write)).outcome === 'lost',
     );
   }

@@ -14,7 +14,7 @@ export interface DiffReader {
    * Reads the contents of the nodes if they may have changed. During a read and the pause after it, the next read
    * waits.
    */
-  look(snapshot: Snapshot): void;
+  poll(snapshot: Snapshot): void;
   stop(): void;
 }
 
@@ -43,18 +43,18 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
       busy = false;
       const next = waiting;
       waiting = null;
-      if (next !== null) look(next);
+      if (next !== null) poll(next);
     }, pauseMs);
   };
 
-  const look = (snapshot: Snapshot): void => {
+  const poll = (snapshot: Snapshot): void => {
     if (stopped || stampContents(snapshot) === read) return;
     if (busy) waiting = snapshot;
     else void start(snapshot);
   };
 
   return {
-    look,
+    poll,
     stop() {
       stopped = true;
       if (timer !== null) clearTimeout(timer);

@@ -63,12 +63,12 @@ function watchAlive(cluster: ClusterConnection, onSilent: (ms: number | null) =>
     if (wasSilent) onSilent(null);
     wasSilent = false;
   };
-  const look = (): void => {
+  const poll = (): void => {
     if (askedAt === null) return void ask();
     const ms = performance.now() - askedAt;
     if (ms < silentAfterMs) return;
     wasSilent = true;
     onSilent(ms);
   };
-  return setInterval(look, aliveEveryMs).unref();
+  return setInterval(poll, aliveEveryMs).unref();
 }

@@ -40,28 +40,28 @@ export class LiveMotion {
     this.#playing = null;
   }
 
-  lookAt(nowMs: number): Pick<SeenCluster, 'lookAgeMs' | 'moment'> {
+  stateAt(nowMs: number): Pick<SeenCluster, 'pollAgeMs' | 'moment'> {
     const ageMs = Math.max(0, nowMs - (this.#lookedMs ?? nowMs));
     const moment = this.#playing?.motion.momentAt((nowMs - this.#playing.beganMs) * speed) ?? undefined;
     if (moment === undefined) this.#playing = null;
     // Without motion the age only ends a rate.
-    return { lookAgeMs: this.#isOn ? ageMs : ageMs < rateLastsMs ? 0 : rateLastsMs, moment };
+    return { pollAgeMs: this.#isOn ? ageMs : ageMs < rateLastsMs ? 0 : rateLastsMs, moment };
   }
 
-  isMoving({ observed, whole, wires, lookAgeMs = 0, moment }: SeenCluster): boolean {
+  isMoving({ observed, whole, wires, pollAgeMs = 0, moment }: SeenCluster): boolean {
     const traffic = observed?.now.traffic;
     if (!this.#isOn || traffic === undefined) return false;
-    const all = listTravellers({ ...observed!.now, snapshot: whole }, wires, traffic.atMs + lookAgeMs);
+    const all = listTravellers({ ...observed!.now, snapshot: whole }, wires, traffic.atMs + pollAgeMs);
     const moving = all.filter(
       ({ message, state, place }) =>
-        state === 'moving' && place < 1 && traffic.atMs + lookAgeMs - message.sentMs < longestMoveMs,
+        state === 'moving' && place < 1 && traffic.atMs + pollAgeMs - message.sentMs < longestMoveMs,
     );
     return moment !== undefined || (moving.length > 0 && moving.length <= maxMoving);
   }
 
   /** A rate on a link needs one more frame, in which it is gone. */
-  showsRate({ observed, lookAgeMs = 0 }: SeenCluster): boolean {
-    return lookAgeMs < rateLastsMs && (observed?.now.traffic?.messages.some(isFollowed) ?? false);
+  showsRate({ observed, pollAgeMs = 0 }: SeenCluster): boolean {
+    return pollAgeMs < rateLastsMs && (observed?.now.traffic?.messages.some(isFollowed) ?? false);
   }
 }
 

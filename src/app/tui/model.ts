@@ -99,7 +99,7 @@ export class ScreenModel {
     const sameFaults = sameIds(before.faults, snapshot.faults) && sameIds(before.nodes, snapshot.nodes);
     const wires = sameFaults ? this.#seen.wires : connectivityOf(snapshot);
     const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
-    this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.lookAt(nowMs) };
+    this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.stateAt(nowMs) };
   }
 
   add(events: readonly ClusterEvent[]): void {
@@ -122,7 +122,7 @@ export class ScreenModel {
   observed(now: Observation, nowMs = 0): void {
     const old = this.#seen.observed;
     this.#motion.observed(old?.now, now, nowMs);
-    this.#seen = { ...this.#seen, ...this.#motion.lookAt(nowMs) };
+    this.#seen = { ...this.#seen, ...this.#motion.stateAt(nowMs) };
     const isSame = old !== undefined && isSameEpisode(old.now, now);
     this.#seen = { ...this.#seen, observed: { now, before: isSame ? old?.before : old?.now } };
   }
@@ -135,7 +135,7 @@ export class ScreenModel {
   tick(nowMs: number): void {
     const clusterMs = Math.max(this.#seen.nowMs, nowMs - this.#skewMs);
     const history = advance(this.#seen.history, clusterMs);
-    this.#seen = { ...this.#seen, nowMs: clusterMs, history, ...this.#motion.lookAt(nowMs) };
+    this.#seen = { ...this.#seen, nowMs: clusterMs, history, ...this.#motion.stateAt(nowMs) };
   }
 
   /** For how long the supervisor has not answered; null while it does. */

@@ -36,11 +36,11 @@ export interface SeenCluster {
   /** Oldest first. */
   readonly events: readonly ClusterEvent[];
   readonly diff: DiffView;
-  /** The last look at clients and values, and the one before the newest command. Absent until the first look. */
+  /** The last poll of clients and values, and the one before the newest command. Absent until the first poll. */
   readonly observed?: { readonly now: Observation; readonly before: Observation | undefined };
-  /** The time since that look, in which messages have moved on. */
-  readonly lookAgeMs?: number;
-  /** A frame of the slow motion that leads to the last look. */
+  /** The time since that poll, in which messages have moved on. */
+  readonly pollAgeMs?: number;
+  /** A frame of the slow motion that leads to the last poll. */
   readonly moment?: PictureMoment | undefined;
   /** The time since `up` in this frame. It is later than that of the snapshot if no newer one has arrived. */
   readonly nowMs: number;

@@ -149,7 +149,7 @@ class Screen {
     // The first line of every view counts the lost writes that only an observation shows.
     this.#observer.follow(this.#whole);
     const isShown = view === 'keys' && !zoomed;
-    if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.look(snapshot);
+    if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.poll(snapshot);
   }
 }
 

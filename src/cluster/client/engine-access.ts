@@ -22,7 +22,7 @@ export interface EngineAccess {
   readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
   /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
   readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
-  /** For nodes to which a look must send no read: the values that replab knows of one. Null: it does not answer. */
+  /** For nodes to which a poll must send no read: the values that replab knows of one. Null: it does not answer. */
   readonly readKnown?: (view: NodeView) => Promise<KnownValues | null>;
   readonly needsPassword: boolean;
   /** The round trips until a new connection has its first answer, with those of a login. */

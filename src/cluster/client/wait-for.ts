@@ -35,7 +35,7 @@ export async function waitFor<Reason>(
 ): Promise<WaitResult<Reason>> {
   const began = performance.now();
   let previous: WaitResult<Reason> | null = null;
-  const look = async (rounds: number): Promise<WaitResult<Reason>> => {
+  const poll = async (rounds: number): Promise<WaitResult<Reason>> => {
     const snapshot = await (previous === null
       ? fresh()
       : within(fresh(), waitable(cutoffAtMs - performance.now())));
@@ -45,7 +45,7 @@ export async function waitFor<Reason>(
     return previous;
   };
   const pauseMs = keepsShortPause ? minPauseMs : growingPause(minPauseMs);
-  return await pollUntil(look, {
+  return await pollUntil(poll, {
     pauseMs,
     withinMs: Math.min(withinMs, cutoffAtMs - began),
     signal,

@@ -46,7 +46,7 @@ export async function attach(
 ): Promise<Attached> {
   const dir = clusterDir(root, name);
   const end = performance.now() + deadlineMs;
-  const look = async () => {
+  const poll = async () => {
     const record = recordOrThrow(readRecord(dir), name, root);
     if (record.phase === 'kept') throw new ReplabError('cluster-kept', { cluster: name });
     if (!isAlive(record.supervisor)) {
@@ -56,7 +56,7 @@ export async function attach(
     return { record, client: await connect(name, record, Math.max(1, end - performance.now())) };
   };
   // Without a client, the supervisor does not listen yet, or no longer.
-  const { record, client } = await pollUntil(look, {
+  const { record, client } = await pollUntil(poll, {
     pauseMs: 20,
     withinMs: deadlineMs,
     signal,
@@ -160,7 +160,7 @@ async function greetUntilSettled(first: ClusterEntry, withinMs: number): Promise
   const { name, dir } = first;
   const end = performance.now() + withinMs;
   let entry = first;
-  const look = async (): Promise<ClusterSummary | null | 'unsettled'> => {
+  const poll = async (): Promise<ClusterSummary | null | 'unsettled'> => {
     const { read } = entry;
     const summary = summarize(entry);
     if (read.type !== 'record' || summary.pid === null) return read.type === 'missing' ? null : summary;
@@ -173,7 +173,7 @@ async function greetUntilSettled(first: ClusterEntry, withinMs: number): Promise
       return entry.read.type === 'missing' ? null : now;
     return answer === 'silent' ? { ...now, state: 'unresponsive' } : 'unsettled';
   };
-  const last = await pollUntil(look, { pauseMs: 20, withinMs, isDone: (seen) => seen !== 'unsettled' });
+  const last = await pollUntil(poll, { pauseMs: 20, withinMs, isDone: (seen) => seen !== 'unsettled' });
   return last === 'unsettled' ? { ...summarize(entry), state: 'unresponsive' } : last;
 }
 

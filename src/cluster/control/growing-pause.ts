@@ -9,7 +9,7 @@ export function growingPause(minMs: number): (waitedMs: number) => number {
   return (waitedMs) => Math.max(minMs, Math.min(maxMs, waitedMs / 5));
 }
 
-/** The pause between two looks at a server that starts. Redis needs only a few milliseconds, and each reset waits for it. */
+/** The pause between two polls of a server that starts. Redis needs only a few milliseconds, and each reset waits for it. */
 export function startPause(waitedMs: number): number {
   return Math.min(15, growingPause(2)(waitedMs));
 }

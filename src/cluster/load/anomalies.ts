@@ -77,8 +77,8 @@ export function findAnomalies(history: History): Found {
     const count = of(checker, figure);
     return count === 0 && findingOf(checker)?.verdict === 'unknown' ? null : count;
   };
-  const looks = claims.includes(staleness.name) ? (judgeReads(subject, never) ?? []) : [];
-  const stale = looks.filter(isStaleForClient);
+  const judgedReads = claims.includes(staleness.name) ? (judgeReads(subject, never) ?? []) : [];
+  const stale = judgedReads.filter(isStaleForClient);
   const anomalies = {
     staleReads: anomaliesOf(staleness, 'stale'),
     readsBackwards: anomaliesOf(monotonicReads, 'backwards'),

@@ -15,17 +15,17 @@ import { readFileEnd } from '../control/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
 import { isFollowed, listTraffic, findEndMs, type NodeTraffic, type PassingMessage } from './traffic.ts';
 
-/** The traffic of a running cluster, as far as one look knows it. */
+/** The traffic of a running cluster, as far as one poll knows it. */
 export interface FollowedTraffic extends NodeTraffic {
-  /** The time of the look, on the axis of the recording. */
+  /** The time of the poll, on the axis of the recording. */
   readonly atMs: number;
-  /** A look skips records if there are too many. None has been skipped since this time. */
+  /** A poll skips records if there are too many. None has been skipped since this time. */
   readonly wholeFromMs: number;
-  /** The links, as `n1 n3`, on which more messages have waited than the look has. */
+  /** The links, as `n1 n3`, on which more messages have waited than the poll has. */
   readonly fullLinks?: ReadonlySet<string>;
 }
 
-/** Each look handles all waiting messages again. More than these wait on a link only under load. */
+/** Each poll handles all waiting messages again. More than these wait on a link only under load. */
 export const maxWaiting = 200;
 
 /** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
@@ -40,7 +40,7 @@ export class TrafficFollower {
   #wholeFromUs = 0;
   #fullLinks: ReadonlySet<string> = new Set();
 
-  /** Null for a cluster of a release without recordings. One look reads at most `mostBytes`, and skips older records. */
+  /** Null for a cluster of a release without recordings. One poll reads at most `mostBytes`, and skips older records. */
   static open(dir: string, maxBytes: number): TrafficFollower | null {
     const read = readRecord(dir);
     if (read.type !== 'record' || read.record.recording === undefined) return null;

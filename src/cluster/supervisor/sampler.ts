@@ -120,11 +120,11 @@ export class Sampler {
   #schedule(everyMs: number): void {
     const ageMs = performance.now() - this.#latestAtMs;
     const { seq } = this.#latest;
-    this.#timer = setTimeout(() => void this.#look(seq), Math.max(0, everyMs - ageMs));
+    this.#timer = setTimeout(() => void this.#poll(seq), Math.max(0, everyMs - ageMs));
   }
 
   /** `seq` is the latest round when the timer was set. If a command has caused a newer one, that replaces the regular round. */
-  async #look(seq: number): Promise<void> {
+  async #poll(seq: number): Promise<void> {
     const isReplaced = this.#latest.seq !== seq;
     if (!isReplaced) await this.fresh();
     for (const watcher of this.#watchers) watcher();

@@ -63,7 +63,7 @@ export async function startSupervisor({
 type Progress = (line: string) => void;
 
 /** The supervisor checks this often that its directory still exists. A check takes some microseconds. */
-const lookMs = 1000;
+const pollMs = 1000;
 /** After a failed start, the launcher has this long to ask for the error. */
 const askMs = 5000;
 
@@ -78,7 +78,7 @@ export class Supervisor implements Lifecycle {
   #said: string | null = null;
   readonly #isDown = Promise.withResolvers<void>();
   #server: ControlServer | null = null;
-  #look: NodeJS.Timeout | null = null;
+  #pollTimer: NodeJS.Timeout | null = null;
   #up: Promise<void> | null = null;
   readonly #isAsked = Promise.withResolvers<void>();
   #lost: ReplabError | null = null;
@@ -105,7 +105,7 @@ export class Supervisor implements Lifecycle {
       ...unrecorded,
     });
     recorder.follow({ ...this.#cluster, phase: () => this.phase() });
-    this.#look = setInterval(() => this.#endIfLost(), lookMs);
+    this.#pollTimer = setInterval(() => this.#endIfLost(), pollMs);
     this.#up = this.#bringUp();
     // Commands that call `ready` get the error. There may be none.
     this.#up.catch(() => {});
@@ -161,7 +161,7 @@ export class Supervisor implements Lifecycle {
   }
 
   async #takeDown(keep: boolean): Promise<Methods['down']['result']> {
-    if (this.#look !== null) clearInterval(this.#look);
+    if (this.#pollTimer !== null) clearInterval(this.#pollTimer);
     this.#cluster.record.tryChange({ phase: 'stopping' });
     return await takeDown(this.#cluster, keep, (line) => this.#say(line));
   }

@@ -24,7 +24,7 @@ export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly
   if (listRealServers(cluster).length === 0) return;
   const fail = (detail: string) =>
     new ReplabError('bypassed', { cluster: spec.name, engine: spec.engine, detail });
-  const look = async () => {
+  const poll = async () => {
     roster.changes.refuseIfClosed();
     const used = (await proxy.counters()).links.filter(
       (link) => !isClientPlace(link.from) && link.connections > 0,
@@ -35,7 +35,7 @@ export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly
       spec.nodes.length < 2 ? [] : mustConnect.filter((id) => !used.some((link) => isAt(link, id)));
     return { used, direct, lonely };
   };
-  const { used, direct, lonely } = await pollUntil(look, {
+  const { used, direct, lonely } = await pollUntil(poll, {
     pauseMs: 50,
     withinMs: connectMs,
     isDone: (seen) => seen.lonely.length === 0,

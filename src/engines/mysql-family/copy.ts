@@ -57,7 +57,7 @@ async function dumpSource(
   plan: CopyPlan,
 ): Promise<string> {
   const systemTables = [...plan.grantTables, ...zoneTables];
-  const look = (): Promise<{ readonly databases: readonly string[] }> =>
+  const pollSource = (): Promise<{ readonly databases: readonly string[] }> =>
     askSource(node, source, async (connection) => ({
       databases: await listOwnDatabases(connection),
       sums: await connection.readRows(`CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`),
@@ -75,7 +75,7 @@ async function dumpSource(
   const run = (...flags: readonly string[]): Promise<string> =>
     node.run([...program, ...flags], programOptions);
   for (;;) {
-    const before = await look();
+    const before = await pollSource();
     const all = [
       '--routines',
       '--events',
@@ -88,7 +88,7 @@ async function dumpSource(
       plan.dump((flags) => run(...flags, ...all), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (JSON.stringify(await look()) === JSON.stringify(before)) return adoptPosition;
+    if (JSON.stringify(await pollSource()) === JSON.stringify(before)) return adoptPosition;
   }
 }
 

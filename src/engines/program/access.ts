@@ -5,11 +5,11 @@ import { outdatedClause } from '../../replication/custom/observer.ts';
 import { ProgramConnection } from './connection.ts';
 import { ProgramMessenger } from './messenger.ts';
 
-const lookMs = 3000;
+const pollTimeoutMs = 3000;
 
 async function readKnown({ address }: NodeView): Promise<KnownValues | null> {
   const messenger = new ProgramMessenger(address.direct!);
-  const known = await messenger.look(lookMs).finally(() => messenger.close());
+  const known = await messenger.poll(pollTimeoutMs).finally(() => messenger.close());
   return 'type' in known ? null : known;
 }
 

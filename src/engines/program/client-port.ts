@@ -84,6 +84,6 @@ export class ProgramPort {
 
 function isClientLine(value: unknown): value is ClientLine {
   if (!isJsonObject(value) || typeof value.id !== 'number') return false;
-  const { isLook, body, as = '' } = value;
-  return isLook === true || (isJsonObject(body) && typeof body.type === 'string' && typeof as === 'string');
+  const { isLook: isPoll, body, as = '' } = value;
+  return isPoll === true || (isJsonObject(body) && typeof body.type === 'string' && typeof as === 'string');
 }

@@ -31,7 +31,7 @@ export class ProgramMessenger implements Messenger {
   }
 
   /** The program gets no message for this. */
-  async look(withinMs: number): Promise<KnownValues | Unanswered> {
+  async poll(withinMs: number): Promise<KnownValues | Unanswered> {
     const answer = await this.#ask({ isLook: true }, withinMs);
     return 'type' in answer ? answer : (answer as { readonly known: KnownValues }).known;
   }
@@ -69,7 +69,7 @@ export class ProgramMessenger implements Messenger {
       if (this.#socket === socket)
         this.#end({ type: isConnected ? 'lost' : 'unreachable', detail: connectionEndings.byNode });
     });
-    // The values of a look are a program's line, with more quotes and the ages.
+    // The values of a poll are a program's line, with more quotes and the ages.
     readLines(socket, 8 * programLimits.lineBytes, {
       onLine: (line) => {
         const answer = parseExactJson(line) as PortLine;

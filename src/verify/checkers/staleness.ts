@@ -30,12 +30,12 @@ export const staleness: Checker = {
   isSmall: true,
   minimum: { count: 1, of: 'read after an acknowledged write of the key' },
   check(subject, outOfTime) {
-    const looks = judgeReads(subject, outOfTime);
-    if (looks === null) return unknown(timeIsUp);
-    const figures = { ...figuresOf(looks), ...countSiblings(subject) };
+    const judgedReads = judgeReads(subject, outOfTime);
+    if (judgedReads === null) return unknown(timeIsUp);
+    const figures = { ...figuresOf(judgedReads), ...countSiblings(subject) };
     let worst: JudgedRead | null = null;
-    for (const one of looks) if (one.missed > (worst?.missed ?? 0)) worst = one;
-    if (worst === null) return { verdict: 'valid', seen: looks.length, figures };
+    for (const one of judgedReads) if (one.missed > (worst?.missed ?? 0)) worst = one;
+    if (worst === null) return { verdict: 'valid', seen: judgedReads.length, figures };
     const { read, missed, first, ms } = worst;
     const age = ms === null ? '' : `, the first of them for ${Math.round(ms)} ms`;
     const words = `${describeOperation(read)} missed ${missed === 1 ? 'a write' : `${missed} writes`} acknowledged before it began${age}: ${describeOperation(first!)}`;
@@ -95,7 +95,7 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
   const ancestry = new Ancestry(subject, versions);
   const deletions = new Deletions(subject);
-  const looks: JudgedRead[] = [];
+  const judgedReads: JudgedRead[] = [];
   for (const [key, reads] of readsByKey(subject)) {
     const byEnd = versions.acknowledged(key).toSorted((a, b) => a.end - b.end);
     const chains = Map.groupBy(byEnd, (write) => ancestry.chainOf(key, write));
@@ -114,8 +114,8 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
       const version = versions.of(key, value, operation, step);
       if (deletions.has(key)) {
         const due = byEnd.slice(0, next);
-        const look = judgeAfterDeletions({ operation, step, version }, due, deletions, replacements!);
-        if (look !== null) looks.push(look);
+        const judged = judgeAfterDeletions({ operation, step, version }, due, deletions, replacements!);
+        if (judged !== null) judgedReads.push(judged);
         continue;
       }
       const horizons = ancestry.horizonsOf(version, operation);
@@ -125,10 +125,10 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
         missed += count;
         first = Math.min(first, min);
       }
-      looks.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[first]!));
+      judgedReads.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[first]!));
     }
   }
-  return looks;
+  return judgedReads;
 }
 
 /**
@@ -154,7 +154,7 @@ function judgeAfterDeletions(
 }
 
 function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
-  const looks: JudgedRead[] = [];
+  const judgedReads: JudgedRead[] = [];
   const versions = valueVersionsOf(subject);
   for (const [key, reads] of readsByKey(subject)) {
     const writes = [...new Set(versions.acknowledged(key))].toSorted((a, b) => a.end - b.end);
@@ -176,10 +176,10 @@ function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly Judg
         missed += 1;
         first ??= writes[i]!;
       }
-      looks.push(judgedRead(operation, step, missed, first));
+      judgedReads.push(judgedRead(operation, step, missed, first));
     }
   }
-  return looks;
+  return judgedReads;
 }
 
 function readsByKey({ operations, steps }: Subject) {
@@ -197,14 +197,14 @@ function readsByKey({ operations, steps }: Subject) {
  * `versionsMax` is k. `staleMs…` is t: for reads that missed writes, the time since the first of these was
  * acknowledged. `visibleMs` is the longest of these times: how long it took until all later reads saw every write.
  */
-function figuresOf(looks: readonly JudgedRead[]): Figures {
-  const stale = looks.filter(isStaleForClient);
-  const staleFinal = looks.filter(({ read, missed }) => read.final && missed > 0).length;
+function figuresOf(judgedReads: readonly JudgedRead[]): Figures {
+  const stale = judgedReads.filter(isStaleForClient);
+  const staleFinal = judgedReads.filter(({ read, missed }) => read.final && missed > 0).length;
   const ages = stale.flatMap(({ ms }) => (ms === null ? [] : [ms])).toSorted((a, b) => a - b);
   const at = (share: number): number | null => ages[Math.ceil(ages.length * share) - 1] ?? null;
-  const timed = looks.some(({ read }) => read.startMs !== null);
+  const timed = judgedReads.some(({ read }) => read.startMs !== null);
   return {
-    reads: looks.length,
+    reads: judgedReads.length,
     stale: stale.length,
     ...(staleFinal > 0 && { staleFinal }),
     versionsMax: stale.reduce((max, { missed }) => Math.max(max, missed), 0),

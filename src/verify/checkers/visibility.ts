@@ -14,12 +14,12 @@ import { shownBy, valueVersionsOf } from './versions.ts';
 export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonly number[] | null {
   if (subject.kind === 'set') return [...byKey(subject).values()].flatMap(timeElements);
   if (!subject.kind.endsWith('register')) return null;
-  const looks = judgeReads(subject, outOfTime);
-  if (looks === null) return null;
+  const judgedReads = judgeReads(subject, outOfTime);
+  if (judgedReads === null) return null;
   const versions = valueVersionsOf(subject);
   const ancestry = new Ancestry(subject, versions);
   const times: number[] = [];
-  for (const [key, seen] of Map.groupBy(looks, ({ step }) => step.key)) {
+  for (const [key, seen] of Map.groupBy(judgedReads, ({ step }) => step.key)) {
     const lastRead = seen.reduce((last, { read }) => Math.max(last, read.start), -1);
     const writes = versions
       .acknowledged(key)

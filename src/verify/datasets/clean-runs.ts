@@ -15,7 +15,7 @@ import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, DataItems, type DataItem } from './items.ts';
 import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
 import { isRetryCount, mayRetryStamp } from './recovery.ts';
-import { SecondLook } from './second-look.ts';
+import { MaskedChecks } from './second-look.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
 
@@ -61,7 +61,7 @@ export class CleanRuns {
   readonly #ignore: IgnoreList;
   readonly #masks: DataMasks;
   readonly #changes: CleanChanges;
-  readonly #secondLook: SecondLook;
+  readonly #maskedChecks: MaskedChecks;
   readonly #unread: Dataset['unread'];
   readonly #unreadNames: ReadonlySet<string>;
 
@@ -77,7 +77,7 @@ export class CleanRuns {
     this.#end = this.#list(ends[0]);
     const listed = [this.#end, this.#list(ends[1])] as const;
     this.#masks = new DataMasks(before, listed, this.#ignore);
-    this.#secondLook = new SecondLook(before, listed, this.#masks, this.#ignore);
+    this.#maskedChecks = new MaskedChecks(before, listed, this.#masks, this.#ignore);
     const changes = this.#masks.subtract(before.contrast(this.#end));
     this.#changes = new CleanChanges(changes);
     this.doubts = [
@@ -126,7 +126,7 @@ export class CleanRuns {
     const likely = effect === 'lose-request' ? 'less' : 'more';
     const lean = counted === undefined ? likely : counted;
     const differences = this.#findDifferences(items, counted === 'less', tookMs).filter(
-      (one) => lean === 'less' || !isNewTime(one, this.#secondLook.writtenFields),
+      (one) => lean === 'less' || !isNewTime(one, this.#maskedChecks.writtenFields),
     );
     const excess = (lean === 'more' ? listFleetingExcess(this.#ends, data) : []).filter(
       ({ name }) => !this.#ignore.covers(name, false),
@@ -159,7 +159,7 @@ export class CleanRuns {
   }
 
   #compareHidden(run: DataItems, counted: WriteDirection | undefined): Comparison {
-    const changes = counted === null ? [] : this.#secondLook.list(run, counted === 'less');
+    const changes = counted === null ? [] : this.#maskedChecks.list(run, counted === 'less');
     if (changes.length === 0)
       return this.#reportUnread(this.#unread) ?? { verdict: 'equal', differences: [], count: 0 };
     const isProven = counted !== undefined && changes.some(({ isProof }) => isProof);
@@ -189,7 +189,7 @@ export class CleanRuns {
     const keep = (side: readonly DataItem[]) =>
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
     const [found, clean] = items.contrast(this.#end);
-    const sides = this.#masks.subtract([keep(found), keep(clean)], ids, this.#secondLook.spanUntil(data));
+    const sides = this.#masks.subtract([keep(found), keep(clean)], ids, this.#maskedChecks.spanUntil(data));
     return listDifferences(sides).filter((difference) => {
       // The commit that lacks may be the one that sets the count back to 0.
       if (!lacksCommit && isRetryCount(difference)) {

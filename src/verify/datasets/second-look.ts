@@ -18,7 +18,7 @@ export interface HiddenChange {
   readonly isProof: boolean;
 }
 
-export class SecondLook {
+export class MaskedChecks {
   /** The fields to which the clean run gives new values, hidden or not. */
   readonly writtenFields: ReadonlySet<string>;
   readonly #start: DataItems;

@@ -32,7 +32,7 @@ export interface SimRequest {
 
 const settleWithinMs = 20_000;
 const restMs = 2000;
-const lookMs = 250;
+const pollMs = 250;
 /** After the heal, a disk can still have one write and one commit that were told to fail. */
 const armedFailures = 2;
 
@@ -158,7 +158,7 @@ class Run {
     let unrest: string | null = null;
     while (clock.now - since < restMs) {
       must(clock.now < deadline, 'after the heal the cluster becomes whole and stays so', { unrest });
-      this.#world.run(clock.now + lookMs);
+      this.#world.run(clock.now + pollMs);
       unrest = this.clients.busy > 0 ? 'operations are under way' : this.own.judge.unrest();
       const newMark = this.own.judge.restMark();
       if (unrest !== null || newMark !== mark) since = clock.now;

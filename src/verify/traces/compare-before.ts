@@ -17,14 +17,14 @@ export interface RunFacts {
 /** So many tests show nearly each column that a factory fills at random. */
 const testsToLearnFrom = 12;
 
-/** Compares the places of a statement just before an erasure. Null if a run has no look at them. */
+/** Compares the places of a statement just before an erasure. Null if a run has no snapshot of them. */
 export function compareBefore(
   site: TrapSite,
   pair: ErasureSite,
   { start, ignore, effect }: RunFacts,
 ): (Comparison & { readonly isBlind: boolean }) | null {
   const erasures = [pair.trapped, ...pair.clean];
-  const [found, first, second] = erasures.map((one) => start && completeLook(one, start));
+  const [found, first, second] = erasures.map((one) => start && completeSnapshot(one, start));
   if (!start || !found || !first || !second) return null;
   const places = new WrittenPlaces();
   const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
@@ -45,7 +45,7 @@ export function compareBefore(
       unread: [],
     };
   });
-  // A commit may name only a partition, and then no look has read its rows.
+  // A commit may name only a partition, and then no snapshot has read its rows.
   if (
     site.trapped.commit.tables.length > 0 &&
     ![found, first].some(({ tables, unread }) =>
@@ -89,8 +89,8 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
     : compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...random] });
 }
 
-/** A look reads only what its run has written, but another run may have written more. The rest is as at the start. */
-function completeLook({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
+/** A snapshot reads only what its run has written, but another run may have written more. The rest is as at the start. */
+function completeSnapshot({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
   if (before === undefined || before.unread.some(({ name }) => name === allDataName)) return undefined;
   const written = new WrittenPlaces(
     listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),

@@ -86,7 +86,7 @@ function judgePhase(
   const doubt = { verdict: 'erased', needsStrict: true } as const;
   const { verdict = 'unknown', differences = [], places } = compareWithoutRandom(written, pair, facts) ?? {};
   if (verdict === 'equal') return null;
-  if (verdict !== 'unknown') return { ...doubt, details: [describeLook(eraser), ...differences], places };
+  if (verdict !== 'unknown') return { ...doubt, details: [describeSnapshot(eraser), ...differences], places };
   return differs
     ? { ...doubt, details: ['the run made other writes than the clean runs', describeHiding(eraser)] }
     : null;
@@ -105,7 +105,7 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
   const compared = pair ? compareWithoutRandom(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
-    const details = [describeLook(pair!.trapped.commit), ...compared.differences];
+    const details = [describeSnapshot(pair!.trapped.commit), ...compared.differences];
     return { ...doubt, details, places: compared.places };
   }
   const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
@@ -134,7 +134,7 @@ export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readon
   return names.length > 0 && names.every((name) => ignore.covers(name, tables.length > 0));
 }
 
-/** A fixture may delete the rows of a lost DELETE. It makes no commit for them in a clean run, so there is no look to compare. */
+/** A fixture may delete the rows of a lost DELETE. It makes no commit for them in a clean run, so there is no snapshot to compare. */
 function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
   const next = hasSucceeded && effect === 'lose-request' && onlyErases(commit) ? findUsualNext(site) : null;
@@ -199,13 +199,13 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   }
   const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
-  const details = [describeLook(counted.eraser), ...differences];
+  const details = [describeSnapshot(counted.eraser), ...differences];
   if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
     return { verdict, details, places };
   return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
 }
 
-function describeLook({ statement }: Commit): string {
+function describeSnapshot({ statement }: Commit): string {
   return `replab compared the data just before: ${shortenStatement(statement, 60)}`;
 }
 

@@ -10,7 +10,7 @@ export interface Erasure extends RunPosition {
   readonly uses: number;
   /** The index of the last of these steps. */
   readonly lastUseAt: number;
-  /** The data just before the erasure, if a look has seen them. */
+  /** The data just before the erasure, if a snapshot has seen them. */
   readonly before: Dataset | undefined;
 }
 
@@ -40,9 +40,9 @@ export function listErasures(
     if (isUse && at > from) places.add(commit);
     const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, places);
     if (erases && isWritten) {
-      // Another connection may have caused a later look while the erasure ran.
-      const before = run.looks.find(
-        (look) => look.at > changedAt && look.at <= Math.min(at, step.releasedAt ?? at),
+      // Another connection may have caused a later snapshot while the erasure ran.
+      const before = run.snapshots.find(
+        (snapshot) => snapshot.at > changedAt && snapshot.at <= Math.min(at, step.releasedAt ?? at),
       )?.data;
       erasures.push({ run, at, commit, uses, lastUseAt, before });
     }

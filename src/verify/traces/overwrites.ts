@@ -1,4 +1,4 @@
-/** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab makes no look there. */
+/** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab takes no snapshot there. */
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';

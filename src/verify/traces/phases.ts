@@ -23,7 +23,7 @@ export interface ErasedPhase {
   readonly differs: boolean;
 }
 
-/** The phases after the trap that have a look, or that differ. Only a fixture that each run commits equally often pairs them up. */
+/** The phases after the trap that have a snapshot, or that differ. Only a fixture that each run commits equally often pairs them up. */
 export function listErasedPhases(
   { trapped, clean }: TrapSite,
   isWanted: (part: Commit) => boolean,
@@ -37,7 +37,7 @@ export function listErasedPhases(
     const runs = groups.map((one) => one.get(group) ?? []);
     const mayErase = uses[0]!.commit.writes?.some(({ kind }) => kind === 'erase' || kind === 'call');
     if (!mayErase || runs.some(({ length }) => length !== uses.length)) return [];
-    const seen = new Set(trapped.run.looks.map((look) => uses.find(({ at }) => at >= look.at)));
+    const seen = new Set(trapped.run.snapshots.map((snapshot) => uses.find(({ at }) => at >= snapshot.at)));
     return uses.flatMap((use, index) => {
       if (use.at < trapped.at) return [];
       const parts = runs.map((all) =>

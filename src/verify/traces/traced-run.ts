@@ -5,7 +5,7 @@ import type { TracedStatement } from '../../model/statement-kind.ts';
 import type { TraceStep } from '../../model/trace.ts';
 
 /** The written tables or keys of a program that still runs. */
-export interface DataLook {
+export interface DataSnapshot {
   /** The number of steps before it. */
   readonly at: number;
   readonly data: Dataset;
@@ -13,7 +13,7 @@ export interface DataLook {
 
 export interface TracedRun extends CommitList {
   readonly steps: readonly TraceStep[];
-  readonly looks: readonly DataLook[];
+  readonly snapshots: readonly DataSnapshot[];
 }
 
 /** A commit of a run, with the index of its step. */

@@ -16,7 +16,7 @@ const numbers = /0x[\da-f]+|\d+/g;
 
 /**
  * Follows the commits of a run, and picks those whose values differ in a new way from the same use in the clean runs.
- * A trap may use up an id, which raises all later ones by one. That is one change of a statement, and needs only one look.
+ * A trap may use up an id, which raises all later ones by one. That is one change of a statement, and needs only one snapshot.
  */
 export class ValueChanges {
   readonly #clean: readonly ReadonlyMap<string, readonly RunPosition[]>[];

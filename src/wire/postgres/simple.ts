@@ -29,7 +29,7 @@ export function* passPgQuery(exchange: PgExchange, message: Uint8Array): PgSteps
   const obstacle = findObstacle(exchange, sql, isSplit);
   if (obstacle !== null) exchange.host.noteUnread(obstacle);
   const isMalformed = pgHeaderBytes + sql.bytes.length + 1 !== message.length;
-  if (obstacle !== null || isMalformed || !needsLook(exchange, statements)) return void sendWhole();
+  if (obstacle !== null || isMalformed || !needsInspection(exchange, statements)) return void sendWhole();
   const runsInParts = isSplit || (statements.length > 1 && exchange.probe.isOn);
   if (runsInParts && !(yield* hasValidSyntax(exchange, sql))) return void sendWhole();
   const first = statements[0]!;
@@ -78,7 +78,7 @@ function findObstacle({ session }: PgExchange, sql: PgSql, isSplit: boolean): st
   return changesMeaning ? 'a query with several transactions changes its own encoding or quoting' : null;
 }
 
-function needsLook({ session, probe }: PgExchange, statements: readonly PgStatement[]): boolean {
+function needsInspection({ session, probe }: PgExchange, statements: readonly PgStatement[]): boolean {
   const { status, transaction, wasStandby } = session;
   const working = statements.filter(({ kind }) => /^(?:data|procedure|commit-prepared)$/.test(kind));
   if (probe.isOn && statements.some((one) => probe.watches(one, statements.length > 1))) return true;

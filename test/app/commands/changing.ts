@@ -1,6 +1,6 @@
 import type { CommandName } from '../../../src/app/commands/commands.ts';
 
-// These lists check the `look` of the commands that they name. A new command needs no entry.
+// These lists check the `effectCheck` of the commands that they name. A new command needs no entry.
 
 /** Lines that change a cluster, and the name of the event that says so. In this order. */
 export const changing = [

@@ -62,20 +62,23 @@ test('what changes something says how to find out whether it was done', async ()
     ...changing.map(([line]) => line.split(' ')[0] as CommandName),
   ]);
   for (const name of [...named, ...others]) {
-    const { look } = await commands[name].load();
+    const { effectCheck } = await commands[name].load();
     // A token is no cluster's, and yet what it is may have changed.
-    expect({ name, looks: look !== undefined }).toEqual({ name, looks: named.has(name) || name === 'token' });
+    expect({ name, has: effectCheck !== undefined }).toEqual({
+      name,
+      has: named.has(name) || name === 'token',
+    });
   }
 });
 
 /** The requests to the supervisor that change nothing. */
 const reading: readonly string[] = ['hello', 'snapshot', 'watch', 'events'];
 
-test('any other command has a `look` if its file writes keys or asks the supervisor for a change', async () => {
+test('any other command has an `effectCheck` if its file writes keys or asks the supervisor for a change', async () => {
   for (const name of commandNames.filter((one) => !others.includes(one))) {
     const [path] = globSync(`src/app/commands/*/${name}.ts`);
     const calls = readFileSync(path!, 'utf8').matchAll(/\.request\(\s*'([\w-]+)'|\bwriteKeys\(/g);
     if ([...calls].every(([, method = '']) => reading.includes(method))) continue;
-    expect(await commands[name].load(), name).toHaveProperty('look');
+    expect(await commands[name].load(), name).toHaveProperty('effectCheck');
   }
 });

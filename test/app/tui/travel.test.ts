@@ -45,8 +45,8 @@ test('a write moves along a slow link as its delay passes, and then needs no mor
   const [early, middle, late] = [1000, 2000, 3900].map((ms) => columnOf(draw(seen, ms), 'red►'));
   expect([early! > 0, middle! > early!, late! > middle!]).toEqual([true, true, true]);
   const scene = { observed: { now: seen }, whole: seen.snapshot, wires: connectivityOf(seen.snapshot) };
-  const isMoving = (isOn: boolean, lookAgeMs: number) =>
-    new LiveMotion(isOn).isMoving({ ...scene, lookAgeMs } as never);
+  const isMoving = (isOn: boolean, pollAgeMs: number) =>
+    new LiveMotion(isOn).isMoving({ ...scene, pollAgeMs } as never);
   expect([isMoving(true, 1000), isMoving(true, 4100), isMoving(false, 1000)]).toEqual([true, false, false]);
 });
 

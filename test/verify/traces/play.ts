@@ -2,7 +2,7 @@ import type { Dataset } from '../../../src/model/dataset.ts';
 import { traceSql } from '../../../src/model/statement-kind.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
-import { LookPlan } from '../../../src/verify/traces/look-plan.ts';
+import { SnapshotPlan } from '../../../src/verify/traces/look-plan.ts';
 import { locateTrap, type TracedRun } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */
@@ -45,7 +45,7 @@ const emptyData = toData(new Map());
 /** Plays a script such as `add t a!, add t a, wipe t`. A `!` loses the reply, and a `?` the request. */
 function play(script: string, clean?: readonly TracedRun[]) {
   const tables = new Map<string, string[]>();
-  const plan = new LookPlan(emptyData, clean);
+  const plan = new SnapshotPlan(emptyData, clean);
   const wiped: string[] = [];
   const steps: TraceStep[] = [];
   const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(toData(tables));
@@ -73,7 +73,7 @@ function play(script: string, clean?: readonly TracedRun[]) {
   }
   return {
     ...markListedDeletes(steps),
-    looks: plan.looks,
+    snapshots: plan.snapshots,
     unlisted: 0,
     unread: [],
     end: toData(tables),
@@ -83,7 +83,7 @@ function play(script: string, clean?: readonly TracedRun[]) {
 
 export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {
   const played = [play(clean), play(secondClean)] as const;
-  const run = { ...play(trapped, played), ...(!hasLooks && { looks: [] }) };
+  const run = { ...play(trapped, played), ...(!hasLooks && { snapshots: [] }) };
   const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
   const site = locateTrap(run, played, effect === 'lose-reply')!;
   return {

@@ -392,7 +392,7 @@ test('in a long suite, a shift of all numbers costs no further look, and a wrong
       { hasLooks },
     );
     return {
-      looks: site.trapped.run.looks.length,
+      looks: site.trapped.run.snapshots.length,
       doubts: judgeErasedWrites(site, facts).map(({ details }) => details.join()),
     };
   };
@@ -441,14 +441,14 @@ test('a trace that runs out of room earlier than the clean runs gives no doubt',
 
 test('a look does not count for an erasure that was already running', () => {
   const { site, facts } = playTrap('add t a, wipe t', 'add t a!, add t a, wipe t');
-  const { steps, looks } = site.trapped.run;
+  const { steps, snapshots: looks } = site.trapped.run;
   Object.assign(steps.at(-1)!, { releasedAt: looks[0]!.at - 1 });
   expect(summarize(judgeErasedWrites(site, facts))).toBe('erased');
 });
 
 test('a look that has failed does not count as empty data', () => {
   const { site, facts } = playTrap('add t a, wipe t', 'add t a?, add t a, wipe t');
-  Object.assign(site.trapped.run.looks[0]!.data, {
+  Object.assign(site.trapped.run.snapshots[0]!.data, {
     tables: [],
     unread: [{ name: 'the data', reason: 'no leader' }],
   });

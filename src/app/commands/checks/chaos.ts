@@ -36,7 +36,7 @@ export const chaosCommand = defineCommand({
     nodes: integer('N', 'with --mode: the number of nodes; the default is 3', 2, maxNodes),
     plan: flag('only print the plan'),
   },
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   goesOn: 'replab has ended the faults and the loads of the run.',
   waitMs: ({ options }) => options.for + 300_000,
   unwindMs: 20_000,

@@ -31,7 +31,7 @@ export const loadCommand = defineCommand({
     ...loadOptions,
     background: flag('run in the background, and print the load ID'),
   },
-  look: () => ['load', 'ls'],
+  effectCheck: () => ['load', 'ls'],
   mainOptions: ['for', 'rate', 'clients', 'read', 'keys', 'background'],
   examples: [
     { run: 'replab load register --for 2s', does: 'run ten clients at 200 operations per second' },

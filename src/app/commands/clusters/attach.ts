@@ -29,7 +29,7 @@ export const attachCommand = defineCommand({
     from: text('FILE', 'read the URLs from a file, or from standard input for -'),
     write: flag("allow writes to replab's own table or keys"),
   },
-  look: () => ['ls'],
+  effectCheck: () => ['ls'],
   examples: [
     { run: 'replab attach -c shop redis://db1:6379,redis://db2:6379', does: 'watch two Redis servers' },
     {

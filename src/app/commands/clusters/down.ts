@@ -16,7 +16,7 @@ export const downCommand = defineCommand({
   ],
   args: {},
   options: { keep: flag('keep the data for the next `replab up` with the same name') },
-  look: () => ['ls'],
+  effectCheck: () => ['ls'],
   examples: [
     { run: 'replab down --keep', does: 'stop the cluster, but keep its data' },
     { run: 'replab down', does: 'stop the cluster and delete its data' },

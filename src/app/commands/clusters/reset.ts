@@ -19,7 +19,7 @@ export const resetCommand = defineCommand({
   options: { empty: flag("wipe every node's disk, but keep the baseline for a later reset") },
   // The disks of a large baseline take time to copy.
   waitMs: () => 90_000,
-  look: () => ['events'],
+  effectCheck: () => ['events'],
   examples: [
     { run: 'replab reset', does: 'return to the state after `replab up`' },
     { run: 'replab reset --empty', does: 'delete all data, including that from --init and --setup' },

@@ -41,7 +41,7 @@ export const upCommand = defineCommand({
       'stay in the foreground and print events; the cluster stops when this process exits (for CI)',
     ),
   }),
-  look: () => ['ls'],
+  effectCheck: () => ['ls'],
   mainOptions: ['engine', 'nodes', 'mode', 'init', 'setup', 'lag', 'sync'],
   examples: [
     { run: 'replab up', does: 'start three nodes with asynchronous replication' },

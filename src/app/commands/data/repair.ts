@@ -27,7 +27,7 @@ export const repairCommand = defineCommand({
     nodes: severalNodes('nodes or selectors; the default is all running nodes', false),
   },
   options: {},
-  look: () => ['diff'],
+  effectCheck: () => ['diff'],
   goesOn: 'The keys that were copied stay. You can repeat the repair.',
   waitMs: () => longestRepairMs,
   examples: [

@@ -59,7 +59,7 @@ export const sinkCommand = defineCommand({
   ],
   endless: ({ options }) => options.follow,
   waitMs: () => longestRunMs,
-  look: ({ args }) => ['sink', quoteWord(hidePassword(args.target)), 'show'],
+  effectCheck: ({ args }) => ['sink', quoteWord(hidePassword(args.target)), 'show'],
   run(
     context,
     {

@@ -76,7 +76,7 @@ export const sqlCommand = defineCommand({
   args,
   options,
   waitMs: (input) => (input.options.hold ?? 0) + allowTimeFor(input.options.file),
-  look: () => ['log'],
+  effectCheck: () => ['log'],
   mainOptions: ['file', 'params', 'read', 'at', 'as-app'],
   examples: [
     {

@@ -52,7 +52,7 @@ export const tokenCommand = defineCommand({
     ),
   },
   options: {},
-  look: ({ args }) => ['token', 'show', args.name],
+  effectCheck: ({ args }) => ['token', 'show', args.name],
   examples: [
     { run: 'replab token show alice', does: 'show what alice has written and read' },
     { run: 'replab token export alice', does: 'print the token of alice, for another device' },

@@ -54,7 +54,7 @@ export const diskCommand = defineCommand({
     value: withCompletion(copyWords, optional('VALUE', 'a duration for slow, a name for save and restore')),
   },
   options: forOption,
-  look: () => ['events'],
+  effectCheck: () => ['events'],
   examples: [
     { run: 'replab disk n1 slow 20ms', does: 'each commit on n1 takes 20 ms longer' },
     { run: 'replab disk @follower.0 full', does: "fill the first follower's disk" },

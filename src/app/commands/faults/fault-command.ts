@@ -58,7 +58,7 @@ export function faultCommand(spec: FaultCommand): Command {
     args: { target: { completes: placeWords, ...spec.target } },
     options: { ...words, ...add, ...forOption },
     ...(spec.mainOptions && { mainOptions: spec.mainOptions }),
-    look: () => ['faults'],
+    effectCheck: () => ['faults'],
     // On etcd a long delay has to grow first.
     waitMs: ({ options }) =>
       Math.min(parseDuration('delay' in options ? String(options.delay) : '') ?? 0, maxDelayMs),

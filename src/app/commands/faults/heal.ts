@@ -24,7 +24,7 @@ export const healCommand = defineCommand({
     ),
   },
   options: {},
-  look: () => ['faults'],
+  effectCheck: () => ['faults'],
   examples: [
     { run: 'replab heal', does: 'remove all faults' },
     { run: 'replab heal f1', does: 'remove one fault' },

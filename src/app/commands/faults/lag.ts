@@ -28,7 +28,7 @@ export const lagCommand = defineCommand({
     time: optional('DURATION', 'the replication lag, at most 1h'),
   },
   options: { pause: flag('apply no writes until the fault is healed'), ...forOption },
-  look: () => ['faults'],
+  effectCheck: () => ['faults'],
   // On etcd the delay has to grow first.
   waitMs: ({ args }) => Math.min(parseDuration(args.time ?? '') ?? 0, longestLagMs),
   examples: [

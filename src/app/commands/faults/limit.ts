@@ -16,7 +16,7 @@ export const limitCommand = defineCommand({
     rate: required('RATE', 'requests per second, such as 100/s or 0.5/s'),
   },
   options: forOption,
-  look: () => ['faults'],
+  effectCheck: () => ['faults'],
   examples: [
     { run: 'replab limit n2 100/s', does: 'n2 serves at most 100 requests per second' },
     { run: 'replab limit @leader 5/s', does: 'make the leader slow' },

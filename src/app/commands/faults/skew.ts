@@ -20,7 +20,7 @@ export const skewCommand = defineCommand({
     'monotonic-drift': text('PERCENT', 'the drift rate of the monotonic clock, which drives timers'),
     ...forOption,
   },
-  look: () => ['faults'],
+  effectCheck: () => ['faults'],
   examples: [
     { run: 'replab skew n1 --offset 5s', does: 'the clock of n1 is 5 s ahead' },
     {

@@ -32,7 +32,7 @@ export const trapCommand = defineCommand({
     pipeline: flag("let the commit's whole pipeline run, and drop all its replies"),
     ...forOption,
   },
-  look: () => ['faults'],
+  effectCheck: () => ['faults'],
   examples: [
     { run: 'replab trap lose-reply', does: 'the next write commits, but its client gets an error' },
     { run: "replab trap lose-request --match 'insert into orders'", does: 'the next order never commits' },

@@ -21,7 +21,7 @@ export const failoverCommand = defineCommand({
     'kill-old': flag('kill the old leader first'),
     shard: shardOption('the shard to fail over (default 0)'),
   },
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [
     { run: 'replab failover', does: 'promote the most up-to-date follower' },
     { run: 'replab failover --to n3 --kill-old', does: 'kill the leader, and promote n3' },

@@ -43,7 +43,7 @@ export const homeCommand = defineCommand({
     ),
   },
   options: { drain: flag('block writes until the new home has caught up') },
-  look: () => ['home'],
+  effectCheck: () => ['home'],
   goesOn:
     'A drain needs the leaders of both homes, and a path between them. If it does not finish, the home stays.',
   unwindMs: 6000,

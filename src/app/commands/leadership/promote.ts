@@ -18,7 +18,7 @@ export const promoteCommand = defineCommand({
     shard: shardOption('the shard to lead (default 0)'),
     force: flag('promote the node immediately, even if entries are lost'),
   },
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [
     { run: 'replab promote n2', does: 'make n2 the leader' },
     { run: 'replab promote n3 --shard 1', does: 'make n3 the leader of shard 1 only' },

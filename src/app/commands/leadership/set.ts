@@ -38,7 +38,7 @@ export const setCommand = defineCommand({
     ),
   },
   options: { preset: presetOption },
-  look: () => ['events'],
+  effectCheck: () => ['events'],
   examples: [
     { run: 'replab set', does: 'list the current settings' },
     { run: 'replab set sync=all', does: 'acknowledge a write when every follower has it' },

@@ -16,7 +16,7 @@ export const switchoverCommand = defineCommand({
     node: optionalNode('the new leader; the default is the follower with the longest log'),
   },
   options: { shard: shardOption('the shard to switch over (default 0)') },
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [
     { run: 'replab switchover', does: 'hand over to the most up-to-date follower' },
     { run: 'replab switchover n3', does: 'hand over to n3' },

@@ -27,7 +27,7 @@ export const topologyCommand = defineCommand({
     ),
   },
   options: {},
-  look: () => ['topology'],
+  effectCheck: () => ['topology'],
   examples: [
     { run: 'replab topology', does: 'show the edges, and which regions reach which (multi-leader)' },
     { run: 'replab topology star:n2', does: 'send all changes through n2 (multi-leader)' },

@@ -63,7 +63,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
       ),
     },
     options: spec.options ?? {},
-    look: () => ['status'],
+    effectCheck: () => ['status'],
     examples: spec.examples,
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {

@@ -60,7 +60,7 @@ export const nodeCommand = defineCommand({
     force: flag('rm: remove a leaderless node even if it is down'),
     background: flag('add: return as soon as the node has started'),
   },
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   goesOn: 'A new node that has started goes on joining. A removal may have taken effect.',
   waitMs: () => longestCopyMs,
   examples: [

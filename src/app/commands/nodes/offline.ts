@@ -11,7 +11,7 @@ export const offlineCommand = defineCommand({
   ],
   args: regionArgs,
   options: {},
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [{ run: 'replab offline n3', does: 'take n3 offline (multi-leader)' }],
   run: (context, input) => switchRegion(context, input.args.region, 'offline'),
 });

@@ -9,7 +9,7 @@ export const onlineCommand = defineCommand({
   ],
   args: regionArgs,
   options: {},
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [{ run: 'replab online n3', does: 'bring n3 back (multi-leader)' }],
   run: (context, input) => switchRegion(context, input.args.region, 'online'),
 });

@@ -18,7 +18,7 @@ export const skipCommand = defineCommand({
   ],
   args: { node: nodeArg },
   options: {},
-  look: () => ['status'],
+  effectCheck: () => ['status'],
   examples: [{ run: 'replab skip n2', does: 'skip the entry that n2 cannot apply' }],
   run: (context, { args }) =>
     withCluster(context, async (cluster) => {

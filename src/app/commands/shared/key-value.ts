@@ -361,7 +361,7 @@ export async function nodeNamed(
 }
 
 /** The command that shows a key. */
-export function lookAt(key: string): CommandWords {
+export function keyCheck(key: string): CommandWords {
   return ['get', wordOf(key)];
 }
 

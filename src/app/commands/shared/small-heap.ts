@@ -1,7 +1,7 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const maxYoungBytes = 16 * 2 ** 20;
-const lookMs = 10;
+const pollMs = 10;
 let running = 0;
 let isHeld = false;
 
@@ -10,7 +10,7 @@ let isHeld = false;
  * the start of Node.js sets a lower end, so this stops the doubling while the work runs. That holds for the whole process.
  */
 export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
-  const timer = setInterval(checkSmallHeap, lookMs);
+  const timer = setInterval(checkSmallHeap, pollMs);
   running += 1;
   try {
     return await work();

@@ -270,7 +270,7 @@ function listPhases(
   const open = phases.at(-1)!;
   if (isSamePhase(open.last, now.snapshot))
     return phases.with(phases.length - 1, { ...open, last: now.snapshot });
-  // A live screen reads no phases. It looks after each command, so a change is the first thing since the last look.
+  // A live screen reads no phases. It looks after each command, so a change is the first thing since the last poll.
   const changeMs = later.length === 0 ? fromMs + 0.01 : now.traffic!.atMs;
   return [...phases, { fromMs: changeMs, first: now.snapshot, last: now.snapshot }];
 }

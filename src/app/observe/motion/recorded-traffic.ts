@@ -23,7 +23,7 @@ export class RecordedTraffic {
   }
 
   /** The result has no arrival that came after `atMs`. */
-  lookAt(atMs: number): SeenTraffic {
+  seenAt(atMs: number): SeenTraffic {
     const fromMs = atMs - windowMs;
     const { answers } = this.#traffic;
     const recent = this.#messages.slice(

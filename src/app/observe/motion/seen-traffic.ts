@@ -2,7 +2,7 @@ import { TrafficFollower, type FollowedTraffic } from '../../../cluster/recordin
 import { readClusterPhases, type ClusterPhase } from './phases.ts';
 
 export interface SeenTraffic extends FollowedTraffic {
-  /** The states of the nodes and faults since the look before, the oldest first. Only labs read them. */
+  /** The states of the nodes and faults since the poll before, the oldest first. Only labs read them. */
   readonly phases?: readonly ClusterPhase[];
 }
 
@@ -11,10 +11,10 @@ export const rateWindowMs = 1000;
 /** A node may write its records this late. */
 export const recordsLateMs = 100;
 
-/** The bytes of journals that one look reads. A live screen looks often, and a step of a lab can have a whole load. */
+/** The bytes of journals that one poll reads. A live screen looks often, and a step of a lab can have a whole load. */
 const maxBytes = { live: 1 << 20, steps: 16 << 20 } as const;
 
-/** Gives each look at one cluster the messages since the look before. */
+/** Gives each poll of one cluster the messages since the poll before. */
 export class TrafficReader {
   readonly #dir: string;
   readonly #use: keyof typeof maxBytes;

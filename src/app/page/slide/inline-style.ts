@@ -7,12 +7,12 @@ interface Styled {
   readonly isFirst: boolean;
 }
 
-type Looks = Readonly<Record<string, string>>;
+type Styles = Readonly<Record<string, string>>;
 
 interface StyleRule {
   /** The compound selectors, from the outermost ancestor to the element. */
   readonly steps: readonly string[];
-  readonly looks: Looks;
+  readonly styles: Styles;
 }
 
 const ofShapes = /^(fill|stroke|opacity$|rx$)/;
@@ -22,13 +22,13 @@ const simpleSelector = /:(is|not)\(([^()]*)\)|[.:]?[\w-]+|./g;
 
 /**
  * Turns the classes of an SVG from `tag` into plain attributes, in the light theme. Slide programs know no CSS variables,
- * and some no style sheets at all. `css` is the minified style of the page, so that both have one source for their looks.
+ * and some no style sheets at all. `css` is the minified style of the page, so that both have one source for their styles.
  *
  * It knows selectors of names, classes, descendants, `:is`, `:not` and `:first-child`. Any other matches nothing.
  */
 export function inlineStyle(svg: string, css: string): string {
   const rules = parseRules(css);
-  const open: (Styled & { looks: Looks; hasChild: boolean })[] = [];
+  const open: (Styled & { styles: Styles; hasChild: boolean })[] = [];
   // `tag` escapes every `<`, `>` and `"` in texts and values, so a pattern finds the elements.
   return svg.replaceAll(
     /<(\/?)(\w+)([^>]*?)(\/?)>/g,
@@ -43,26 +43,27 @@ export function inlineStyle(svg: string, css: string): string {
         classes: / class="(.*?)"/.exec(given)?.[1]!.split(' ') ?? [],
         isFirst: !parent?.hasChild,
       };
-      const looks = Object.fromEntries(
-        Object.entries(parent?.looks ?? {}).filter(([key]) => !notInherited.has(key)),
+      const styles = Object.fromEntries(
+        Object.entries(parent?.styles ?? {}).filter(([key]) => !notInherited.has(key)),
       );
-      for (const rule of rules) if (matchesSteps(rule.steps, element, open)) Object.assign(looks, rule.looks);
+      for (const rule of rules)
+        if (matchesSteps(rule.steps, element, open)) Object.assign(styles, rule.styles);
       if (parent) parent.hasChild = true;
-      if (!isEmpty) open.push({ ...element, looks, hasChild: false });
+      if (!isEmpty) open.push({ ...element, styles, hasChild: false });
       const kept = given.replaceAll(/ (class|data-[\w-]+)="[^"]*"/g, '');
-      return `<${name}${kept}${writeLooks(name, looks, kept)}${isEmpty}>`;
+      return `<${name}${kept}${writeStyles(name, styles, kept)}${isEmpty}>`;
     },
   );
 }
 
 /** Texts lose their halo: without `paint-order`, which slide programs ignore, it would cover the letters. */
-function writeLooks(name: string, looks: Looks, given: string): string {
+function writeStyles(name: string, styles: Styles, given: string): string {
   if (['svg', 'g', 'title', 'desc'].includes(name)) return '';
   const applies = name === 'text' || name === 'tspan' ? ofTexts : ofShapes;
-  return Object.entries(looks)
+  return Object.entries(styles)
     .filter(([key]) => applies.test(key) && !given.includes(` ${key}="`))
     .map(([key, value]) => {
-      const plain = mixColours(value.replaceAll(/currentColor/gi, looks['color']!)).replace(/px$/, '');
+      const plain = mixColours(value.replaceAll(/currentColor/gi, styles['color']!)).replace(/px$/, '');
       return ` ${key}="${escapeMarkup(plain)}"`;
     })
     .join('');
@@ -80,8 +81,10 @@ function parseRules(css: string): StyleRule[] {
     .replaceAll(/var\((--[\w-]+)\)/g, (_, name: string) => variables.get(name)!)
     .replaceAll(/font:([\d.]+px) /g, 'font-size:$1;font-family:');
   const rules = [...plain.matchAll(/([^{}]+)\{([^}]*)\}/g)].flatMap(([, selectors, body]) => {
-    const looks = Object.fromEntries(body!.split(';').map((one) => one.split(':') as [string, string]));
-    return selectors!.split(/,(?![^(]*\))/).map((selector) => ({ steps: selector.trim().split(' '), looks }));
+    const styles = Object.fromEntries(body!.split(';').map((one) => one.split(':') as [string, string]));
+    return selectors!
+      .split(/,(?![^(]*\))/)
+      .map((selector) => ({ steps: selector.trim().split(' '), styles }));
   });
   return rules.toSorted((a, b) => weighSelector(a.steps.join(' ')) - weighSelector(b.steps.join(' ')));
 }

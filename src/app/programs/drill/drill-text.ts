@@ -12,7 +12,7 @@ type ShownRun = DrillReport['runs'][number];
 
 const { labelLines, foldSentences } = layOutRows(27);
 
-const looks = {
+const weightStyles = {
   passed: { mark: '✓', paint: 'good', tally: 'recovered' },
   failure: { mark: '✕', paint: 'bad', tally: 'failed' },
   accepted: { mark: '~', paint: 'dim', tally: 'accepted' },
@@ -21,12 +21,12 @@ const looks = {
 } as const satisfies Record<ScenarioWeight, { mark: string; paint: keyof Style; tally: string }>;
 
 export function describeScenario(run: ShownRun, style: Style, columns?: number): string {
-  const { paint } = looks[weighScenario(run)];
+  const { paint } = weightStyles[weighScenario(run)];
   return labelLines(headScenario(run), listScenarioLines(run, style, columns), style[paint]).join('\n');
 }
 
 export function headScenario(run: ShownRun): string {
-  return `${looks[weighScenario(run)].mark} ${drillScenarios[run.scenario].title}`;
+  return `${weightStyles[weighScenario(run)].mark} ${drillScenarios[run.scenario].title}`;
 }
 
 export function listScenarioLines(run: ShownRun, style: Style, columns?: number): readonly string[] {
@@ -53,7 +53,7 @@ export function describeDrillEnd(
   const { title, runs, notTried, tookMs, doubts, warnings } = report;
   const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
     labelLines(label, foldSentences(sentences, columns), paint);
-  const tallies = Object.entries(looks).flatMap(([weight, { tally }]) => {
+  const tallies = Object.entries(weightStyles).flatMap(([weight, { tally }]) => {
     const { length } = runs.filter((run) => weighScenario(run) === weight);
     return length === 0 ? [] : `${length} ${tally}`;
   });

@@ -146,9 +146,9 @@ export class QueryHolder {
     const { prober, cluster, server } = this.#parts;
     const tryProbe = async (): Promise<'done' | 'stuck' | null> => {
       const probe = await prober.single(0);
-      const look = async (): Promise<boolean> => isDone(await cluster.viewGate(), probe);
-      await prober.until(() => probe.exit !== null || server.exit !== null || look(), this.#waitMs);
-      if (await look()) return 'done';
+      const poll = async (): Promise<boolean> => isDone(await cluster.viewGate(), probe);
+      await prober.until(() => probe.exit !== null || server.exit !== null || poll(), this.#waitMs);
+      if (await poll()) return 'done';
       return probe.exit === null || server.exit !== null ? 'stuck' : null;
     };
     return (await prober.until(tryProbe, forMs, pauseMs)) === 'done';

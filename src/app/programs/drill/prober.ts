@@ -54,8 +54,8 @@ export class Prober {
     await sleep(Math.max(0, ms), null, { signal }).catch(() => signal.throwIfAborted());
   }
 
-  until<T>(look: () => T | Promise<T>, withinMs: number, pauseMs = pollMs): Promise<T> {
-    return pollUntil(look, { pauseMs, withinMs, signal: this.#setting.signal });
+  until<T>(poll: () => T | Promise<T>, withinMs: number, pauseMs = pollMs): Promise<T> {
+    return pollUntil(poll, { pauseMs, withinMs, signal: this.#setting.signal });
   }
 
   /** The probe is still open if it takes longer than `withinMs`. */

@@ -8,7 +8,7 @@ import { guardGroup, type GuardedGroup } from './group-guard.ts';
 /**
  * With `group` and `session`, the program stays in the process group of replab, because only that group may read the terminal.
  * A child that leaves the scope counts as a daemon, such as that of a build tool, and is meant to stay. With `own-group`, the
- * program has no terminal, its daemons end with it, and it cannot outlive replab. `server` adds regular looks, which know
+ * program has no terminal, its daemons end with it, and it cannot outlive replab. `server` adds regular polls, which know
  * the children of a server that crashes. They would cost too much for hundreds of probes.
  */
 export type ProgramScope = 'group' | 'session' | 'own-group' | 'server';
@@ -19,8 +19,8 @@ export function hasOwnGroup(scope: ProgramScope): boolean {
 
 /** The time between SIGTERM and SIGKILL. */
 const usualGraceMs = 1000;
-/** The time between two looks for new children. */
-const lookMs = { running: 500, ending: 10 };
+/** The time between two polls for new children. */
+const pollMs = { running: 500, ending: 10 };
 
 /** Finds and ends the processes of one program. */
 export class ProgramTree {
@@ -28,8 +28,8 @@ export class ProgramTree {
   readonly #mark: string;
   readonly #scope: ProgramScope;
   readonly #group: GuardedGroup | undefined;
-  readonly #endLooks: (() => void) | undefined;
-  /** Only an earlier look identifies a process that has lost both its mark and its parent. */
+  readonly #endPolls: (() => void) | undefined;
+  /** Only an earlier poll identifies a process that has lost both its mark and its parent. */
   readonly #seen = new Set<string>();
   #ending: Promise<void> | undefined;
 
@@ -41,7 +41,7 @@ export class ProgramTree {
     if (root.pid === undefined) return;
     if (hasOwnGroup(scope)) this.#group = guardGroup(root);
     if (scope === 'session' || scope === 'server')
-      this.#endLooks = lookRegularly((table, earlier) => this.#findIn(table, earlier));
+      this.#endPolls = pollRegularly((table, earlier) => this.#findIn(table, earlier));
   }
 
   signal(name: NodeJS.Signals): void {
@@ -53,15 +53,15 @@ export class ProgramTree {
   }
 
   async #end(graceMs: number): Promise<void> {
-    this.#endLooks?.();
-    if (signalAll(await this.#look(), 'SIGTERM') && !(await this.#waitUntilGone(graceMs))) {
+    this.#endPolls?.();
+    if (signalAll(await this.#poll(), 'SIGTERM') && !(await this.#waitUntilGone(graceMs))) {
       this.#kill();
       await this.#waitUntilGone(usualGraceMs);
     }
     this.#group?.end();
   }
 
-  /** A stopped process cannot fork, and remains the parent by which the next look finds its children. */
+  /** A stopped process cannot fork, and remains the parent by which the next poll finds its children. */
   #kill(): void {
     const stopped = new Set<number>();
     let fresh: readonly number[];
@@ -72,12 +72,12 @@ export class ProgramTree {
     signalAll([...stopped], 'SIGKILL');
   }
 
-  /** Each look waits for the next shared table, so the poll needs no pause of its own. */
+  /** Each poll waits for the next shared table, so the loop needs no pause of its own. */
   #waitUntilGone(withinMs: number): Promise<boolean> {
-    return pollUntil(async () => (await this.#look(lookMs.ending)).length === 0, { pauseMs: 0, withinMs });
+    return pollUntil(async () => (await this.#poll(pollMs.ending)).length === 0, { pauseMs: 0, withinMs });
   }
 
-  async #look(delayMs = 0): Promise<readonly number[]> {
+  async #poll(delayMs = 0): Promise<readonly number[]> {
     return this.#findIn(await readSharedTable(delayMs));
   }
 
@@ -109,25 +109,25 @@ export class ProgramTree {
   }
 }
 
-/** `earlier` has the keys of the last look, whose marks need no second reading. */
-type RegularLook = (table: readonly ProcessRow[], earlier: ReadonlySet<string>) => unknown;
+/** `earlier` has the keys of the last poll, whose marks need no second reading. */
+type RegularPoll = (table: readonly ProcessRow[], earlier: ReadonlySet<string>) => unknown;
 
-const regularLooks = new Set<RegularLook>();
+const regularPolls = new Set<RegularPoll>();
 let regularTimer: NodeJS.Timeout | undefined;
 
-/** One timer serves all programs, because a reading of the table is slow. The returned function ends the looks. */
-function lookRegularly(look: RegularLook): () => void {
+/** One timer serves all programs, because a reading of the table is slow. The returned function ends the polls. */
+function pollRegularly(poll: RegularPoll): () => void {
   let earlier = new Set<string>();
-  const lookAll = async (): Promise<void> => {
+  const pollAll = async (): Promise<void> => {
     const table = await readSharedTable(0);
-    for (const one of regularLooks) one(table, earlier);
+    for (const one of regularPolls) one(table, earlier);
     earlier = new Set(table.map(({ key }) => key));
   };
-  regularLooks.add(look);
-  regularTimer ??= setInterval(() => void lookAll(), lookMs.running).unref();
+  regularPolls.add(poll);
+  regularTimer ??= setInterval(() => void pollAll(), pollMs.running).unref();
   return () => {
-    regularLooks.delete(look);
-    if (regularLooks.size > 0) return;
+    regularPolls.delete(poll);
+    if (regularPolls.size > 0) return;
     clearInterval(regularTimer);
     regularTimer = undefined;
   };

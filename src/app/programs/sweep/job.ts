@@ -5,7 +5,7 @@ import { replabEngine } from '../../../engines/replab/replab.ts';
 import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../model/statement-kind.ts';
-import { LookPlan } from '../../../verify/traces/look-plan.ts';
+import { SnapshotPlan } from '../../../verify/traces/look-plan.ts';
 import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { deriveLimitMs, describeEnd } from '../captured-run.ts';
 import type { Judge } from './judges.ts';
@@ -35,8 +35,8 @@ export class SweepJob {
   readonly parts: JobParts;
   readonly clean: WatchedRun[] = [];
   readonly cleanRuns: CleanRun[] = [];
-  /** False once the program has failed in a clean run in which it had to wait for looks. */
-  mayLook = true;
+  /** False once the program has failed in a clean run in which it had to wait for snapshots. */
+  maySnapshot = true;
 
   constructor(parts: JobParts) {
     this.parts = parts;
@@ -47,13 +47,14 @@ export class SweepJob {
   }
 
   /** Runs the program on the present data. */
-  async run(looks?: 'always' | 'after-trap'): Promise<WatchedRun> {
+  async run(snapshots?: 'always' | 'after-trap'): Promise<WatchedRun> {
     const { cluster, swept, options, judge, noteRun } = this.parts;
     const limitMs =
       options.timeout ??
       (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
-    const clean = looks === 'after-trap' ? this.clean : undefined;
-    const plan = looks && this.mayLook && judge.start ? new LookPlan(judge.start, clean) : undefined;
+    const clean = snapshots === 'after-trap' ? this.clean : undefined;
+    const plan =
+      snapshots && this.maySnapshot && judge.start ? new SnapshotPlan(judge.start, clean) : undefined;
     const run = await runTraced(cluster, swept, limitMs, plan);
     noteRun(run);
     return run;
@@ -81,8 +82,8 @@ export class SweepJob {
     const incarnation = cluster.incarnation();
     const run = await this.run('always');
     const { program, commits } = run;
-    if (program.exit !== 0 && run.looks.length > 0) {
-      this.mayLook = false;
+    if (program.exit !== 0 && run.snapshots.length > 0) {
+      this.maySnapshot = false;
       if (isFirst) await this.reset();
       return this.runClean();
     }

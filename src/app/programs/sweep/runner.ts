@@ -2,12 +2,12 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { TraceStep } from '../../../model/trace.ts';
 import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
-import type { LookPlan } from '../../../verify/traces/look-plan.ts';
+import type { SnapshotPlan } from '../../../verify/traces/look-plan.ts';
 import type { TracedRun } from '../../../verify/traces/traced-run.ts';
 import type { CapturedRun } from '../captured-run.ts';
 import type { SweptProgram } from './swept-program.ts';
 
-const lookMs = 10_000;
+const snapshotTimeoutMs = 10_000;
 
 export interface WatchedRun extends TracedRun {
   readonly program: CapturedRun;
@@ -18,7 +18,7 @@ export async function runTraced(
   cluster: ClusterConnection,
   swept: SweptProgram,
   limitMs: number | null,
-  plan?: LookPlan,
+  plan?: SnapshotPlan,
 ): Promise<WatchedRun> {
   const { setting } = swept;
   await cluster.request('trace', { isOn: true });
@@ -30,7 +30,7 @@ export async function runTraced(
   const signal = AbortSignal.any([setting.signal, lost.signal]);
   // With --leave-up, the cluster may outlive a signal, and its trace must then hold no connection.
   const stop = (): Promise<unknown> =>
-    cluster.request('trace', { isOn: false }, { signal: AbortSignal.timeout(lookMs) });
+    cluster.request('trace', { isOn: false }, { signal: AbortSignal.timeout(snapshotTimeoutMs) });
   const program = await swept.run(limitMs, signal, trapFired.signal).catch(async (error: unknown) => {
     await stop().catch(() => {});
     throw error;
@@ -43,17 +43,19 @@ async function followTrace(
   cluster: ClusterConnection,
   signal: AbortSignal,
   onTrap: () => void,
-  plan: LookPlan | undefined,
+  plan: SnapshotPlan | undefined,
 ): Promise<TracedRun> {
   const pages: (readonly TraceStep[])[] = [];
   for (;;) {
     const { steps, end } = await cluster.request('trace-next', {});
     pages.push(steps);
     if (steps.some(({ type }) => type === 'trap')) onTrap();
-    if (end !== undefined) return { ...markListedDeletes(pages.flat()), looks: plan?.looks ?? [], ...end };
+    if (end !== undefined)
+      return { ...markListedDeletes(pages.flat()), snapshots: plan?.snapshots ?? [], ...end };
     const only = plan?.follow(steps);
-    // Another worker may drop its database during the look. The rules then treat the data as unseen.
-    const data = only && (await readDataset(cluster, { withinMs: lookMs, signal }, only).catch(() => null));
+    // Another worker may drop its database during the snapshot. The rules then treat the data as unseen.
+    const data =
+      only && (await readDataset(cluster, { withinMs: snapshotTimeoutMs, signal }, only).catch(() => null));
     if (data) plan!.add(data);
   }
 }

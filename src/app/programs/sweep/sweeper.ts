@@ -137,7 +137,7 @@ export class Sweeper {
       result.doubts.add(
         'The kept server may have spent its retry on a connection that the reset had closed. Let --before-each send a request that makes it reconnect.',
       );
-    if (settings.some(({ job }) => !job.mayLook))
+    if (settings.some(({ job }) => !job.maySnapshot))
       result.warnings.push(
         'The program failed while replab paused it to read data before an erasure, so replab stopped that. Raise its timeouts.',
       );

@@ -41,7 +41,7 @@ export function listPictureLinks(
     .toSorted((a, b) => a.rank - b.rank || a.right - a.left - (b.right - b.left));
 }
 
-type LinkLook = Omit<PictureLink, 'left' | 'right'>;
+type LinkStyle = Omit<PictureLink, 'left' | 'right'>;
 
 /** Two nodes, and what waits to go from one to the other. */
 interface LinkEnds {
@@ -53,7 +53,7 @@ interface LinkEnds {
 }
 
 /** Puts the messages on a link. Two nodes that exchange one get a link for it, also if no data should flow there. */
-function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkLook | null {
+function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkStyle | null {
   const link = describeLink(a, b, story, loads);
   const tokens = [
     ...loads.listTokens(a.id, b.id).map((one) => ({ ...one, toRight: true })),
@@ -61,7 +61,7 @@ function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLo
   ];
   const [there, back] = [loads.labelWaiting(a, b), loads.labelWaiting(b, a)];
   if (tokens.length + there.length + back.length === 0) return link;
-  const bare: LinkLook = {
+  const bare: LinkStyle = {
     toLeft: false,
     toRight: false,
     isBroken: false,
@@ -94,7 +94,7 @@ function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLo
   };
 }
 
-function describeLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkLook | null {
+function describeLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLoads): LinkStyle | null {
   const { wires, glyphs } = story;
   const flow = { toRight: sendsTo(a, b, story), toLeft: sendsTo(b, a, story), isBroken: false };
   const hasFlow = flow.toLeft || flow.toRight;
@@ -125,7 +125,7 @@ function describeLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: Li
   return { ...broken, toRight, toLeft: !toRight, paint: 'caution', labels: [waiting, 'waiting'], rank: 2 };
 }
 
-function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkLook {
+function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkStyle {
   const { a, b, flow, waiting, loads } = ends;
   const { wires, glyphs, snapshot } = story;
   const slow = labelDirections(ends, story, (from, to) =>

@@ -25,12 +25,12 @@ export interface LinkToken {
 
 export interface TravelOptions {
   readonly before?: Observation | undefined;
-  /** For a live screen or a replay: the time since the look. Messages move on meanwhile, and links show rates. */
+  /** For a live screen or a replay: the time since the poll. Messages move on meanwhile, and links show rates. */
   readonly ageMs?: number | undefined;
   readonly moment?: PictureMoment | undefined;
 }
 
-/** The rate of a link is shown for this long after the look that has measured it. */
+/** The rate of a link is shown for this long after the poll that has measured it. */
 export const rateLastsMs = 3000;
 /** A few writes are seen one by one, so a link counts them only from this number on. */
 const minCounted = 8;
@@ -48,7 +48,7 @@ export class LinkLoads {
   readonly #spanMs: number | null = null;
   readonly #isCountWhole: boolean = true;
   readonly #fullLinks: ReadonlySet<string> | undefined;
-  /** The look has skipped no record for this long. */
+  /** The poll has skipped no record for this long. */
   readonly #knownMs: number;
 
   constructor(seen: Observation, story: PictureStory, { before, ageMs, moment }: TravelOptions) {
@@ -151,7 +151,7 @@ export class LinkLoads {
     return this.#spanMs === null ? this.#carried.get(`${from} ${to}`)?.at(-1) : undefined;
   }
 
-  /** False if the look has forgotten waiting messages, or if it has skipped records since the fault of the link began. */
+  /** False if the poll has forgotten waiting messages, or if it has skipped records since the fault of the link began. */
   #knowsAllWaiting(from: NodeId, to: NodeId): boolean {
     const { snapshot, wires } = this.#story;
     const ids = [...wires.cutBy(from, to), ...wires.slowedBy(from, to)];

@@ -66,7 +66,7 @@ export class ReplayTimeline {
     const [first, ...others] = eachShard(whole) as [Snapshot, ...Snapshot[]];
     const happened = countUntil(this.run.events, nowMs);
     const events = this.run.events.slice(Math.max(0, happened - maxEvents), happened);
-    const now = this.#observer.lookAt(nowMs);
+    const now = this.#observer.observeAt(nowMs);
     const command = findLastCommand(now);
     return {
       snapshot: { ...first, events: events.at(-1)?.seq ?? first.events },
@@ -76,7 +76,7 @@ export class ReplayTimeline {
       wires: connectivityOf(first),
       events,
       diff: { kind: 'none' },
-      observed: { now, before: command && this.#observer.lookAt(command.startMs - 0.001) },
+      observed: { now, before: command && this.#observer.observeAt(command.startMs - 0.001) },
       nowMs,
       silentMs: null,
     };

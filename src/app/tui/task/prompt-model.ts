@@ -80,7 +80,7 @@ export abstract class PromptModel {
   wantsRoom = false;
   protected readonly host: PromptHost;
   readonly #sandbox: Sandbox;
-  readonly #looks = new SerialQueue();
+  readonly #polls = new SerialQueue();
   #waiting: (() => Promise<void>)[] = [];
   #working: Promise<void> | null = null;
   #timer: NodeJS.Timeout | undefined;
@@ -102,7 +102,7 @@ export abstract class PromptModel {
   protected abstract escape(key: 'ctrl-c' | 'esc'): void;
 
   /** Called after each observation while no command runs. */
-  protected async afterLook(): Promise<void> {}
+  protected async afterPoll(): Promise<void> {}
 
   /** The lines that are no commands of replab. */
   protected listWords(): Readonly<Record<string, () => Promise<void> | void>> {
@@ -151,7 +151,7 @@ export abstract class PromptModel {
     this.#waiting = [];
     clearTimeout(this.#timer);
     this.#sandbox.interrupt();
-    await Promise.all([this.#working, this.#looks.drain()]);
+    await Promise.all([this.#working, this.#polls.drain()]);
     await this.#sandbox.close();
   }
 
@@ -274,8 +274,8 @@ export abstract class PromptModel {
     const { command, kind } = read;
     this.setDoing('running');
     const { interruption } = this.#sandbox;
-    // A look during a short command would take its messages from the film.
-    await this.#looks.run(() => Promise.resolve(this.#lookLater()));
+    // A poll during a short command would take its messages from the film.
+    await this.#polls.run(() => Promise.resolve(this.#pollLater()));
     if (interruption.aborted) return await this.#takeBack(command, false);
     if (kind === 'acts') this.before = command.words[0] === 'reset' ? undefined : (this.now ?? undefined);
     const step = await this.#sandbox.run(command);
@@ -285,7 +285,7 @@ export abstract class PromptModel {
     const output = kind === 'acts' ? (step.brief ?? step.said) : step.said;
     const isFailure = isRefusedStep(step) || step.verdict === 'mistake';
     this.answer({ output, ...(isFailure ? { paint: 'bad' } : {}) }, kind === 'looks' || isReporting(command));
-    await this.#look(kind === 'acts' ? 'film' : 'own');
+    await this.#poll(kind === 'acts' ? 'film' : 'own');
   }
 
   /** Nobody knows how much an interrupted command has done, so only a new cluster is certainly without it. */
@@ -314,7 +314,7 @@ export abstract class PromptModel {
     };
     this.starting = { done, total: setUp.length + commands.length };
     this.setDoing('starting a cluster');
-    await this.#looks.drain();
+    await this.#polls.drain();
     const failed = await this.#sandbox.start(onCommand);
     if (failed !== null) {
       const why = `The set-up stopped at \`${failed.text}\`. \`again\` repeats it.`;
@@ -327,13 +327,13 @@ export abstract class PromptModel {
     }
     this.before = undefined;
     this.filmed = null;
-    await this.#look('own');
+    await this.#poll('own');
     this.starting = null;
   }
 
-  /** `own` and `film`: the work of the queue asks. With `film`, the messages since the last look play in slow motion. */
-  #look(reason: 'timer' | 'own' | 'film'): Promise<void> {
-    return this.#looks.run(async () => {
+  /** `own` and `film`: the work of the queue asks. With `film`, the messages since the last poll play in slow motion. */
+  #poll(reason: 'timer' | 'own' | 'film'): Promise<void> {
+    return this.#polls.run(async () => {
       if (this.#isClosed || (reason === 'timer' && this.starting !== null)) return;
       const earlier = this.now;
       this.now = await this.#sandbox.observe();
@@ -344,14 +344,14 @@ export abstract class PromptModel {
       this.motion.choose(this.filmed);
       this.host.onChange();
       if (!this.#isClosed && (reason !== 'timer' || this.doing === null))
-        await this.afterLook().finally(() => this.#lookLater());
-      else this.#lookLater();
+        await this.afterPoll().finally(() => this.#pollLater());
+      else this.#pollLater();
     });
   }
 
-  #lookLater(): void {
+  #pollLater(): void {
     clearTimeout(this.#timer);
-    const look = (): void => void this.#look('timer').catch((error: unknown) => this.report(error));
-    if (!this.#isClosed) this.#timer = setTimeout(look, observeEveryMs);
+    const poll = (): void => void this.#poll('timer').catch((error: unknown) => this.report(error));
+    if (!this.#isClosed) this.#timer = setTimeout(poll, observeEveryMs);
   }
 }

@@ -11,8 +11,8 @@ import { stampContents } from '../../observe/observe-cluster.ts';
 import { drawGoal } from './goal.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
 
-/** A goal can read counters and times, which follow a change later. After so many looks, an idle cluster costs no more. */
-const looksAfterChange = 10;
+/** A goal can read counters and times, which follow a change later. After so many polls, an idle cluster costs no more. */
+const pollsAfterChange = 10;
 
 /**
  * A task on the screen. The parts of the goal that only look are tried on the learner's cluster. If none of them is missed, a
@@ -30,7 +30,7 @@ export class TaskModel extends PromptModel {
   /** The commands for which a check has begun by itself. */
   #tried: readonly CommandLine[] | null = null;
   #isTrying = false;
-  #looksLeft = 0;
+  #pollsLeft = 0;
   /** The verdict that the learner has seen. */
   #told: JudgedTask | null = null;
   /** The verdict after which Enter goes on, although it is not "right". */
@@ -94,16 +94,16 @@ export class TaskModel extends PromptModel {
     };
   }
 
-  protected override async afterLook(): Promise<void> {
+  protected override async afterPoll(): Promise<void> {
     const work = this.#work;
     const { commands } = work;
     const snapshot = this.now?.snapshot;
     const stamp = snapshot
       ? `${snapshot.cluster} ${stampContents(snapshot)} ${snapshot.faults.length} ${snapshot.health.notes.length}`
       : '';
-    if (this.#looked?.stamp !== stamp || this.doing !== null) this.#looksLeft = looksAfterChange;
-    if (this.#looksLeft === 0) return;
-    this.#looksLeft -= 1;
+    if (this.#looked?.stamp !== stamp || this.doing !== null) this.#pollsLeft = pollsAfterChange;
+    if (this.#pollsLeft === 0) return;
+    this.#pollsLeft -= 1;
     const findings: GoalFindings = snapshot ? await work.lookAtGoal() : new Map();
     this.#looked = { commands, stamp, findings };
     const mayBeRight = this.now !== null && [...findings.values()].every(({ isMet }) => isMet);

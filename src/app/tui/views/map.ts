@@ -22,7 +22,7 @@ export const mapView: View = (scene, { columns, rows }) => {
     before: observed?.before,
     selected: state.selected,
     isLive: true,
-    ageMs: scene.lookAgeMs ?? 0,
+    ageMs: scene.pollAgeMs ?? 0,
     moment: scene.moment,
   });
   const faults = faultLines(scene, columns - 1).map((line): Line => [' ', ...line]);
@@ -51,7 +51,7 @@ function explainBoxes({ keys }: Observation, isReplay: boolean): readonly string
     : [];
 }
 
-/** Snapshots come more often than looks at the values, so the newest of both are joined. The filter chooses keys. */
+/** Snapshots come more often than polls of the values, so the newest of both are joined. The filter chooses keys. */
 function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Observation {
   const { operations = [], keys = [], conflicts = [], traffic } = observed?.now ?? {};
   const isChosen = ({ key }: { readonly key: string | null }): boolean => passes(filter, key ?? '');

@@ -116,12 +116,12 @@ export class DriverConnection implements NodeConnection {
   ): Promise<Outcome | null> {
     const { points } = this.#cluster.kind.rules;
     if (after.length === 0 || points === undefined) return null;
-    const look = async (): Promise<Extract<Outcome, { readonly type: 'refused' }> | null> => {
+    const poll = async (): Promise<Extract<Outcome, { readonly type: 'refused' }> | null> => {
       const { point } = await driver.locate();
       if (point === null) return { type: 'refused', code: 'copying' };
       return await points.refuseUnseen(this.#cluster, snapshot, point, after);
     };
-    return await pollUntil(look, {
+    return await pollUntil(poll, {
       pauseMs,
       withinMs: Math.min(waitMs, end - 10 * pauseMs - performance.now()),
       signal: this.#ended.signal,

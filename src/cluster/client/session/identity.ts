@@ -55,7 +55,7 @@ export interface HoldOptions {
   readonly unread?: true;
 }
 
-const lookAgainMs = 15;
+const pollMs = 15;
 
 /**
  * Locks the record of a user. Waits for other commands of the same user, and throws `identity-busy` if they take too
@@ -98,7 +98,7 @@ async function takeLock(path: string, { cluster, as, withinMs, signal }: HoldOpt
     const file = lstatSync(path);
     if (file.isFile() && file.size > 0) truncateSync(path);
   }, undefined);
-  const lock = await pollUntil(() => lockFile(path), { pauseMs: lookAgainMs, withinMs, signal });
+  const lock = await pollUntil(() => lockFile(path), { pauseMs: pollMs, withinMs, signal });
   if (lock !== null) return lock;
   throw new ReplabError('identity-busy', { cluster: cluster.name, as, ...describeLimit(withinMs) });
 }

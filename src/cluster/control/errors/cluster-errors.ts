@@ -3,7 +3,7 @@ import {
   c,
   detail,
   endCause,
-  lookForIt,
+  adviseEffectCheck,
   notValidFault,
   remedy,
   row,
@@ -331,14 +331,14 @@ export const clusterErrors = {
     (f) => (f.look ? whetherDone(f) : whyLate(f)),
     (f) => {
       if (f.alternative) return `${endCause(f, '')} ${f.alternative}`.trim();
-      return endCause(f, f.look ? lookForIt(f) : `Give it more time: ${suggestTimeout(f)}.`);
+      return endCause(f, f.look ? adviseEffectCheck(f) : `Give it more time: ${suggestTimeout(f)}.`);
     },
     false,
   ),
 
   // The process itself.
-  interrupted: row<AbortFact>(exitCodes.interrupted, 'Interrupted.', whetherDone, lookForIt, false),
-  terminated: row<AbortFact>(exitCodes.terminated, 'Terminated.', whetherDone, lookForIt, false),
+  interrupted: row<AbortFact>(exitCodes.interrupted, 'Interrupted.', whetherDone, adviseEffectCheck, false),
+  terminated: row<AbortFact>(exitCodes.terminated, 'Terminated.', whetherDone, adviseEffectCheck, false),
   internal: row<'message' | 'thrownAt'>(
     internal,
     (f) => `This is a bug in replab${f.message === undefined ? '.' : `: ${f.message}`}`,

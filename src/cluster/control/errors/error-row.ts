@@ -130,17 +130,17 @@ export function seeEvents(facts: RowFacts): string {
 export type AbortFact = 'command' | 'look' | 'goesOn';
 
 /** Says whether an interrupted command may have had an effect. */
-export function whetherDone({ command, look, goesOn }: RowFacts<AbortFact>): string {
+export function whetherDone({ command, look: check, goesOn }: RowFacts<AbortFact>): string {
   if (typeof goesOn === 'string') return goesOn;
   const maybe = 'may have taken effect, or may still do so.';
-  if (typeof look === 'string') return `\`${command}\` ${maybe}`;
+  if (typeof check === 'string') return `\`${command}\` ${maybe}`;
   return command === undefined
     ? 'The command did not finish. It changes nothing.'
     : `A command that changes something ${maybe}`;
 }
 
-export function lookForIt({ command, look }: RowFacts<'command' | 'look'>): string {
-  if (typeof look === 'string') return `Check before you repeat it: \`${look}\`.`;
+export function adviseEffectCheck({ command, look: check }: RowFacts<'command' | 'look'>): string {
+  if (typeof check === 'string') return `Check before you repeat it: \`${check}\`.`;
   return command === undefined ? 'Run it again if you need it.' : 'Check what it did before you repeat it.';
 }
 

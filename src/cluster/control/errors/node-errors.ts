@@ -19,13 +19,13 @@ import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 const { notFound, refused, unknown } = exitCodes;
 
 /** Advice after an unknown outcome: end the cause first, because a read would fail for the same reason as the write. */
-export function lookFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): string {
-  const look = (command: string, ...words: string[]): string =>
+export function adviseCheckFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): string {
+  const formatCheck = (command: string, ...words: string[]): string =>
     afterRemedy(facts, `\`${formatAdvice(advise(command, facts.cluster ?? null, words))}\``);
   if (facts.sql === true)
-    return `A second transaction could change the rows again. Before you repeat it, read them with a SELECT or look for its entry: ${look('log')}.`;
-  if (typeof facts.key !== 'string') return `Check before you repeat it: ${look('status')}.`;
-  return `Read the key before you repeat the write: ${look('get', wordOf(facts.key))}.`;
+    return `A second transaction could change the rows again. Before you repeat it, read them with a SELECT or look for its entry: ${formatCheck('log')}.`;
+  if (typeof facts.key !== 'string') return `Check before you repeat it: ${formatCheck('status')}.`;
+  return `Read the key before you repeat the write: ${formatCheck('get', wordOf(facts.key))}.`;
 }
 
 function sayServerError({ serverError }: RowFacts<'serverError'>): string | null {
@@ -189,19 +189,20 @@ export const nodeErrors = {
     (f) =>
       f.isBelowQuorum ? 'Too few replicas confirmed the write.' : 'The write was not acknowledged in time.',
     (f) => (f.isBelowQuorum ? `${f.detail}. ${because(f, '')}`.trim() : whereWritten(f)),
-    (f) => `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${lookFirst(f)}`,
+    (f) =>
+      `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${adviseCheckFirst(f)}`,
   ),
   recovered: row<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     'The node recovered from a failure before the write was acknowledged.',
     (f) => because(f, 'The node committed the write, but other replicas had not confirmed it yet.'),
-    lookFirst,
+    adviseCheckFirst,
   ),
   'commit-failed': row<CauseFact | 'database' | 'sql' | 'key' | 'context'>(
     unknown,
     'The node failed while it committed the write.',
     (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
-    lookFirst,
+    adviseCheckFirst,
   ),
   'partly-done': row<'context' | 'source' | 'line'>(
     unknown,
@@ -220,18 +221,18 @@ export const nodeErrors = {
     unknown,
     (f) => `${f.node ?? 'The node'} was stopped before the write was acknowledged.`,
     'Other replicas may or may not have it.',
-    (f) => lookFirst(f.node ? { ...f, remedy: advise('start', f.cluster ?? null, [f.node]) } : f),
+    (f) => adviseCheckFirst(f.node ? { ...f, remedy: advise('start', f.cluster ?? null, [f.node]) } : f),
   ),
   'no-answer': row<CauseFact | RequestFact | 'within'>(
     unknown,
     (f) => `${f.node ?? 'The node'} did not answer within ${f.within}.`,
     (f) => because(f, 'A fault may hold back the request or its answer.'),
-    lookFirst,
+    adviseCheckFirst,
   ),
   'connection-lost': row<CauseFact | RequestFact | 'serverError'>(
     unknown,
     (f) => `The connection to ${f.node ?? 'the node'} broke before it answered.`,
     (f) => sayServerError(f) ?? because(f, 'The node died or was cut off; it may have done the write.'),
-    lookFirst,
+    adviseCheckFirst,
   ),
 };

@@ -1,6 +1,6 @@
 import { afterRemedy, because, c, detail, endCause, remedy, row, seeStatus } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import { lookFirst } from './node-errors.ts';
+import { adviseCheckFirst } from './node-errors.ts';
 import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { refused, unknown } = exitCodes;
@@ -226,7 +226,7 @@ export const leaderErrors = {
     unknown,
     'The leader stepped down before the write was acknowledged.',
     'It learned of a newer leader, or no majority answered it. The next leader may or may not have the write.',
-    lookFirst,
+    adviseCheckFirst,
   ),
   'not-sent': row<CauseFact | RequestFact | 'within'>(
     refused,

@@ -157,11 +157,11 @@ function holds(inForce: SettingTexts, settings: SettingTexts): boolean {
 async function skipEntry(dependencies: OperatorDependencies, id: NodeId): Promise<Methods['skip']['result']> {
   const { spec, sampler, events } = dependencies;
   const node = findRunning(dependencies, id);
-  const look = async () => {
+  const poll = async () => {
     const { reports } = await sampler.fresh();
     return shardsOf(spec.shards).map((shard) => logsOf(reports, shard).find((one) => one.id === id)?.status);
   };
-  const statuses = await look();
+  const statuses = await poll();
   const shard = statuses.findIndex((status) => status?.stopped !== null);
   if (shard < 0) return { changed: false, event: events.last, skipped: null, reason: null, halted: null };
   const status = statuses[shard];
@@ -172,7 +172,7 @@ async function skipEntry(dependencies: OperatorDependencies, id: NodeId): Promis
   const outcome = (await node.process?.operate({ kind: 'skip' }, shard, operateMs)) ?? null;
   if (outcome === null) throw new ReplabError('no-answer', { ...facts, within: `${operateMs / 1000}s` });
   if (outcome.type !== 'ok') throw errorOfOutcome(outcome, facts)!;
-  const halted = (await look())[shard]?.stopped ?? null;
+  const halted = (await poll())[shard]?.stopped ?? null;
   const skipped = formatPosition(outcome.at);
   const event =
     events.after(0).findLast((one) => one.node === id && one.name === 'skipped')?.seq ?? events.last;

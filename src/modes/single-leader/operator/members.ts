@@ -92,14 +92,14 @@ async function awaitReconnection(
   removal: Removal,
 ): Promise<readonly LedShard[]> {
   const isDone = (shards: readonly LedShard[]): boolean => !shards.some(suspectsReachableNode);
-  const look = async (round: number): Promise<readonly LedShard[]> => {
+  const poll = async (round: number): Promise<readonly LedShard[]> => {
     if (round > 1) removal.refuseIfEnded();
     const shards = await findLeaders(dependencies);
     if (round === 1 && !isDone(shards))
       removal.item({ progress: 'waiting until the leader hears all nodes that run' });
     return shards;
   };
-  return await pollUntil(look, { pauseMs: growingPause(minPauseMs), withinMs: reconnectMs, isDone });
+  return await pollUntil(poll, { pauseMs: growingPause(minPauseMs), withinMs: reconnectMs, isDone });
 }
 
 function suspectsReachableNode({ leader, answered }: LedShard): boolean {
@@ -107,7 +107,7 @@ function suspectsReachableNode({ leader, answered }: LedShard): boolean {
 }
 
 async function findLeaders(dependencies: OperatorDependencies): Promise<readonly LedShard[]> {
-  return (await lookAtShards(dependencies)).map((seen, shard) => {
+  return (await pollShards(dependencies)).map((seen, shard) => {
     if (seen !== null) return seen;
     throw new ReplabError('no-leader', {
       cluster: dependencies.spec.name,
@@ -120,7 +120,7 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
  * Null for a shard without a leader. Nodes that a fault cuts off from the leader are left out, because it may not suspect
  * them yet, and a majority that needs them would stop the cluster.
  */
-async function lookAtShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
+async function pollShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
   const { sampler, spec } = dependencies;
   const { reports } = await sampler.fresh();
   const reaches = dependencies.faults.readCuts();
@@ -141,7 +141,7 @@ async function awaitRemoval(
   const withinMs = confirmMs + 4 * longestRoundTripMs(regions);
   removal.item({ progress: `waiting until the other nodes no longer count on ${node}` });
   const findOpen = async () => {
-    const open = (await lookAtShards(dependencies)).map((seen) =>
+    const open = (await pollShards(dependencies)).map((seen) =>
       seen === null ? { detail: 'the leader was lost during the change' } : findUnconfirmed(node, seen),
     );
     const shard = open.findIndex((one) => one !== null);

@@ -39,7 +39,7 @@ export interface PromoteOptions {
   readonly call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>;
 }
 
-type Look = () => Promise<readonly AnsweredNode[]>;
+type NodesPoll = () => Promise<readonly AnsweredNode[]>;
 
 type Params = Methods['promote']['params'] & { readonly shard: number };
 
@@ -83,8 +83,8 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const look = async () => logsOf((await dependencies.sampler.fresh()).reports, shard, among);
-  const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, look);
+  const poll = async () => logsOf((await dependencies.sampler.fresh()).reports, shard, among);
+  const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';
     const led = { node: nodeOfDisk(promoted.epoch.disk), shard, epoch: formatEpoch(promoted.epoch) };
@@ -93,7 +93,7 @@ export async function promoteNode(
   }
   const state = nodes.find((one) => one.id === id)?.state ?? null;
   const facts = { cluster, node: id, state, ...shardField(dependencies, shard) };
-  const error = await blameJoin(look, errorOf(promoted, facts));
+  const error = await blameJoin(poll, errorOf(promoted, facts));
   if (event !== null)
     events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
@@ -138,12 +138,12 @@ async function carryOut(
   { nodes }: OperatorDependencies,
   shard: number,
   steps: PromotionSteps,
-  look: Look,
+  poll: NodesPoll,
 ): Promise<{ readonly promoted: Promoted; readonly heldMs: number | null; readonly killed: boolean }> {
   let killed = false;
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
-    if (step.do === 'look') return { answered: await look(), nowMs: performance.now() };
+    if (step.do === 'look') return { answered: await poll(), nowMs: performance.now() };
     if (step.do === 'kill') {
       const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
       killed = acted?.changed === true;
@@ -171,9 +171,9 @@ async function carryOut(
 }
 
 /** A node that still joins may have no data at all, so its error must not offer `--force`. */
-async function blameJoin(look: Look, error: ReplabError): Promise<ReplabError> {
+async function blameJoin(poll: NodesPoll, error: ReplabError): Promise<ReplabError> {
   if (!hasErrorCode(error, ...forcibleErrors)) return error;
-  const answered = await look();
+  const answered = await poll();
   const own = answered.find(({ id }) => id === error.facts['node']);
   if (own === undefined) return error;
   const best = newestLeader(answered) ?? successorOf(answered)!;

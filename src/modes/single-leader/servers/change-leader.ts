@@ -15,10 +15,10 @@ import { findRunning } from '../operator/running-node.ts';
 import {
   epochOfServer,
   findServer,
-  lookAtAll,
-  lookUntil,
+  pollAllServers,
+  pollServers,
   type LiveServer,
-  type ServersLook,
+  type RoundSnapshot,
 } from './look.ts';
 import { readLeaderRecord, recordLeader } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
@@ -47,16 +47,16 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
   const { node, way, force } = change;
   const cluster = world.spec.name;
   if (node !== null) findRunning(world, node);
-  const look = await lookAtAll(world);
-  const { leader, servers } = look;
-  if (node !== null && findServer(look, node) === null)
+  const snapshot = await pollAllServers(world);
+  const { leader, servers } = snapshot;
+  if (node !== null && findServer(snapshot, node) === null)
     throw new ReplabError('node-silent', { cluster, node });
   if (leader?.id === node && (leader.control.elect !== undefined || readLeaderRecord(world).node === node))
-    return { ...describeChange(world, look, leader), changed: false };
+    return { ...describeChange(world, snapshot, leader), changed: false };
   if (servers.length === 0) throw new ReplabError('no-follower', { cluster });
   const { elect, steps } = (leader ?? servers[0]!).control;
   if (elect !== undefined)
-    return await awaitElection(world, look, change).catch((error: unknown) => {
+    return await awaitElection(world, snapshot, change).catch((error: unknown) => {
       world.events.append(node, 'promote-failed', { why: nameFailure(error) });
       throw error;
     });
@@ -68,11 +68,11 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
     });
   if (way === 'switchover' && leader === null) throw new ReplabError('no-leader', { cluster });
   const handsOver = leader !== null && leader.id !== node && !force && way !== 'failover';
-  return handsOver ? await handOver(world, look, node) : await takeOver(world, look, change);
+  return handsOver ? await handOver(world, snapshot, node) : await takeOver(world, snapshot, change);
 }
 
-function describeChange(world: ChangeWorld, look: ServersLook, leader: LiveServer): ChangedLeader {
-  const led = { node: leader.id, shard: 0, epoch: epochOfServer(look, leader) };
+function describeChange(world: ChangeWorld, snapshot: RoundSnapshot, leader: LiveServer): ChangedLeader {
+  const led = { node: leader.id, shard: 0, epoch: epochOfServer(snapshot, leader) };
   return {
     changed: true,
     event: world.events.last,
@@ -86,12 +86,12 @@ function describeChange(world: ChangeWorld, look: ServersLook, leader: LiveServe
 
 function chooseHeir(
   world: ChangeWorld,
-  look: ServersLook,
+  snapshot: RoundSnapshot,
   { node, among }: Partial<LeaderChange>,
 ): LiveServer {
   const cluster = world.spec.name;
-  const heirs = listHeirs(look.servers, look.lineage).filter(({ id }) => among?.includes(id) ?? true);
-  const named = findServer(look, node ?? null);
+  const heirs = listHeirs(snapshot.servers, snapshot.lineage).filter(({ id }) => among?.includes(id) ?? true);
+  const named = findServer(snapshot, node ?? null);
   if (named !== null && !named.status.leads && !heirs.includes(named))
     throw new ReplabError('still-joining', {
       cluster,
@@ -103,13 +103,17 @@ function chooseHeir(
   return heir;
 }
 
-async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | null): Promise<ChangedLeader> {
+async function handOver(
+  world: ChangeWorld,
+  first: RoundSnapshot,
+  node: NodeId | null,
+): Promise<ChangedLeader> {
   const old = first.leader!;
   const near = first.servers.filter(({ id }) => world.faults.linksPass(id, old.id)).map(({ id }) => id);
   const { id } = chooseHeir(world, first, node === null ? { among: near } : { node });
-  const hasAll = (look: ServersLook, mark: LiveServer): boolean => {
-    const heir = findServer(look, id);
-    return heir !== null && judgeServer(look.lineage, heir.status, mark.status) === 'yes';
+  const hasAll = (snapshot: RoundSnapshot, mark: LiveServer): boolean => {
+    const heir = findServer(snapshot, id);
+    return heir !== null && judgeServer(snapshot.lineage, heir.status, mark.status) === 'yes';
   };
   if (!near.includes(id)) throw refuseHandover(world, first, old, id);
   const heldAtMs = performance.now();
@@ -119,11 +123,17 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
     const others = listHeirs(first.servers, first.lineage).filter((one) => one.id !== id);
     for (const other of others) world.detached.add(other.id);
     await Promise.allSettled(others.map(({ control }) => finishStep(control.steps!.detach())));
-    const mark = findServer(await lookAtAll(world), old.id);
+    const mark = findServer(await pollAllServers(world), old.id);
     if (mark === null) throw new ReplabError('node-silent', { cluster: world.spec.name, node: old.id });
-    const look = await lookUntil(world, handoverMs, (one) => hasAll(one, mark));
-    if (!hasAll(look, mark)) throw refuseHandover(world, look, mark, id);
-    const promoted = await promoteServer(world, look, findServer(look, id)!, { handover: true }, heldAtMs);
+    const snapshot = await pollServers(world, handoverMs, (one) => hasAll(one, mark));
+    if (!hasAll(snapshot, mark)) throw refuseHandover(world, snapshot, mark, id);
+    const promoted = await promoteServer(
+      world,
+      snapshot,
+      findServer(snapshot, id)!,
+      { handover: true },
+      heldAtMs,
+    );
     world.handedOver.add(old.id);
     return { ...promoted, from: old.id, replaced: old.id, heldMs: Math.round(performance.now() - heldAtMs) };
   } catch (error) {
@@ -137,25 +147,30 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
   }
 }
 
-function refuseHandover(world: ChangeWorld, look: ServersLook, old: LiveServer, node: NodeId): ReplabError {
+function refuseHandover(
+  world: ChangeWorld,
+  snapshot: RoundSnapshot,
+  old: LiveServer,
+  node: NodeId,
+): ReplabError {
   const facts = { cluster: world.spec.name, node };
-  const heir = findServer(look, node);
+  const heir = findServer(snapshot, node);
   if (heir === null) return new ReplabError('node-silent', facts);
   const missing = Math.max(0, old.status.received - heir.status.received);
   return new ReplabError('not-reached', {
     ...facts,
     leader: old.id,
-    position: formatEnd(look, heir),
-    leaderPosition: formatEnd(look, old),
-    missing: missing === 0 ? 0 : formatDistance(missing, look.unit),
-    ...(missing > 0 && { ahead: old.id, aheadPosition: formatEnd(look, old) }),
+    position: formatEnd(snapshot, heir),
+    leaderPosition: formatEnd(snapshot, old),
+    missing: missing === 0 ? 0 : formatDistance(missing, snapshot.unit),
+    ...(missing > 0 && { ahead: old.id, aheadPosition: formatEnd(snapshot, old) }),
   });
 }
 
 /** The followers first stop taking entries, so that no write is acknowledged after their logs were compared. */
 async function takeOver(
   world: ChangeWorld,
-  first: ServersLook,
+  first: RoundSnapshot,
   change: LeaderChange,
 ): Promise<ChangedLeader> {
   const { nodes, detached, spec } = world;
@@ -171,35 +186,36 @@ async function takeOver(
   const ended = await Promise.allSettled(followers.map(({ control }) => finishStep(control.steps!.detach())));
   const failed = followers.find((_, i) => ended[i]!.status === 'rejected');
   if (failed !== undefined) throw new ReplabError('node-silent', { cluster: spec.name, node: failed.id });
-  const look = await lookAtAll(world);
-  const silent = followers.find(({ id }) => findServer(look, id) === null);
+  const snapshot = await pollAllServers(world);
+  const silent = followers.find(({ id }) => findServer(snapshot, id) === null);
   if (silent !== undefined) throw new ReplabError('node-silent', { cluster: spec.name, node: silent.id });
-  const heir = chooseHeir(world, look, change);
-  refuseIfBehind(world, look, heir, change);
-  const promoted = await promoteServer(world, look, heir, { handover: false, force: change.force });
+  const heir = chooseHeir(world, snapshot, change);
+  refuseIfBehind(world, snapshot, heir, change);
+  const promoted = await promoteServer(world, snapshot, heir, { handover: false, force: change.force });
   return { ...promoted, replaced, killed };
 }
 
 function refuseIfBehind(
   world: ChangeWorld,
-  look: ServersLook,
+  snapshot: RoundSnapshot,
   heir: LiveServer,
   { force, among }: LeaderChange,
 ): void {
-  const best = listHeirs(look.servers, look.lineage).find(({ id }) => among?.includes(id) ?? true);
-  if (force || best === undefined || judgeServer(look.lineage, heir.status, best.status) === 'yes') return;
+  const best = listHeirs(snapshot.servers, snapshot.lineage).find(({ id }) => among?.includes(id) ?? true);
+  if (force || best === undefined || judgeServer(snapshot.lineage, heir.status, best.status) === 'yes')
+    return;
   throw new ReplabError('behind', {
     cluster: world.spec.name,
     node: heir.id,
     ahead: best.id,
-    position: formatEnd(look, heir),
-    aheadPosition: formatEnd(look, best),
+    position: formatEnd(snapshot, heir),
+    aheadPosition: formatEnd(snapshot, best),
   });
 }
 
 async function promoteServer(
   world: ChangeWorld,
-  before: ServersLook,
+  before: RoundSnapshot,
   heir: LiveServer,
   fields: { readonly force?: boolean; readonly handover: boolean },
   heldAtMs?: number,
@@ -210,18 +226,18 @@ async function promoteServer(
   recordLeader(world, id, false);
   world.detached.delete(id);
   const failure = await finishStep(beginLeading(before, heir)).then(() => null, messageOf);
-  const look = await lookUntil(
+  const snapshot = await pollServers(
     world,
     failure === null ? stepMs : 0,
     ({ leader }) => leader?.id === id || heir.node.process === null,
   );
-  if (look.leader?.id !== id)
+  if (snapshot.leader?.id !== id)
     throw new ReplabError('not-taken-over', {
       cluster: world.spec.name,
       node: id,
       detail: failure ?? 'It does not answer as a leader',
     });
-  const changed = describeChange(world, look, look.leader);
+  const changed = describeChange(world, snapshot, snapshot.leader);
   world.events.append(id, 'promoted', {
     epoch: changed.epoch,
     handover: fields.handover,
@@ -231,7 +247,10 @@ async function promoteServer(
 }
 
 /** An old leader that still leads needs a new branch too. Otherwise later failovers would prefer the branch that it replaces. */
-async function beginLeading({ lineage }: ServersLook, { control, status, node }: LiveServer): Promise<void> {
+async function beginLeading(
+  { lineage }: RoundSnapshot,
+  { control, status, node }: LiveServer,
+): Promise<void> {
   const steps = control.steps!;
   if (status.leads && status.branch === lineage.at(-1)?.branch) return await steps.holdWrites(false);
   if (status.leads && (await steps.resign()) === 'restart') await node.restart(node.process!);
@@ -242,7 +261,7 @@ async function beginLeading({ lineage }: ServersLook, { control, status, node }:
 
 async function awaitElection(
   world: ChangeWorld,
-  first: ServersLook,
+  first: RoundSnapshot,
   change: LeaderChange,
 ): Promise<ChangedLeader> {
   const { node, killsOld = false } = change;
@@ -250,7 +269,7 @@ async function awaitElection(
   const lost = world.nodes.find(
     ({ id }) => id === readLeaderRecord(world).node && findServer(first, id) === null,
   );
-  const isChanged = ({ leader }: ServersLook): boolean =>
+  const isChanged = ({ leader }: RoundSnapshot): boolean =>
     leader !== null && leader.id !== old?.id && leader.id === (node ?? leader.id);
   const isDecided = isChanged(await outwaitElection(world, first));
   const event = isDecided
@@ -267,10 +286,10 @@ async function awaitElection(
       return messageOf(error);
     },
   );
-  const look = await lookUntil(world, failure === null ? stepMs : 0, isChanged);
-  if (isChanged(look))
+  const snapshot = await pollServers(world, failure === null ? stepMs : 0, isChanged);
+  if (isChanged(snapshot))
     return {
-      ...describeChange(world, look, look.leader!),
+      ...describeChange(world, snapshot, snapshot.leader!),
       event,
       from: asked === old && !isDecided && old.control.handsOver === true ? old.id : null,
       replaced: old?.id ?? (killed ? lost!.id : null),
@@ -279,17 +298,17 @@ async function awaitElection(
   throw new ReplabError('not-taken-over', {
     cluster: world.spec.name,
     node,
-    leader: look.leader?.id ?? null,
+    leader: snapshot.leader?.id ?? null,
     detail: failure ?? 'The servers choose their leader themselves, and have not chosen another one',
   });
 }
 
-/** An order during an election would be ignored, or would start a rival one. Returns a look from after the election. */
-async function outwaitElection(world: ChangeWorld, first: ServersLook): Promise<ServersLook> {
-  let look = first;
+/** An order during an election would be ignored, or would start a rival one. Returns a snapshot from after the election. */
+async function outwaitElection(world: ChangeWorld, first: RoundSnapshot): Promise<RoundSnapshot> {
+  let snapshot = first;
   const isOver = async (round: number): Promise<boolean> => {
-    if (round > 1) look = await lookAtAll(world);
-    const { servers, leader } = look;
+    if (round > 1) snapshot = await pollAllServers(world);
+    const { servers, leader } = snapshot;
     const answers = await Promise.all(
       servers.map(({ id, control }) =>
         within(control.isElecting?.(id === leader?.id) ?? Promise.resolve(false), 1000).catch(() => false),
@@ -298,14 +317,14 @@ async function outwaitElection(world: ChangeWorld, first: ServersLook): Promise<
     return !answers.includes(true);
   };
   await pollUntil(isOver, { pauseMs: 50, withinMs: handoverMs });
-  return look;
+  return snapshot;
 }
 
 function nameFailure(error: unknown): string {
   return error instanceof ReplabError ? error.code : messageOf(error);
 }
 
-function formatEnd({ lineage }: ServersLook, { status }: LiveServer): string {
+function formatEnd({ lineage }: RoundSnapshot, { status }: LiveServer): string {
   return formatPosition(positionOfServer(lineage, status, status.received));
 }
 

@@ -2,7 +2,7 @@ import { parseDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { listHeirs } from '../../../replication/single-leader/servers/servers.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import type { LiveServer, ServersLook } from './look.ts';
+import type { LiveServer, RoundSnapshot } from './look.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 
@@ -34,13 +34,13 @@ export class LeaderLossDetector {
     this.#contacts.clear();
   }
 
-  detect(look: ServersLook): LeaderLoss | null {
-    const { failover = 'manual', 'election-timeout': timeout = '1500ms' } = look.options;
+  detect(snapshot: RoundSnapshot): LeaderLoss | null {
+    const { failover = 'manual', 'election-timeout': timeout = '1500ms' } = snapshot.options;
     const nowMs = performance.now();
-    const heirs = listHeirs(look.servers, look.lineage);
+    const heirs = listHeirs(snapshot.servers, snapshot.lineage);
     for (const { id, state } of this.#dependencies.nodes) if (state !== 'running') this.#contacts.delete(id);
     const missing = heirs.filter((server) => {
-      const { missingSinceMs } = this.#noteContact(server, look, nowMs);
+      const { missingSinceMs } = this.#noteContact(server, snapshot, nowMs);
       return missingSinceMs !== null && nowMs - missingSinceMs >= parseDuration(timeout)!;
     });
     if (failover === 'manual') return null;
@@ -56,13 +56,13 @@ export class LeaderLossDetector {
   }
 
   /** A follower that is still connecting to a healthy leader does not miss it, nor does one that hears an old leader. */
-  #noteContact({ id, status }: LiveServer, look: ServersLook, nowMs: number): Contact {
+  #noteContact({ id, status }: LiveServer, snapshot: RoundSnapshot, nowMs: number): Contact {
     const { node: leader } = readLeaderRecord(this.#dependencies);
     const known = this.#contacts.get(id);
     const before =
       known?.leader === leader ? known : { hasHeard: false, goodMs: nowMs, missingSinceMs: null };
     const runs = this.#dependencies.nodes.some((node) => node.id === leader && node.state === 'running');
-    const isVacant = look.servers.some((one) => one.id === leader && !one.status.leads);
+    const isVacant = snapshot.servers.some((one) => one.id === leader && !one.status.leads);
     const isHealthy = runs && !isVacant && this.#dependencies.faults.linksPass(id, leader);
     const misses = isVacant || (!status.hearsSource && (before.hasHeard || !isHealthy));
     const contact = {

@@ -9,7 +9,7 @@ import { findCommonOffset } from '../../../replication/single-leader/servers/lin
 import { countSyncFollowers } from '../../../replication/single-leader/servers/options.ts';
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
-import { findServer, type LiveServer, type ServersLook } from './look.ts';
+import { findServer, type LiveServer, type RoundSnapshot } from './look.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import { isOneOf } from '../../../replication/events/event.ts';
 
@@ -53,22 +53,22 @@ export class DropLedger {
     });
   }
 
-  note(look: ServersLook): void {
+  note(snapshot: RoundSnapshot): void {
     const { events, record } = this.#world;
-    const [old, { leader }] = [this.#leader, look];
+    const [old, { leader }] = [this.#leader, snapshot];
     if (record.now.attached !== undefined || leader?.id !== readLeaderRecord(this.#world).node) return;
     this.#leader = {
       ...leader,
       disk: leader.node.disk,
       since: old?.id === leader.id ? old.since : events.last,
     };
-    this.#noteRewrite(look, leader);
+    this.#noteRewrite(snapshot, leader);
     if (old !== null && old.id !== leader.id && old.control.openTail !== undefined) {
-      this.#takeBack(look, leader);
-      if (this.#heir !== leader.id || leader.control.steps === undefined) this.#open(look, old, leader);
+      this.#takeBack(snapshot, leader);
+      if (this.#heir !== leader.id || leader.control.steps === undefined) this.#open(snapshot, old, leader);
     }
     for (const fork of this.#forks)
-      if (findServer(look, fork.old.id)?.status.leads === false) void this.#read(fork, true);
+      if (findServer(snapshot, fork.old.id)?.status.leads === false) void this.#read(fork, true);
   }
 
   /** Brings the files up to date, and returns what the disk has refused. `rejoining`: the node that gives up its log. */
@@ -80,15 +80,15 @@ export class DropLedger {
     return [...this.#unsaved.values()];
   }
 
-  #open(look: ServersLook, old: SeenLeader, next: LiveServer): void {
-    const offset = findFork(look, old, next);
+  #open(snapshot: RoundSnapshot, old: SeenLeader, next: LiveServer): void {
+    const offset = findFork(snapshot, old, next);
     const reader = offset === null ? null : old.control.openTail!(old.status, offset, next.control);
     const why = reader === null ? `shares no known point with that of ${next.id}` : 'was not read';
     const drop = {
       event: this.#world.events.last,
       from: old.id,
       to: next.id,
-      acknowledged: this.#judgeAnswers(look, old, offset ?? 0, reader),
+      acknowledged: this.#judgeAnswers(snapshot, old, offset ?? 0, reader),
       ...createUnknownTail(`the log of ${old.id} ${why}`),
     };
     const fork = { old, offset, reader, drop, isCurrent: false };
@@ -99,19 +99,19 @@ export class DropLedger {
 
   /** A commit was not acknowledged if too few followers can have had it. */
   #judgeAnswers(
-    look: ServersLook,
+    snapshot: RoundSnapshot,
     old: SeenLeader,
     offset: number,
     reader: TailReader | null,
   ): FailoverDrop['acknowledged'] {
     const ids = this.#world.nodes.map(({ id }) => id);
-    const needed = countSyncFollowers(look.options, ids);
+    const needed = countSyncFollowers(snapshot.options, ids);
     if (needed === 0) return 'yes';
     const holders = ids.filter((id) => {
-      const status = findServer(look, id)?.status;
-      if (id === old.id || id === look.leader!.id) return false;
+      const status = findServer(snapshot, id)?.status;
+      if (id === old.id || id === snapshot.leader!.id) return false;
       if (status === undefined || (status.source === old.id && status.hearsSource)) return true;
-      return judgeServer(look.lineage, look.leader!.status, status) !== 'yes';
+      return judgeServer(snapshot.lineage, snapshot.leader!.status, status) !== 'yes';
     });
     const hasOlderCommits = old.status.ancestors.some((end) => end.offset > offset);
     const hasLostCopy = this.#world.events
@@ -142,10 +142,10 @@ export class DropLedger {
   }
 
   /** A later leader can have the log that an earlier failover left behind. */
-  #takeBack(look: ServersLook, next: LiveServer): void {
+  #takeBack(snapshot: RoundSnapshot, next: LiveServer): void {
     for (const fork of this.#forks) {
       const { old, offset } = fork;
-      if (offset === null || (findFork(look, old, next) ?? 0) <= offset) continue;
+      if (offset === null || (findFork(snapshot, old, next) ?? 0) <= offset) continue;
       this.#forks = this.#forks.filter((one) => one !== fork);
       const unknown =
         old.id === next.id ? null : `${next.id} took over later, with more of the log of ${old.id}`;
@@ -163,7 +163,7 @@ export class DropLedger {
     this.#isClosed = true;
   }
 
-  #noteRewrite({ lineage }: ServersLook, leader: LiveServer): void {
+  #noteRewrite({ lineage }: RoundSnapshot, leader: LiveServer): void {
     if (this.#isRewritten || !lineage.some(({ isRewritten }) => isRewritten)) return;
     this.#isRewritten = true;
     const tail = createUnknownTail(
@@ -189,7 +189,7 @@ export class DropLedger {
 }
 
 /** The old leader has probably written more since its last answer, so its log counts as endless. */
-function findFork({ lineage }: ServersLook, old: LiveServer, next: LiveServer): number | null {
+function findFork({ lineage }: RoundSnapshot, old: LiveServer, next: LiveServer): number | null {
   const [a, b] = [old.status.branch, next.status.branch];
   if (a === null || b === null) return null;
   return findCommonOffset(lineage, { branch: a, offset: Infinity }, { branch: b, offset: Infinity });

@@ -18,7 +18,7 @@ export interface LiveServer extends AnsweredServer {
 }
 
 /** The servers that answered in one round of probes. */
-export interface ServersLook {
+export interface RoundSnapshot {
   readonly servers: readonly LiveServer[];
   /** The newest leader that answered. */
   readonly leader: LiveServer | null;
@@ -27,7 +27,7 @@ export interface ServersLook {
   readonly unit: string;
 }
 
-export function lookAtRound(dependencies: OperatorDependencies, round: Round): ServersLook {
+export function snapshotOfRound(dependencies: OperatorDependencies, round: Round): RoundSnapshot {
   const { cluster, shards } = judgeRound(dependencies, round);
   const servers = dependencies.nodes.flatMap((node): readonly LiveServer[] => {
     const status = round.reports.get(node.id)?.replicas[0] as ServerStatus | undefined;
@@ -43,31 +43,31 @@ export function lookAtRound(dependencies: OperatorDependencies, round: Round): S
   };
 }
 
-/** Probes until `isDone` or the end of the time, and returns the last look. The pause stays short, because writes may wait. */
-export function lookUntil(
+/** Probes until `isDone` or the end of the time, and returns the last snapshot. The pause stays short, because writes may wait. */
+export function pollServers(
   dependencies: OperatorDependencies,
   withinMs: number,
-  isDone: (look: ServersLook) => boolean,
-): Promise<ServersLook> {
-  const probe = async (): Promise<ServersLook> => {
-    const look = lookAtRound(dependencies, await dependencies.sampler.fresh());
+  isDone: (snapshot: RoundSnapshot) => boolean,
+): Promise<RoundSnapshot> {
+  const probe = async (): Promise<RoundSnapshot> => {
+    const snapshot = snapshotOfRound(dependencies, await dependencies.sampler.fresh());
     dependencies.roster.changes.refuseIfClosed();
-    return look;
+    return snapshot;
   };
   return pollUntil(probe, { pauseMs: 15, withinMs, isDone });
 }
 
 /** A busy server may miss a probe. A decision without it could choose a log that lacks writes. */
-export function lookAtAll(dependencies: OperatorDependencies): Promise<ServersLook> {
-  return lookUntil(dependencies, 5000, ({ servers }) =>
+export function pollAllServers(dependencies: OperatorDependencies): Promise<RoundSnapshot> {
+  return pollServers(dependencies, 5000, ({ servers }) =>
     dependencies.nodes.every(({ id, state }) => state !== 'running' || servers.some((one) => one.id === id)),
   );
 }
 
-export function findServer({ servers }: ServersLook, id: NodeId | null): LiveServer | null {
+export function findServer({ servers }: RoundSnapshot, id: NodeId | null): LiveServer | null {
   return servers.find((one) => one.id === id) ?? null;
 }
 
-export function epochOfServer({ lineage }: ServersLook, { status }: AnsweredServer): string {
+export function epochOfServer({ lineage }: RoundSnapshot, { status }: AnsweredServer): string {
   return formatEpoch(positionOfServer(lineage, status, 0).epoch);
 }

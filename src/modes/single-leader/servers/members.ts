@@ -9,7 +9,7 @@ import type {
   OperatorDependencies,
 } from '../../../cluster/supervisor/operator.ts';
 import { finishStep } from './change-leader.ts';
-import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
+import { pollAllServers, type LiveServer, type RoundSnapshot } from './look.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */
@@ -22,25 +22,25 @@ export function createServerMembers(
 ): MemberOperator {
   const { spec } = dependencies;
   const cluster = spec.name;
-  const lookAtLeader = async (): Promise<ServersLook & { readonly leader: LiveServer }> => {
-    const look = await lookAtAll(dependencies);
-    const { leader } = look;
+  const pollLeader = async (): Promise<RoundSnapshot & { readonly leader: LiveServer }> => {
+    const snapshot = await pollAllServers(dependencies);
+    const { leader } = snapshot;
     // An old leader is no source: it lacks the writes of the chosen one.
     if (
       leader === null ||
       (leader.control.elect === undefined && leader.id !== readLeaderRecord(dependencies).node)
     )
       throw new ReplabError('no-leader', { cluster });
-    return { ...look, leader };
+    return { ...snapshot, leader };
   };
   return {
-    findSource: async () => (await lookAtLeader()).leader.id,
+    findSource: async () => (await pollLeader()).leader.id,
     async admit(node) {
-      await finishStep((await lookAtLeader()).leader.control.admit?.(node) ?? Promise.resolve());
+      await finishStep((await pollLeader()).leader.control.admit?.(node) ?? Promise.resolve());
     },
     settle: ({ item }) => awaitDiscovery(dependencies, item),
     async release(node, removal) {
-      const { leader, options } = await lookAtLeader();
+      const { leader, options } = await pollLeader();
       const remaining = spec.nodes.filter((id) => id !== node);
       const mode = dependencies.kind.descriptor;
       const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
@@ -69,7 +69,7 @@ export function createServerMembers(
         handedOver.push({ shard, node: heir, epoch });
       }
       removal.refuseIfEnded();
-      await finishStep((await lookAtLeader()).leader.control.dismiss?.(node) ?? Promise.resolve());
+      await finishStep((await pollLeader()).leader.control.dismiss?.(node) ?? Promise.resolve());
       removal.announce();
       return {
         handedOver,
@@ -81,7 +81,7 @@ export function createServerMembers(
 
 async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCall['item']): Promise<void> {
   const knowEachOther = async (round: number): Promise<boolean> => {
-    const { servers, leader } = await lookAtAll(dependencies);
+    const { servers, leader } = await pollAllServers(dependencies);
     if (leader === null) return true;
     const near = servers.filter(({ id }) => id === leader.id || dependencies.faults.linksPass(id, leader.id));
     const answers = await Promise.all(

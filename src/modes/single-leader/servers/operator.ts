@@ -11,7 +11,7 @@ import {
   type LeaderChange,
 } from './change-leader.ts';
 import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
-import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.ts';
+import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from './look.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
@@ -39,10 +39,10 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
       beginClientFact(dir, 'writes-are-recorded');
       // A reset keeps the password.
       if (now.phase !== 'ready') beginClientFact(dir, 'password-is-secret');
-      const look = await awaitFirstLeader(dependencies);
-      if (look.leader === null) return [];
-      recordLeader(dependencies, look.leader.id, look.leader.control.elect !== undefined);
-      return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
+      const snapshot = await awaitFirstLeader(dependencies);
+      if (snapshot.leader === null) return [];
+      recordLeader(dependencies, snapshot.leader.id, snapshot.leader.control.elect !== undefined);
+      return [{ shard: 0, node: snapshot.leader.id, epoch: epochOfServer(snapshot, snapshot.leader) }];
     },
     chooseSavedDisk: (node, saved) => (node === dependencies.nodes[0]!.id ? saved[0]! : null),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
@@ -60,16 +60,16 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
 }
 
 /** Any server can win the first election. Scripts and labs expect that the first node leads, as in every new cluster. */
-async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<ServersLook> {
-  const look = await lookUntil(dependencies, 60_000, ({ leader }) => leader !== null);
+async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<RoundSnapshot> {
+  const snapshot = await pollServers(dependencies, 60_000, ({ leader }) => leader !== null);
   const first = dependencies.nodes[0]!.id;
-  if (look.leader?.control.handsOver !== true || look.leader.id === first) return look;
+  if (snapshot.leader?.control.handsOver !== true || snapshot.leader.id === first) return snapshot;
   // If the handover fails, the cluster works with the leader that it has.
-  const hasBegun = await look.leader.control.elect!(first).then(
+  const hasBegun = await snapshot.leader.control.elect!(first).then(
     () => true,
     () => false,
   );
-  return await lookUntil(
+  return await pollServers(
     dependencies,
     10_000,
     ({ leader }) => leader !== null && (!hasBegun || leader.id === first),
@@ -101,7 +101,7 @@ class LeaderKeeper {
     const isServing = (): boolean =>
       record.now.servedLife === record.now.life && record.now.phase !== 'stopping';
     sampler.onRound((round) => {
-      if (isServing() && record.lost() === null) this.#act(lookAtRound(dependencies, round));
+      if (isServing() && record.lost() === null) this.#act(snapshotOfRound(dependencies, round));
     });
     events.subscribe(({ name }) => {
       if (name === 'reset') this.#detector.forget();
@@ -130,45 +130,50 @@ class LeaderKeeper {
   /** Waits only for nodes that can follow: not for those that are cut off, stay out, or lead without fencing. */
   async #awaitFollowers(leader: NodeId): Promise<void> {
     const world = this.#world;
-    await lookUntil(world, followMs, (look) => {
-      if (look.leader?.id !== leader) return true;
-      if (look.leader.control.elect === undefined) this.#reconciler.reconcile(look);
+    await pollServers(world, followMs, (snapshot) => {
+      if (snapshot.leader?.id !== leader) return true;
+      if (snapshot.leader.control.elect === undefined) this.#reconciler.reconcile(snapshot);
       return world.nodes.every(({ id }) => {
         if (this.#reconciler.isBusyWith(id)) return false;
-        const status = look.servers.find((one) => one.id === id)?.status;
+        const status = snapshot.servers.find((one) => one.id === id)?.status;
         if (id === leader || status === undefined || !world.faults.linksPass(id, leader)) return true;
         return status.source !== leader || status.hearsSource || status.stopped !== null;
       });
     });
   }
 
-  #act(look: ServersLook): void {
-    const isElecting = look.servers.some(({ control }) => control.elect !== undefined);
-    if (isElecting) this.#noteElection(look);
-    else if (look.leader?.id === readLeaderRecord(this.#world).node) this.#remember(look);
-    this.drops.note(look);
+  #act(snapshot: RoundSnapshot): void {
+    const isElecting = snapshot.servers.some(({ control }) => control.elect !== undefined);
+    if (isElecting) this.#noteElection(snapshot);
+    else if (snapshot.leader?.id === readLeaderRecord(this.#world).node) this.#remember(snapshot);
+    this.drops.note(snapshot);
     if (isElecting || this.#waiting > 0) return;
-    this.#reconciler.reconcile(look);
-    const detection = this.#world.record.now.phase === 'ready' ? this.#detector.detect(look) : null;
-    if (detection !== null) void this.#failOver(detection, look);
+    this.#reconciler.reconcile(snapshot);
+    const detection = this.#world.record.now.phase === 'ready' ? this.#detector.detect(snapshot) : null;
+    if (detection !== null) void this.#failOver(detection, snapshot);
   }
 
-  #remember(look: ServersLook): void {
+  #remember(snapshot: RoundSnapshot): void {
     const { life: incarnation } = this.#world.record.now;
-    const leader = look.leader!;
-    this.#seen = { incarnation, id: leader.id, epoch: epochOfServer(look, leader), atMs: performance.now() };
+    const leader = snapshot.leader!;
+    this.#seen = {
+      incarnation,
+      id: leader.id,
+      epoch: epochOfServer(snapshot, leader),
+      atMs: performance.now(),
+    };
   }
 
   /** The servers do not say when they noticed the loss, so only the time without a leader is known. */
-  #noteElection(look: ServersLook): void {
-    const { leader, options } = look;
+  #noteElection(snapshot: RoundSnapshot): void {
+    const { leader, options } = snapshot;
     const { events, record } = this.#world;
     const before = this.#seen?.incarnation === record.now.life ? this.#seen : null;
     if (leader === null) return;
-    const epoch = epochOfServer(look, leader);
+    const epoch = epochOfServer(snapshot, leader);
     // An old leader that answers while the new one misses a probe has not been elected again.
     if (before !== null && Number.parseInt(epoch) < Number.parseInt(before.epoch)) return;
-    this.#remember(look);
+    this.#remember(snapshot);
     if (before?.epoch === epoch) return;
     try {
       recordLeader(this.#world, leader.id, true);
@@ -188,11 +193,11 @@ class LeaderKeeper {
     });
   }
 
-  async #failOver({ among, ms }: LeaderLoss, look: ServersLook): Promise<void> {
+  async #failOver({ among, ms }: LeaderLoss, snapshot: RoundSnapshot): Promise<void> {
     const { events } = this.#world;
     const { node: old } = readLeaderRecord(this.#world);
-    const from = this.#seen?.id === old ? this.#seen.epoch : (look.lineage.at(-1)?.epoch.text ?? '0@-');
-    const by = look.options['failover']!;
+    const from = this.#seen?.id === old ? this.#seen.epoch : (snapshot.lineage.at(-1)?.epoch.text ?? '0@-');
+    const by = snapshot.options['failover']!;
     let sinceMs = performance.now();
     const lap = (): number => {
       const beganMs = sinceMs;

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { findErrant, judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
-import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
+import { epochOfServer, type LiveServer, type RoundSnapshot } from './look.ts';
 import { readLeaderRecord, recordFollower } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
 
@@ -28,22 +28,23 @@ export class Reconciler {
     await Promise.all(this.#running.values());
   }
 
-  reconcile(look: ServersLook): void {
-    const { leader, servers } = look;
+  reconcile(snapshot: RoundSnapshot): void {
+    const { leader, servers } = snapshot;
     const { node: chosen } = readLeaderRecord(this.#world);
-    if (leader?.id !== chosen) return this.#releaseDetached(look, chosen);
+    if (leader?.id !== chosen) return this.#releaseDetached(snapshot, chosen);
     for (const server of servers) {
       const { id, status } = server;
       if (id === chosen || this.#running.has(id) || !this.#world.faults.linksPass(id, chosen)) continue;
-      const relation = judgeServer(look.lineage, leader.status, status);
+      const relation = judgeServer(snapshot.lineage, leader.status, status);
       const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
-      if (this.#needsOrder(look, server, isForked)) this.#run(id, () => this.#follow(look, server, isForked));
+      if (this.#needsOrder(snapshot, server, isForked))
+        this.#run(id, () => this.#follow(snapshot, server, isForked));
     }
   }
 
   /** A server gets an order when its situation has changed, and again after `repeatMs` if it still does not follow. */
   #needsOrder(
-    { leader, options }: ServersLook,
+    { leader, options }: RoundSnapshot,
     { id, status, node }: LiveServer,
     isForked: boolean,
   ): boolean {
@@ -64,7 +65,7 @@ export class Reconciler {
   }
 
   /** A change that has failed leaves followers detached, and the old leader may come back. */
-  #releaseDetached({ servers }: ServersLook, chosen: NodeId): void {
+  #releaseDetached({ servers }: RoundSnapshot, chosen: NodeId): void {
     for (const { id, control } of servers) {
       if (id === chosen || this.#running.has(id) || !this.#world.detached.delete(id)) continue;
       this.#run(id, async () => void (await finishStep(control.steps!.follow(chosen, false))));
@@ -82,23 +83,23 @@ export class Reconciler {
     this.#running.set(id, done);
   }
 
-  async #follow(look: ServersLook, server: LiveServer, isForked: boolean): Promise<void> {
+  async #follow(snapshot: RoundSnapshot, server: LiveServer, isForked: boolean): Promise<void> {
     const { id, status, node, control } = server;
     const { events, detached } = this.#world;
     const { steps } = control;
-    const [leader, { process }] = [look.leader!, node];
+    const [leader, { process }] = [snapshot.leader!, node];
     if (steps === undefined || process === null) return;
-    if (status.leads && look.options['fencing'] === 'off' && !this.#world.handedOver.has(id)) return;
-    const staysOut = isForked && look.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id);
+    if (status.leads && snapshot.options['fencing'] === 'off' && !this.#world.handedOver.has(id)) return;
+    const staysOut = isForked && snapshot.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id);
     if (staysOut && !status.leads) return await finishStep(steps.detach());
     recordFollower(this.#world, node.disk);
-    const fields = { leader: leader.id, epoch: epochOfServer(look, leader), by: 'replab' };
+    const fields = { leader: leader.id, epoch: epochOfServer(snapshot, leader), by: 'replab' };
     const step = staysOut ? steps.resign() : steps.follow(leader.id, isForked);
     if ((await finishStep(step)) === 'restart') await node.restart(process);
     detached.delete(id);
     this.#world.handedOver.delete(id);
     if (status.leads)
-      events.append(id, 'stepped-down', { epoch: epochOfServer(look, server), for: leader.id });
+      events.append(id, 'stepped-down', { epoch: epochOfServer(snapshot, server), for: leader.id });
     if (!staysOut) events.append(id, 'following', fields);
   }
 }

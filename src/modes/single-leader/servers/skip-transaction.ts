@@ -29,11 +29,11 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
   const { spec, sampler, events } = dependencies;
   const facts = { cluster: spec.name, node: id };
   const node = findRunning(dependencies, id);
-  const look = async (): Promise<readonly ServerHalt<C>[] | null> => {
+  const poll = async (): Promise<readonly ServerHalt<C>[] | null> => {
     const status = (await sampler.fresh()).reports.get(id)?.replicas[0] as S | undefined;
     return status === undefined ? null : listHalts(status);
   };
-  const halts = await look();
+  const halts = await poll();
   const control = (node.process?.control ?? null) as C | null;
   if (halts === null || control === null)
     throw new ReplabError('node-silent', { ...facts, state: node.state });
@@ -46,7 +46,7 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
   const event = events.append(id, 'skipped', { from: source, reason });
   const isSame = (one: ServerHalt<C>): boolean => one.source === source && one.reason === reason;
   let last = halts;
-  const hasPassed = async (): Promise<boolean> => !(last = (await look()) ?? last).some(isSame);
+  const hasPassed = async (): Promise<boolean> => !(last = (await poll()) ?? last).some(isSame);
   await pollUntil(hasPassed, { pauseMs: 30, withinMs: passMs });
   const [next] = last;
   const halted = next === undefined ? null : `halted at a transaction from ${next.source}: ${next.reason}`;

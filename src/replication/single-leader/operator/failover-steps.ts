@@ -3,7 +3,7 @@ import { compareEpochs } from '../../position.ts';
 import { findElectorate, findVoters } from './electorate.ts';
 import {
   findAnswer,
-  lookAtNodes,
+  pollNodes,
   pauseSteps,
   sendCommand,
   type NodeAnswers,
@@ -25,12 +25,12 @@ export interface ReplacementPlan extends Omit<PromotionPlan, 'node' | 'force'> {
 
 /** Under load a follower is often a moment behind another one. It gets this long to show that it keeps up. */
 const keepUpMs = 1000;
-const lookEveryMs = 20;
+const pollMs = 20;
 const maxTries = 5;
 
 /** The leader hands over, or nothing changes. */
 export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
-  const seen = yield* lookAtNodes();
+  const seen = yield* pollNodes();
   const old = currentLeader(seen.answered)?.id;
   if (old === undefined) return { type: 'no-leader' };
   const heirs = findHeirs(plan, seen.answered, old);
@@ -43,7 +43,7 @@ export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
 
 /** Replaces the leader as if it had died. This loses the entries that it has not sent, and none that an heir has. */
 export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
-  const seen = yield* lookAtNodes();
+  const seen = yield* pollNodes();
   const leader = currentLeader(seen.answered);
   const last = leader?.id ?? lastLeaderOf(seen.answered);
   if (leader !== null && given.node === leader.id) return { type: 'led-already', epoch: leader.status.epoch };
@@ -102,19 +102,19 @@ function chooseConnected(
   return successorOf(longest.filter((_, i) => reached[i] === Math.max(...reached)));
 }
 
-/** Null once the node has the entries that the heirs had at the first look. */
+/** Null once the node has the entries that the heirs had at the first poll. */
 function* refuseLaggard(
   node: NodeId,
   first: NodeAnswers,
   heirs: readonly AnsweredNode[],
 ): OperatorSteps<Promoted | null> {
-  for (let seen = first; ; seen = yield* lookAtNodes()) {
+  for (let seen = first; ; seen = yield* pollNodes()) {
     const own = findAnswer(seen, node);
     if (own === null) return { type: 'silent' };
     const ahead = aheadOf(own, heirs);
     if (ahead === null) return null;
     if (seen.nowMs - first.nowMs > keepUpMs) return { type: 'behind', ahead, own };
-    yield* pauseSteps(lookEveryMs);
+    yield* pauseSteps(pollMs);
   }
 }
 
@@ -124,7 +124,7 @@ function* refuseLaggard(
  */
 function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSteps {
   let { node } = plan;
-  let seen = yield* lookAtNodes();
+  let seen = yield* pollNodes();
   for (let tries = 1; findAnswer(seen, node) !== null; tries += 1) {
     const chosen = node;
     const epoch = plan.draw(chosen, seen.answered);
@@ -132,7 +132,7 @@ function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSte
       id !== chosen && id !== old && status.role === 'follower' && compareEpochs(status.epoch, epoch) < 0;
     const others = seen.answered.filter(mustPromise).map(({ id }) => id);
     if (others.length > 0) yield* sendCommand(others, { kind: 'promise', epoch, at: null });
-    seen = yield* lookAtNodes();
+    seen = yield* pollNodes();
     const own = findAnswer(seen, chosen);
     if (own === null) break;
     // An election may have ended meanwhile, and its winner may have taken writes.

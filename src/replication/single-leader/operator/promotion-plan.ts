@@ -75,7 +75,7 @@ export type Promoted =
   | { readonly type: 'not-taken'; readonly outcome: Outcome | null; readonly leader: NodeId | null }
   | { readonly type: 'cancelled' };
 
-export function* lookAtNodes(): OperatorSteps<NodeAnswers> {
+export function* pollNodes(): OperatorSteps<NodeAnswers> {
   return (yield { do: 'look' }) as NodeAnswers;
 }
 

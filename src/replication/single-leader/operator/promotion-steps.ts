@@ -6,7 +6,7 @@ import { aheadOf, currentLeader, type AnsweredNode } from './promotion.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import {
   findAnswer,
-  lookAtNodes,
+  pollNodes,
   pauseSteps,
   sendCommand,
   type Gap,
@@ -26,7 +26,7 @@ const stalledMs = 3000;
 const holdMs = 2000;
 /** Once the next leader has the writes that the old one took, they get this long to meet their acknowledgement rule. */
 const settleMs = 500;
-/** The pause between two looks, while the leader holds writes back and while it does not. */
+/** The pause between two polls, while the leader holds writes back and while it does not. */
 const pauseMs = { held: 2, catchingUp: 50 };
 const maxTries = 5;
 const maxFirstTries = 40;
@@ -36,7 +36,7 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
   let result: Promoted | 'again' = 'again';
   for (let tries = 1; result === 'again'; tries += 1) {
     if (tries > 1) yield* pauseSteps(pauseMs.catchingUp);
-    const seen = yield* lookAtNodes();
+    const seen = yield* pollNodes();
     const own = findAnswer(seen, plan.node);
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
@@ -121,7 +121,7 @@ function* takeOver(
   if (others.length > 0 && seen.answered.some(({ status }) => status.received.index > 0)) {
     const nodes = others.map(({ id }) => id);
     yield* sendCommand(nodes, { kind: 'promise', epoch, at: null });
-    const now = yield* lookAtNodes();
+    const now = yield* pollNodes();
     const ownNow = findAnswer(now, plan.node);
     if (ownNow === null) return { type: 'silent' };
     const aheadNow = aheadOf(ownNow, now.answered);
@@ -181,7 +181,7 @@ function* catchUp(
     if (plan.isCancelled()) return { type: 'cancelled' };
     plan.onWaiting(leader.id, countMissing(gap));
     yield* pauseSteps(pauseMs.catchingUp);
-    const seen = yield* lookAtNodes();
+    const seen = yield* pollNodes();
     const [leaderNow, nodeNow] = [findAnswer(seen, leader.id), findAnswer(seen, plan.node)];
     if (nodeNow === null) return { type: 'silent' };
     if (leaderNow === null) return { type: 'leader-lost', ...gap };
@@ -210,7 +210,7 @@ function* awaitRest(
   let sinceMs: number | null = null;
   let receivedMs: number | null = null;
   for (let node = own; ; yield* pauseSteps(pauseMs.held)) {
-    const seen = yield* lookAtNodes();
+    const seen = yield* pollNodes();
     sinceMs ??= seen.nowMs;
     const current = findAnswer(seen, leader.id);
     const nodeNow = findAnswer(seen, plan.node);
@@ -254,7 +254,7 @@ function* restoreLeader(
   outcome: Outcome | null,
   from: NodeId | null,
 ): OperatorSteps<Promoted> {
-  const seen = yield* lookAtNodes();
+  const seen = yield* pollNodes();
   const leader = currentLeader(seen.answered);
   // An election may have had the same result first.
   if (leader?.id === plan.node) return { type: 'promoted', epoch: leader.status.epoch, from };

@@ -202,7 +202,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** Also learns the ancestors, whose leaders may have come and gone between two probes. */
   #learnBranch({ branch, ancestors, epochNumber }: ServerStatus, disk: DiskId): void {
     if (branch === null) return;
-    const isFirstLook = this.#lineage.length === 0;
+    const isFirstPoll = this.#lineage.length === 0;
     if (disk !== noDisk) this.#nameEpoch(branch, disk);
     const chain = [...ancestors, { branch, offset: 0 }];
     for (const [i, point] of chain.entries()) {
@@ -218,7 +218,7 @@ export class ServerObserver implements Observer<ServerStatus> {
         point.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
       );
       this.#lineage = [...this.#lineage, { branch: point.branch, epoch, parent }];
-      if (!isFirstLook && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
+      if (!isFirstPoll && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
     }
   }
 

@@ -55,7 +55,7 @@ interface Promoting {
   readonly force: boolean;
   /** The nodes whose acknowledged writes must survive. */
   findParties(looked: readonly AnsweredNode[]): readonly AnsweredNode[];
-  /** The nodes that answered the last look. */
+  /** The nodes that answered the last poll. */
   readonly looked: readonly AnsweredNode[];
   /** The number of steps until the supervisor dies. */
   readonly left: number;

@@ -9,7 +9,7 @@ import { must } from '../must.ts';
 export interface Promotion {
   readonly epoch: Epoch;
   readonly node: NodeId;
-  /** The nodes that answered the supervisor's last look. */
+  /** The nodes that answered the supervisor's last poll. */
   readonly answering: readonly NodeId[];
   /** True if the operator used force. Such a promotion promises nothing. */
   readonly forced: boolean;
@@ -116,7 +116,7 @@ export class SurvivalRule {
 
   /**
    * The acknowledged writes that this promotion must keep. They are computed when the new leader begins, because the
-   * old one may have acknowledged more writes since the supervisor's last look.
+   * old one may have acknowledged more writes since the supervisor's last poll.
    */
   #promisedBy({ answering, epoch }: Promotion): readonly Entry[] {
     const furthestFirst = answering
