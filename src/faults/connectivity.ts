@@ -1,4 +1,4 @@
-import type { Place } from '../model/place.ts';
+import type { LinkEndpoint } from '../model/place.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { builtInEngine, exchangesFrames } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';
@@ -9,13 +9,13 @@ import { isFor, type ShapePart } from './shape.ts';
 /** Which nodes can reach each other under the faults in force. */
 export interface Connectivity {
   /** Ids of the faults that hold, reset or lose all messages from `from` to `to`. */
-  cutBy(from: Place, to: NodeId): readonly string[];
+  cutBy(from: LinkEndpoint, to: NodeId): readonly string[];
   /** True if no heartbeat of `from` reaches `to`. */
   losesHeartbeats(from: NodeId, to: NodeId): boolean;
   /** Ids of the faults that make the messages from `from` to `to` slow or lossy. */
-  slowedBy(from: Place, to: NodeId): readonly string[];
+  slowedBy(from: LinkEndpoint, to: NodeId): readonly string[];
   /** The effect of each of these faults. */
-  shapeOf(from: Place, to: NodeId): readonly ShapePart[];
+  shapeOf(from: LinkEndpoint, to: NodeId): readonly ShapePart[];
   /**
    * Groups of nodes that reach each other in both directions, directly or through other nodes. The largest comes first.
    */
@@ -65,7 +65,7 @@ export function connectivityUnder(
       apart: [],
     };
   const judged = new Map<string, Judgement>();
-  const judge = (from: Place, to: NodeId): Judgement => {
+  const judge = (from: LinkEndpoint, to: NodeId): Judgement => {
     const ends = `${from} ${to}`;
     const verdict =
       judged.get(ends) ?? judgeSending(active, { from, to, isStream: !exchangesFrames(engine) });

@@ -1,5 +1,5 @@
 import type { TrapEffect, TrapManner } from '../model/commit.ts';
-import type { LinkId, Place } from '../model/place.ts';
+import type { LinkId, LinkEndpoint } from '../model/place.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { Lane, MessageClass } from '../replication/message-class.ts';
 import type { Conditions } from './conditions.ts';
@@ -30,16 +30,20 @@ export type FlowVerdict = 'pass' | 'hold' | 'reset' | LinkConditions;
 export type FlowFaultParams =
   | ({
       readonly kind: 'partition';
-      readonly groups: readonly (readonly Place[])[];
+      readonly groups: readonly (readonly LinkEndpoint[])[];
       /** The word that the user typed instead of groups: `ring`, `bridge:n3`. */
       readonly preset?: string;
     } & CutOptions)
-  | ({ readonly kind: 'cut'; readonly from: readonly Place[]; readonly to: readonly Place[] } & CutOptions)
+  | ({
+      readonly kind: 'cut';
+      readonly from: readonly LinkEndpoint[];
+      readonly to: readonly LinkEndpoint[];
+    } & CutOptions)
   | ({ readonly kind: 'isolate'; readonly node: NodeId } & CutOptions)
   | ({
       readonly kind: 'link';
-      readonly from: readonly Place[];
-      readonly to: readonly Place[];
+      readonly from: readonly LinkEndpoint[];
+      readonly to: readonly LinkEndpoint[];
       readonly both: boolean;
       readonly lanes: readonly Lane[];
       readonly classes: readonly MessageClass[];
@@ -54,7 +58,7 @@ export type FlowFaultParams =
     };
 
 interface LateLink extends Pick<LinkConditions, 'delayMs' | 'only'> {
-  readonly from: readonly Place[];
+  readonly from: readonly LinkEndpoint[];
   readonly to: NodeId;
 }
 

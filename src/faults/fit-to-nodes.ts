@@ -1,4 +1,4 @@
-import { isClientPlace, type Place } from '../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../model/place.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { FaultParams } from './fault.ts';
 import { formatFault, decodeFault } from './faults.ts';
@@ -13,20 +13,23 @@ export function fitFaultToNodes(
   named: Named,
   beside: NodeId | null,
 ): FaultParams | null {
-  const text = formatFault(replacePlaces(params, named.nodes, beside));
+  const text = formatFault(replaceEndpoints(params, named.nodes, beside));
   const fitted = decodeFault(text, named.nodes, named.regions);
   return typeof fitted === 'string' ? null : fitted;
 }
 
-function replacePlaces(params: FaultParams, nodes: readonly NodeId[], beside: NodeId | null): FaultParams {
-  const exists = (place: Place): boolean => isClientPlace(place) || nodes.includes(place);
+function replaceEndpoints(params: FaultParams, nodes: readonly NodeId[], beside: NodeId | null): FaultParams {
+  const exists = (endpoint: LinkEndpoint): boolean => isClientEndpoint(endpoint) || nodes.includes(endpoint);
   if ('from' in params) return { ...params, from: params.from.filter(exists), to: params.to.filter(exists) };
   if ('target' in params && typeof params.target !== 'string')
     return { ...params, target: params.target.filter(exists) };
   if (!('groups' in params)) return params;
   const added = nodes.filter((node) => !params.groups.flat().includes(node));
   const groups = params.groups
-    .map((group) => [...group.filter(exists), ...(group.some((place) => place === beside) ? added : [])])
+    .map((group) => [
+      ...group.filter(exists),
+      ...(group.some((endpoint) => endpoint === beside) ? added : []),
+    ])
     .filter((group) => group.length > 0);
   return { ...params, groups };
 }

@@ -1,19 +1,19 @@
-import { isClientPlace, type Place } from '../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../model/place.ts';
 import type { Flow, FlowCount } from './fault.ts';
 
-/** The place whose bytes the flow carries. */
-export function senderOf(flow: Flow): Place {
+/** The endpoint whose bytes the flow carries. */
+export function senderOf(flow: Flow): LinkEndpoint {
   return flow.direction === 'forward' ? flow.from : flow.to;
 }
 
-/** The place that the flow's bytes go to. */
-export function receiverOf(flow: Flow): Place {
+/** The endpoint that the flow's bytes go to. */
+export function receiverOf(flow: Flow): LinkEndpoint {
   return flow.direction === 'forward' ? flow.to : flow.from;
 }
 
 /** False for the back flow between built-in nodes, which carries only TCP's own answers. */
 function carriesMessages(flow: Flow): boolean {
-  return flow.direction === 'forward' || flow.isStream === true || isClientPlace(flow.from);
+  return flow.direction === 'forward' || flow.isStream === true || isClientEndpoint(flow.from);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { isClientPlace } from '../model/place.ts';
+import { isClientEndpoint } from '../model/place.ts';
 import type { FlowFaultKind } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
 import { nodeFault } from './places.ts';
@@ -31,7 +31,7 @@ export const isolate: FlowFaultKind<'isolate'> = {
   verdict(params, flow) {
     const from = senderOf(flow);
     const to = receiverOf(flow);
-    if (isClientPlace(from) || isClientPlace(to)) return 'pass';
+    if (isClientEndpoint(from) || isClientEndpoint(to)) return 'pass';
     return from === params.node || to === params.node ? cutting(flow, params.reset === true) : 'pass';
   },
 };

@@ -1,4 +1,4 @@
-import { isClientPlace } from '../model/place.ts';
+import { isClientEndpoint } from '../model/place.ts';
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import {
   lanes as allLanes,
@@ -191,7 +191,7 @@ function faultOf(params: Params): string | null {
   }
   if (jitterMs > delayMs)
     return '--jitter cannot be larger than --delay, because no message arrives before it was sent';
-  const isClient = [...params.from, ...params.to].some(isClientPlace);
+  const isClient = [...params.from, ...params.to].some(isClientEndpoint);
   if (!isClient) return null;
   const ours = [
     ...(duplicate > 0 ? ['--duplicate'] : []),

@@ -1,8 +1,8 @@
-import { clientPlace, type Place } from '../model/place.ts';
+import { clientEndpoint, type LinkEndpoint } from '../model/place.ts';
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 import type { FlowFaultKind, ParamsOf } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
-import { comparePlaces, nodeFault, placeFault, type Named } from './places.ts';
+import { compareEndpoints, nodeFault, endpointFault, type Named } from './places.ts';
 import { parseFaultWords } from './words.ts';
 
 type Groups = ParamsOf<'partition'>['groups'];
@@ -82,7 +82,7 @@ function presetGroups(preset: string, nodes: readonly NodeId[]): Groups | string
 
 function membersFault(members: readonly string[], existing: Named): string | null {
   for (const [at, member] of members.entries()) {
-    const fault = placeFault(member, existing);
+    const fault = endpointFault(member, existing);
     if (fault !== null) return fault;
     if (members.indexOf(member) !== at) return `${member} is named twice; it can be in only one group`;
   }
@@ -90,13 +90,13 @@ function membersFault(members: readonly string[], existing: Named): string | nul
 }
 
 /** Sorts groups by their first member. A group of only clients comes last. */
-function sortGroups(groups: readonly (readonly Place[])[]): Groups {
+function sortGroups(groups: readonly (readonly LinkEndpoint[])[]): Groups {
   return groups
-    .map((group) => group.toSorted(comparePlaces))
-    .toSorted((a, b) => comparePlaces(a[0] ?? clientPlace, b[0] ?? clientPlace));
+    .map((group) => group.toSorted(compareEndpoints))
+    .toSorted((a, b) => compareEndpoints(a[0] ?? clientEndpoint, b[0] ?? clientEndpoint));
 }
 
-/** The groups of a place. A place without a group is not cut off. */
-function groupsWith(groups: Groups, place: Place): Groups {
-  return groups.filter((group) => group.includes(place));
+/** The groups of an endpoint. An endpoint without a group is not cut off. */
+function groupsWith(groups: Groups, endpoint: LinkEndpoint): Groups {
+  return groups.filter((group) => group.includes(endpoint));
 }

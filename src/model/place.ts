@@ -1,31 +1,31 @@
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 
-/** A place of clients: `client` is at no distance from any node, and `client@eu` is in a region. */
-export type ClientPlace = 'client' | `client@${string}`;
+/** A client endpoint: `client` is at no distance from any node, and `client@eu` is in a region. */
+export type ClientEndpoint = 'client' | `client@${string}`;
 
-/** A sender of bytes: a node, or a place of clients. */
-export type Place = NodeId | ClientPlace;
+/** A sender of bytes: a node, or a client endpoint. */
+export type LinkEndpoint = NodeId | ClientEndpoint;
 
 /** A link: all connections that `from` dials to `to`. Nodes send only on connections that they have dialled. */
 export interface LinkId {
-  readonly from: Place;
+  readonly from: LinkEndpoint;
   readonly to: NodeId;
 }
 
-export const clientPlace = 'client';
+export const clientEndpoint = 'client';
 
-/** The place of clients in a region, such as `client@eu`. Null: clients without a region. */
-export function clientAt(region: string | null): ClientPlace {
-  return region === null ? clientPlace : `${clientPlace}@${region}`;
+/** The client endpoint in a region, such as `client@eu`. Null: clients without a region. */
+export function clientAt(region: string | null): ClientEndpoint {
+  return region === null ? clientEndpoint : `${clientEndpoint}@${region}`;
 }
 
-export function isClientPlace(place: Place): place is ClientPlace {
-  return place === clientPlace || place.startsWith(`${clientPlace}@`);
+export function isClientEndpoint(endpoint: LinkEndpoint): endpoint is ClientEndpoint {
+  return endpoint === clientEndpoint || endpoint.startsWith(`${clientEndpoint}@`);
 }
 
 /** Null for clients without a region. */
-export function regionOfClient(place: ClientPlace): string | null {
-  return place === clientPlace ? null : place.slice(clientPlace.length + 1);
+export function regionOfClient(endpoint: ClientEndpoint): string | null {
+  return endpoint === clientEndpoint ? null : endpoint.slice(clientEndpoint.length + 1);
 }
 
 /** The name of a link, such as `n1->n2`, for output and as a key. */
@@ -33,10 +33,10 @@ export function linkName(link: LinkId): string {
   return `${link.from}->${link.to}`;
 }
 
-/** All links: one for each ordered pair of nodes, then one from each place of clients to each node. */
+/** All links: one for each ordered pair of nodes, then one from each client endpoint to each node. */
 export function linksOf(
   nodes: readonly NodeId[],
-  clients: readonly ClientPlace[] = [clientPlace],
+  clients: readonly ClientEndpoint[] = [clientEndpoint],
 ): readonly LinkId[] {
   const sorted = nodes.toSorted(compareNodes);
   const pairs = sorted.flatMap((from) => sorted.filter((to) => to !== from).map((to) => ({ from, to })));

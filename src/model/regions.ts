@@ -1,5 +1,11 @@
 import { isNodeId, type NodeId } from '../replication/node-id.ts';
-import { clientAt, isClientPlace, regionOfClient, type ClientPlace, type Place } from './place.ts';
+import {
+  clientAt,
+  isClientEndpoint,
+  regionOfClient,
+  type ClientEndpoint,
+  type LinkEndpoint,
+} from './place.ts';
 
 /** The latency from region to region in one direction, in ms. It contains all regions, even those without nodes. */
 export type LatencyMatrix = Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -27,22 +33,22 @@ export function regionNames(regions: Regions | undefined): readonly string[] {
   return regions === undefined ? [] : Object.keys(regions.latencyMs);
 }
 
-/** All places of clients: `client`, and one in each region. */
-export function clientPlaces(regions: Regions | undefined): readonly ClientPlace[] {
+/** All client endpoints: `client`, and one in each region. */
+export function clientEndpoints(regions: Regions | undefined): readonly ClientEndpoint[] {
   return [null, ...regionNames(regions)].map(clientAt);
 }
 
 /** Null if the cluster has no regions, and for clients without a region. */
-export function regionOf(regions: Regions | undefined, place: Place): string | null {
-  if (isClientPlace(place)) return regionOfClient(place);
-  return regions?.of[place] ?? null;
+export function regionOf(regions: Regions | undefined, endpoint: LinkEndpoint): string | null {
+  if (isClientEndpoint(endpoint)) return regionOfClient(endpoint);
+  return regions?.of[endpoint] ?? null;
 }
 
 /**
- * The latency in one direction. It is 0 if a place has no region, and within a region unless the matrix has a value for
+ * The latency in one direction. It is 0 if an endpoint has no region, and within a region unless the matrix has a value for
  * it.
  */
-export function latencyMs(regions: Regions | undefined, from: Place, to: Place): number {
+export function latencyMs(regions: Regions | undefined, from: LinkEndpoint, to: LinkEndpoint): number {
   const [a, b] = [regionOf(regions, from), regionOf(regions, to)];
   return a === null || b === null ? 0 : (regions?.latencyMs[a]?.[b] ?? 0);
 }

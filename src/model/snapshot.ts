@@ -7,7 +7,7 @@ import type {
   ShardReport,
   HealthNote,
 } from '../replication/observer.ts';
-import type { Place } from './place.ts';
+import type { LinkEndpoint } from './place.ts';
 import type { AddressConnections } from './address.ts';
 
 /**
@@ -130,7 +130,7 @@ export interface ReplicaView {
 }
 
 export interface LinkView {
-  readonly from: Place;
+  readonly from: LinkEndpoint;
   readonly to: NodeId;
   /** `slow`: data pass, but a fault delays, limits or loses some. Distance alone is `ok`. */
   readonly state: 'ok' | 'slow' | 'held' | 'reset';

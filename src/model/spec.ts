@@ -25,7 +25,7 @@ export interface ClusterSpec {
   readonly durability: Durability;
   /** The database of clients, if it is not the usual one of the engine. */
   readonly database?: string;
-  /** If it is absent, there is no distance between any places. */
+  /** If it is absent, there is no distance between any endpoints. */
   readonly regions?: Regions;
   readonly config?: ServerConfig;
   /** The last `--lag` that a start was given. */

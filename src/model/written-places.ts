@@ -2,7 +2,7 @@ import type { Commit } from './commit.ts';
 import type { TracedStatement } from './statement-kind.ts';
 
 /** The tables or keys to which some commits have written. */
-export class WrittenPlaces {
+export class WrittenTables {
   /** By database. */
   readonly #names = new Map<string, Set<string>>();
   /** The same, in each form that a dataset may have. */
@@ -16,7 +16,7 @@ export class WrittenPlaces {
 
   add(commit: Commit): void {
     const { database = '0', isOpaque = false } = commit;
-    const names = listPlaces(commit);
+    const names = listTablesOrKeys(commit);
     this.#isUnknown ||= names === undefined;
     this.#isOpaque ||= isOpaque;
     if (!this.#names.has(database)) this.#names.set(database, new Set());
@@ -31,8 +31,8 @@ export class WrittenPlaces {
     return this.#isUnknown || this.#isOpaque || this.#owners.has(owner);
   }
 
-  /** `names`: a part of the commit's places. */
-  overlaps(commit: Commit, names: readonly string[] | undefined = listPlaces(commit)): boolean {
+  /** `names`: a part of the commit's tables or keys. */
+  overlaps(commit: Commit, names: readonly string[] | undefined = listTablesOrKeys(commit)): boolean {
     const own = this.#names.get(commit.database ?? '0');
     return this.#isUnknown || (names?.some((name) => own?.has(name)) ?? true);
   }
@@ -60,9 +60,9 @@ export class WrittenPlaces {
 }
 
 /** A commit for each table or key, with the writes that name it. If none does, as with a trigger, any may have written there. */
-export function splitByPlace(commit: Commit): readonly Commit[] {
+export function splitByTable(commit: Commit): readonly Commit[] {
   const { tables, writes = [] } = commit;
-  const names = listPlaces(commit);
+  const names = listTablesOrKeys(commit);
   if (names === undefined) return [commit];
   return Array.from(new Set(names), (name) => {
     if (tables.length === 0)
@@ -71,8 +71,8 @@ export function splitByPlace(commit: Commit): readonly Commit[] {
         writes: writes.flatMap((one) => (one.keys!.includes(name) ? { ...one, keys: [name] } : [])),
       };
     const part = { ...commit, tables: [name] };
-    const place = new WrittenPlaces([part]);
-    const named = writes.filter((one) => one.kind === 'call' || place.isNamedIn(one));
+    const table = new WrittenTables([part]);
+    const named = writes.filter((one) => one.kind === 'call' || table.isNamedIn(one));
     return named.length === 0 ? part : { ...part, writes: named };
   });
 }
@@ -82,7 +82,7 @@ export function listSqlWords(text: string): ReadonlySet<string> {
   return new Set(text.toLowerCase().match(/[\p{L}\d_$]+/gu));
 }
 
-function listPlaces({ tables, writes = [] }: Commit): readonly string[] | undefined {
+function listTablesOrKeys({ tables, writes = [] }: Commit): readonly string[] | undefined {
   if (tables.length > 0) return tables;
   return writes.length > 0 && writes.every(({ keys }) => keys)
     ? writes.flatMap(({ keys }) => keys!)

@@ -92,8 +92,8 @@ function notEqual(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | nu
   return { text: difference, node, needsRepair: rules.needsRepair?.(snapshot) === true };
 }
 
-function isUp(up: readonly NodeView[], place: string): boolean {
-  return up.some(({ id }) => id === place);
+function isUp(up: readonly NodeView[], endpoint: string): boolean {
+  return up.some(({ id }) => id === endpoint);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { clientPlace, type ClientPlace } from '../model/place.ts';
+import { clientEndpoint, type ClientEndpoint } from '../model/place.ts';
 import { ofShard } from '../model/shard-view.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { ErrorCode, FactsOf } from '../cluster/control/errors/error-table.ts';
@@ -63,7 +63,7 @@ const late: readonly ErrorCode[] = ['no-answer', 'not-sent', 'timeout'];
 export async function explained(
   thrown: unknown,
   cluster: Pick<ClusterConnection, 'kind' | 'freshSnapshot' | 'recentSnapshot'>,
-  from: ClientPlace = clientPlace,
+  from: ClientEndpoint = clientEndpoint,
 ): Promise<unknown> {
   if (!(thrown instanceof ReplabError)) return thrown;
   const { code } = thrown;
@@ -82,7 +82,7 @@ export async function explained(
 }
 
 type AnyFacts = ErrorFacts<FactsOf<ErrorCode>>;
-type Find = (snapshot: Snapshot, from: ClientPlace) => FoundCause;
+type Find = (snapshot: Snapshot, from: ClientEndpoint) => FoundCause;
 
 function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   const { node, selector, remedy, awaited, asker, ahead, holders } = facts;
@@ -151,7 +151,7 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
 /**
  * Facts about the cause if no leader was found. `node`: the node that was asked and knows no leader, if there was one.
  */
-function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): FoundCause {
+function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientEndpoint): FoundCause {
   const leader = onlyLeader(snapshot);
   if (leader !== null) {
     const trouble = troubleOf(leader, snapshot, typeof node === 'string' ? node : from);
@@ -169,7 +169,7 @@ function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientPlace)
 function suspectTrouble(
   { node, suspects: named }: ErrorFacts<'suspects'>,
   snapshot: Snapshot,
-  from: ClientPlace,
+  from: ClientEndpoint,
 ): Trouble | null {
   if (typeof node !== 'string') return nobodyTells(snapshot, from);
   // A refusal names the replicas that are suspected. Other nodes do not matter for the key.
@@ -191,7 +191,7 @@ function suspectTrouble(
 }
 
 /** The trouble if no node that answers knows which node led last. All nodes must come back then. */
-function nobodyTells(snapshot: Snapshot, from: ClientPlace): Trouble | null {
+function nobodyTells(snapshot: Snapshot, from: ClientEndpoint): Trouble | null {
   const { cluster, nodes } = snapshot;
   if (nodes.every(({ state }) => state === 'killed' || state === 'stopped'))
     return { because: 'No node runs', remedy: advise('start', cluster, ['all']) };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clientPlace, type Place } from '../../src/model/place.ts';
+import { clientEndpoint, type LinkEndpoint } from '../../src/model/place.ts';
 import type { ActiveFault } from '../../src/faults/fault.ts';
 import { addFault, countsOf, judgeFlow } from '../../src/faults/faults.ts';
 import { receiverOf, senderOf } from '../../src/faults/flow.ts';
@@ -62,7 +62,7 @@ describe('verdicts', () => {
           .map((group) => group.split(','));
         const named = groups.flat();
         const rest = nodes.filter((node) => !named.includes(node));
-        const of = (place: Place) => [...groups, rest].findIndex((group) => group.includes(place));
+        const of = (place: LinkEndpoint) => [...groups, rest].findIndex((group) => group.includes(place));
         for (const flow of flows) {
           const [from, to] = [of(senderOf(flow)), of(receiverOf(flow))];
           const cut = from !== -1 && to !== -1 && from !== to;
@@ -73,8 +73,8 @@ describe('verdicts', () => {
   });
 
   test('clients are cut only when named', () => {
-    expect(held('partition n1/n2').filter((line) => line.includes(clientPlace))).toEqual([]);
-    expect(held('partition n1,client/n2').filter((line) => line.includes(clientPlace))).toEqual([
+    expect(held('partition n1/n2').filter((line) => line.includes(clientEndpoint))).toEqual([]);
+    expect(held('partition n1,client/n2').filter((line) => line.includes(clientEndpoint))).toEqual([
       'client>n10 on client:n10',
       'client>n2 on client:n2',
       'client>n3 on client:n3',

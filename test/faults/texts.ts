@@ -1,4 +1,4 @@
-import { clientPlace, linksOf, type Place } from '../../src/model/place.ts';
+import { clientEndpoint, linksOf, type LinkEndpoint } from '../../src/model/place.ts';
 import type { FlowShape, ShapePart } from '../../src/faults/shape.ts';
 import type { ActiveFault, FaultKindName, FaultParams, Flow } from '../../src/faults/fault.ts';
 import { faultKinds, parseFault, judgeFlow } from '../../src/faults/faults.ts';
@@ -7,7 +7,7 @@ import { fc } from '../support/property.ts';
 
 export const kinds = Object.keys(faultKinds) as FaultKindName[];
 export const nodes = ['n1', 'n2', 'n3', 'n10'];
-const places: readonly Place[] = [...nodes, clientPlace];
+const places: readonly LinkEndpoint[] = [...nodes, clientEndpoint];
 export const flows: readonly Flow[] = linksOf(nodes).flatMap((link) => [
   { ...link, direction: 'forward' as const },
   { ...link, direction: 'back' as const },
@@ -37,7 +37,7 @@ export function held(...texts: readonly string[]): string[] {
 export const partitionText = fc
   .tuple(fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 5, maxLength: 5 }), fc.boolean())
   .map(([groups, clientNamed]) => {
-    const named = places.filter((place) => place !== clientPlace || clientNamed);
+    const named = places.filter((place) => place !== clientEndpoint || clientNamed);
     return [0, 1, 2]
       .map((group) => named.filter((_, at) => groups[at] === group).join(','))
       .filter((members) => members !== '')

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clientPlaces, formatRegions, latencyMs, parseRegions } from '../../src/model/regions.ts';
+import { clientEndpoints, formatRegions, latencyMs, parseRegions } from '../../src/model/regions.ts';
 import { defaultLatency, formatLatency, parseLatency } from '../../src/model/latency.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
@@ -102,7 +102,7 @@ describe('how far apart they are', () => {
 
   test('half each way, between the regions of both ends; nothing where either stands in none', () => {
     const regions = { of: { n1: 'eu', n2: 'us', n3: 'eu' }, latencyMs: defaultLatency(['eu', 'us']) };
-    expect(clientPlaces(regions)).toEqual(['client', 'client@eu', 'client@us']);
+    expect(clientEndpoints(regions)).toEqual(['client', 'client@eu', 'client@us']);
     expect(
       (
         [
@@ -114,7 +114,7 @@ describe('how far apart they are', () => {
         ] as const
       ).map(([from, to]) => latencyMs(regions, from, to)),
     ).toEqual([40, 0, 40, 0, 0]);
-    expect(clientPlaces(undefined)).toEqual(['client']);
+    expect(clientEndpoints(undefined)).toEqual(['client']);
     expect(latencyMs(undefined, 'n1', 'n2')).toBe(0);
   });
 });

@@ -5,7 +5,7 @@ import { openLab } from '../lab/catalogue.ts';
 import { listQuestions } from '../lab/exercises/questions.ts';
 import { blocksOf } from '../lab/lab.ts';
 import { openLabTasks, runLabAction } from '../lab/labs.ts';
-import { findCoursePlace, findStanding } from '../lab/standing.ts';
+import { findCoursePosition, findStanding } from '../lab/standing.ts';
 import { areOnlyTasksLeft, saveTourChoice } from '../lab/progress.ts';
 import type { Host } from './host.ts';
 import { labAid } from './lab-aid.ts';
@@ -68,7 +68,7 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
       if (!wishes.afterTasks) break;
     }
     signal.throwIfAborted();
-    current = askFor(findCoursePlace(root, lab, asked.tour)?.next ?? null);
+    current = askFor(findCoursePosition(root, lab, asked.tour)?.next ?? null);
   }
   return exit;
 }

@@ -8,7 +8,12 @@ import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
 import { openLabReport } from '../lab/lab-report.ts';
 import { openLabPlayer } from '../lab/labs.ts';
 import { openPageOfPlayer } from '../lab/open-page.ts';
-import { describeCoursePlace, findCoursePlace, findDoneLabs, type CoursePlace } from '../lab/standing.ts';
+import {
+  describeCoursePosition,
+  findCoursePosition,
+  findDoneLabs,
+  type CoursePosition,
+} from '../lab/standing.ts';
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/progress.ts';
 import { saidWithBusy } from '../lab/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';
@@ -30,7 +35,7 @@ export async function runLabOnScreen(
   const player = await openLabPlayer(asked, context, aid, report);
   const { lab } = player;
   if (blocksOf(lab).length === 0 && player.chapters[0]!.question === null) return null;
-  const place = findPlaceOnceDone(context.root, lab, asked.tour);
+  const position = findPositionOnceDone(context.root, lab, asked.tour);
   let progress = readProgress(context.root)[labelOfLab(lab)] ?? noProgress;
   let predictions: readonly (number | null)[] = [];
   let pageNote: string | null = null;
@@ -42,7 +47,7 @@ export async function runLabOnScreen(
       colour: wantsColour(stdout, env),
       hasMotion: wantsMotion(env),
       called: aid.calledElsewhere,
-      place,
+      position,
       complete: completeLine,
       signal,
       onOpen,
@@ -60,7 +65,7 @@ export async function runLabOnScreen(
   } finally {
     const { dir, left } = await player.close(predictions);
     const said = [
-      ...describeLeaving(player, progress, isGoingOn ? null : place, aid.called),
+      ...describeLeaving(player, progress, isGoingOn ? null : position, aid.called),
       ...describeFailures(player, aid.width),
       dir === null ? null : `What happened is kept in ${dir}`,
       left,
@@ -73,11 +78,11 @@ export async function runLabOnScreen(
   return player.verdict === 'interrupted' ? exitCodes.ok : exitOf[player.verdict];
 }
 
-function findPlaceOnceDone(root: string, lab: Lab, isTour: boolean): CoursePlace | null {
-  const place = findCoursePlace(root, lab, isTour);
-  return place === null || lab.tasks.length > 0 || findDoneLabs(root).has(lab.name)
-    ? place
-    : { ...place, done: place.done + 1 };
+function findPositionOnceDone(root: string, lab: Lab, isTour: boolean): CoursePosition | null {
+  const position = findCoursePosition(root, lab, isTour);
+  return position === null || lab.tasks.length > 0 || findDoneLabs(root).has(lab.name)
+    ? position
+    : { ...position, done: position.done + 1 };
 }
 
 function describeFailures({ lab, failures }: LabPlayer, width: number): readonly string[] {
@@ -94,7 +99,7 @@ function describeFailures({ lab, failures }: LabPlayer, width: number): readonly
 function describeLeaving(
   { lab, chapters }: LabPlayer,
   { chapter, answers }: LabProgress,
-  place: CoursePlace | null,
+  position: CoursePosition | null,
   called: string,
 ): readonly string[] {
   const asked = answers.filter((one) => one !== null);
@@ -103,10 +108,10 @@ function describeLeaving(
   if (chapter >= chapters.length && lab.tasks.length > 0)
     return [`You finished the questions of ${lab.name}.${score} Its tasks come next.`];
   if (chapter >= chapters.length)
-    return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePlace(place, called)];
+    return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePosition(position, called)];
   return [
     `You left the lab ${lab.name} at question ${chapter + 1} of ${chapters.length}.${score}`,
     'To continue:',
-    `  ${called} lab ${place?.track === 'tour' ? 'next --tour' : `run ${wordFor(lab)}`}`,
+    `  ${called} lab ${position?.track === 'tour' ? 'next --tour' : `run ${wordFor(lab)}`}`,
   ];
 }

@@ -115,9 +115,9 @@ function courseSuggestion(standing: CourseStanding | null): readonly [string, st
   if (standing === null) return ['replab lab next', 'start the course'];
   const { track, done, total, next } = standing;
   if (next === null) return ['replab lab list', `you have done all ${total} labs of the course`];
-  const place = `${numberInTrack(track, next.number)} of ${total}, ${next.name}`;
-  if (track === 'tour') return ['replab lab next --tour', `go on with ${place}`];
-  return ['replab lab next', done === 0 ? `start the course: ${place}` : `go on with ${place}`];
+  const position = `${numberInTrack(track, next.number)} of ${total}, ${next.name}`;
+  if (track === 'tour') return ['replab lab next --tour', `go on with ${position}`];
+  return ['replab lab next', done === 0 ? `start the course: ${position}` : `go on with ${position}`];
 }
 
 function clusterSuggestion([first]: readonly ClusterSummary[]): readonly [string, string] {

@@ -14,7 +14,7 @@ export interface TypedLines {
 
 /** The words with which the screen of tasks says where the learner is, and what comes after the last task. */
 export interface TaskSurroundings {
-  readonly place: string | null;
+  readonly position: string | null;
   readonly following: string;
 }
 

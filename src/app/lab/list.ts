@@ -60,12 +60,12 @@ export function listLabs(
     json: {
       schema: 'replab.labs/1',
       dir: dir ?? ownLabs(),
-      labs: listed.map(({ lab, ...place }) => ({
+      labs: listed.map(({ lab, ...standing }) => ({
         name: lab.name,
         file: lab.file,
         ...lab.front,
         tasks: lab.tasks.map(({ title }) => title),
-        ...place,
+        ...standing,
       })),
       faulty: faulty.map(({ name, file, error }) => ({ name, file, ...error.facts })),
     } as { readonly schema: string },

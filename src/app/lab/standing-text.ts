@@ -7,10 +7,10 @@ import type { LabAid } from './aid.ts';
 import { openLab } from './catalogue.ts';
 import type { Lab } from './lab.ts';
 import {
-  describeCoursePlace,
-  findCoursePlace,
+  describeCoursePosition,
+  findCoursePosition,
   findStanding,
-  labelCoursePlace,
+  labelCoursePosition,
   numberInTrack,
   type CourseStanding,
 } from './standing.ts';
@@ -57,21 +57,21 @@ export function reportStanding(
   };
 }
 
-/** The last lines of a lab that ran in lines: the reader's place. */
+/** The last lines of a lab that ran in lines: the reader's position. */
 export function tellLabFinished(
   root: string,
   lab: Lab,
   { called }: Pick<LabAid, 'called'>,
   isTour = false,
 ): StreamItem {
-  const lines = describeCoursePlace(findCoursePlace(root, lab, isTour), called);
+  const lines = describeCoursePosition(findCoursePosition(root, lab, isTour), called);
   return { json: null, text: () => (lines.length === 0 ? null : ['', ...lines].join('\n')) };
 }
 
 /** The last lines of `lab step` if the reader leaves before its end. */
 export function tellLabLeft(root: string, lab: Lab, again: string, isTour: boolean): StreamItem {
-  const place = findCoursePlace(root, lab, isTour);
-  const where = place === null ? '' : ` (${labelCoursePlace(place)})`;
+  const position = findCoursePosition(root, lab, isTour);
+  const where = position === null ? '' : ` (${labelCoursePosition(position)})`;
   return { json: null, text: () => `\nYou left ${lab.name}${where}. To begin it again:\n  ${again}` };
 }
 

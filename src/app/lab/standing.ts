@@ -13,7 +13,7 @@ export interface CourseStanding {
   readonly next: { readonly name: string; readonly number: number } | null;
 }
 
-export interface CoursePlace extends CourseStanding {
+export interface CoursePosition extends CourseStanding {
   readonly number: number;
   readonly part: string;
 }
@@ -43,11 +43,11 @@ export function numberInTrack(track: CourseStanding['track'], number: number): s
 }
 
 /** Null for a user's own file. */
-export function findCoursePlace(
+export function findCoursePosition(
   root: string,
   { name, file }: Pick<Lab, 'name' | 'file'>,
   isTour = false,
-): CoursePlace | null {
+): CoursePosition | null {
   const part = findCoursePart(name);
   const number = (isTour ? tourLabs : courseLabs).indexOf(name) + 1;
   if (!isOwnLab(file) || part === null || number === 0) return null;
@@ -55,14 +55,14 @@ export function findCoursePlace(
 }
 
 /** Such as "lab 14 of 57" and "tour 3 of 8". */
-export function labelCoursePlace({ track, number, total }: CoursePlace): string {
+export function labelCoursePosition({ track, number, total }: CoursePosition): string {
   return `${track === 'tour' ? 'tour' : 'lab'} ${number} of ${total}`;
 }
 
 /** The lines with which a lab ends. `called` is the start of a command line. */
-export function describeCoursePlace(place: CoursePlace | null, called: string): readonly string[] {
-  if (place === null) return [];
-  const { track, number, total, done, next } = place;
+export function describeCoursePosition(position: CoursePosition | null, called: string): readonly string[] {
+  if (position === null) return [];
+  const { track, number, total, done, next } = position;
   const here = `This was ${numberInTrack(track, number)} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
   if (next !== null)
     return [here, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];

@@ -11,11 +11,11 @@ export function writeLesson(
   lesson: readonly LessonScreen[],
   pack: (motions: PackedMotions) => Markup,
 ): Markup {
-  const screens = lesson.map(({ place, heading, story, text, picture }) =>
+  const screens = lesson.map(({ place: position, heading, story, text, picture }) =>
     tag(
       'section',
       { class: 'screen' },
-      tag('div', { class: 'place' }, tag('b', {}, heading), place),
+      tag('div', { class: 'place' }, tag('b', {}, heading), position),
       story.length > 0 &&
         tag(
           'div',

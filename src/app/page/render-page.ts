@@ -22,7 +22,7 @@ import {
   placeScenes,
   showsLoad,
   wholeRun,
-  type ScenePlace,
+  type ScenePosition,
 } from './scenes.ts';
 import { drawSlide } from './slide/draw-slide.ts';
 import { packTimeline } from './packing.ts';
@@ -136,7 +136,7 @@ function writeContents(title: string, runs: readonly PageRun[]): Markup {
 function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
   const { title, verdict, again, timelines, story } = run;
   const nameFigure = (i: number): string => `${id}-figure-${i + 1}`;
-  const places = placeScenes(run, isOneOfSeveral ? `${id}-` : '');
+  const positions = placeScenes(run, isOneOfSeveral ? `${id}-` : '');
   const about = writeAbout(run, id, nameFigure);
   return tag(
     'article',
@@ -147,7 +147,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
     run.summary !== undefined && tag('pre', { class: 'summary' }, run.summary),
     run.cases?.map(writeCase) ?? (timelines.length === 0 && about),
     timelines.map((timeline, i) =>
-      writeTimeline(timeline, nameFigure(i), places[i]!, i > 0, i === 0 && about),
+      writeTimeline(timeline, nameFigure(i), positions[i]!, i > 0, i === 0 && about),
     ),
     again.length > 1 &&
       tag('details', { open: true }, tag('summary', {}, 'Run it again'), tag('pre', {}, again.join('\n'))),
@@ -187,7 +187,7 @@ function writeAbout(run: PageRun, id: string, nameFigure: (timeline: number) => 
 function writeTimeline(
   timeline: Timeline,
   id: string,
-  place: ScenePlace,
+  position: ScenePosition,
   hasTitle: boolean,
   about: MarkupChild,
 ): Markup {
@@ -195,9 +195,9 @@ function writeTimeline(
   const isLoad = showsLoad(timeline, timeline);
   return tag(
     'section',
-    { class: 'timeline', 'data-place': JSON.stringify(place) },
+    { class: 'timeline', 'data-place': JSON.stringify(position) },
     hasTitle && tag('h2', {}, timeline.title),
-    tag('div', { class: 'viewer', id }, tag('div', { class: 'still' }, drawStills(timeline, place))),
+    tag('div', { class: 'viewer', id }, tag('div', { class: 'still' }, drawStills(timeline, position))),
     timeline.notes.map((note) => tag('p', { class: 'note' }, note)),
     isLoad && totals,
     about,
@@ -213,7 +213,7 @@ function writePacked(data: unknown): Markup {
 }
 
 /** The figures for readers without scripts. The style shows the one that the URL names. */
-function drawStills(timeline: Timeline, place: ScenePlace): MarkupChild {
+function drawStills(timeline: Timeline, position: ScenePosition): MarkupChild {
   const all = listScenes(timeline);
   const drawn = [...new Set([...all.slice(0, staticScenesMax), wholeRun])];
   const first = findOpeningScene(timeline);
@@ -234,9 +234,9 @@ function drawStills(timeline: Timeline, place: ScenePlace): MarkupChild {
     return tag(
       'figure',
       { class: scene === opening ? 'opening' : null },
-      named.map((one) => tag('div', { class: 'anchor', id: nameSceneId(timeline, place, one) })),
+      named.map((one) => tag('div', { class: 'anchor', id: nameSceneId(timeline, position, one) })),
       tag('div', { class: 'setup' }, range.setup ?? null),
-      tag('div', { class: 'bar' }, linkScenes(timeline, place, drawn, scene)),
+      tag('div', { class: 'bar' }, linkScenes(timeline, position, drawn, scene)),
       writeResult(range.result),
       tag('div', { class: 'scrolls' }, sheets),
       tag('figcaption', {}, caption),

@@ -1,6 +1,6 @@
 import { tag, type MarkupChild } from './markup.ts';
 import type { PageResult, Timeline, Tone } from './page-data.ts';
-import { findScene, listScenes, nameSceneId, numberScene, type ScenePlace } from './scenes.ts';
+import { findScene, listScenes, nameSceneId, numberScene, type ScenePosition } from './scenes.ts';
 
 /** Stands before a result, so that its tone does not depend on colour. */
 export const resultSigns: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✗', plain: '›' };
@@ -18,14 +18,14 @@ export function writeResult(result: PageResult | undefined): MarkupChild {
 
 export function linkScenes(
   timeline: Timeline,
-  place: ScenePlace,
+  position: ScenePosition,
   scenes: readonly number[],
   current: number,
 ): MarkupChild {
   const links = scenes.map((scene) => {
     const { title } = findScene(timeline, scene);
-    const number = numberScene(timeline, place, scene);
-    const href = `#${nameSceneId(timeline, place, scene)}`;
+    const number = numberScene(timeline, position, scene);
+    const href = `#${nameSceneId(timeline, position, scene)}`;
     return tag(
       'a',
       { href, title, 'data-scene': scene, 'aria-current': String(scene === current) },
@@ -34,14 +34,14 @@ export function linkScenes(
     );
   });
   // The scenes of the run's other clusters have their own figures.
-  const others = place.titles.map((title, i) =>
+  const others = position.titles.map((title, i) =>
     tag(
       'a',
-      { href: `#${place.prefix}scene-${i + 1}`, title, 'aria-current': 'false' },
+      { href: `#${position.prefix}scene-${i + 1}`, title, 'aria-current': 'false' },
       tag('b', {}, `${i + 1} `),
       title,
     ),
   );
-  const all = others.toSpliced(place.before, listScenes(timeline).length, ...links);
+  const all = others.toSpliced(position.before, listScenes(timeline).length, ...links);
   return all.length > 1 && tag('nav', { class: 'tabs', 'aria-label': 'Scenes' }, all);
 }

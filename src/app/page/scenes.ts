@@ -6,8 +6,8 @@ const smallRunMax = 60;
 /** The index of the whole timeline, wherever an index names a scene. */
 export const wholeRun = -1;
 
-/** The place of a timeline in its run. It gives the scenes their names in URLs and on slides. */
-export interface ScenePlace {
+/** The position of a timeline in its run. It gives the scenes their names in URLs and on slides. */
+export interface ScenePosition {
   readonly runTitle: string;
   /** The start of each id. It is empty if the page has one run. */
   readonly prefix: string;
@@ -33,23 +33,23 @@ export function findOpeningScene(timeline: Timeline): number {
   return all.find((scene) => countOperationsIn(timeline, findScene(timeline, scene)) > 0) ?? all[0]!;
 }
 
-/** Returns the place of each timeline. */
-export function placeScenes({ title, timelines }: PageRun, prefix = ''): ScenePlace[] {
+/** Returns the position of each timeline. */
+export function placeScenes({ title, timelines }: PageRun, prefix = ''): ScenePosition[] {
   const countUpTo = (end: number): number => timelines.slice(0, end).flatMap(listScenes).length;
   const titles = timelines.flatMap((one) => listScenes(one).map((scene) => findScene(one, scene).title));
   return timelines.map((_, i) => ({ runTitle: title, prefix, before: countUpTo(i), titles }));
 }
 
 /** Null: the view has several scenes. */
-export function numberScene(timeline: Timeline, { before }: ScenePlace, scene: number): number | null {
+export function numberScene(timeline: Timeline, { before }: ScenePosition, scene: number): number | null {
   if (timeline.scenes.length <= 1) return before + 1;
   return scene === wholeRun ? null : before + scene + 1;
 }
 
 /** The fragment of a scene's URL, such as `scene-2` or `scenes-1-3`. */
-export function nameSceneId(timeline: Timeline, place: ScenePlace, scene: number): string {
-  const { prefix, before } = place;
-  const number = numberScene(timeline, place, scene);
+export function nameSceneId(timeline: Timeline, position: ScenePosition, scene: number): string {
+  const { prefix, before } = position;
+  const number = numberScene(timeline, position, scene);
   return (
     prefix + (number === null ? `scenes-${before + 1}-${before + timeline.scenes.length}` : `scene-${number}`)
   );

@@ -83,7 +83,7 @@ export class AcceptedFile {
   add(entry: AcceptedEntry): void {
     const { statement, trap, result, command } = entry;
     const names = sections[this.#section];
-    const places = entry.places?.length ? this.#listInLine(entry.places) : undefined;
+    const locations = entry.places?.length ? this.#listInLine(entry.places) : undefined;
     const reason = Object.assign(new Scalar(entry.reason), { type: Scalar.QUOTE_SINGLE });
     this.#nodes.set(
       entry,
@@ -91,7 +91,7 @@ export class AcceptedFile {
         [names.statement]: statement,
         [names.trap]: trap,
         result,
-        places,
+        places: locations,
         command,
         reason,
       }),
@@ -99,14 +99,14 @@ export class AcceptedFile {
     this.#hasChanged = true;
   }
 
-  setPlaces(entry: AcceptedEntry, places: readonly string[]): void {
+  setLocations(entry: AcceptedEntry, locations: readonly string[]): void {
     const node = this.#nodes.get(entry)!;
     node.set(
       'places',
-      Object.assign(this.#listInLine(places), { comment: node.get('places', true)?.comment }),
+      Object.assign(this.#listInLine(locations), { comment: node.get('places', true)?.comment }),
     );
     this.remove(entry);
-    this.#nodes.set({ ...entry, places }, node);
+    this.#nodes.set({ ...entry, places: locations }, node);
   }
 
   remove(entry: AcceptedEntry): void {
@@ -159,7 +159,7 @@ export class AcceptedFile {
     for (const { key } of node.items) this.#readWord(key, 'field', fields);
     const missing = required.find((field) => isBlank(get(field)));
     if (missing !== undefined) throw this.#refuse(node, `This entry has no ${missing}.`);
-    const places = get('places');
+    const locations = get('places');
     return {
       statement:
         statements === undefined
@@ -167,7 +167,7 @@ export class AcceptedFile {
           : this.#readWord(get(statement), statement, statements),
       ...(!isBlank(get(trap)) && { trap: this.#readWord(get(trap), trap, traps) }),
       result: this.#readWord(get('result'), 'result', results),
-      ...(!isBlank(places) && { places: (isSeq(places) ? places.items : [places]).map(textOf) }),
+      ...(!isBlank(locations) && { places: (isSeq(locations) ? locations.items : [locations]).map(textOf) }),
       command: textOf(get('command')),
       reason: textOf(get('reason')),
     };

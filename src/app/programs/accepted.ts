@@ -61,7 +61,9 @@ export async function openAccepted(
     return file.entries.filter((entry) => identify(entry) === key && (section !== 'drill' || isOwn(entry)));
   };
   const find = (result: AcceptedResult): AcceptedEntry | undefined =>
-    listSame(result).find((entry) => listPlaces(result).every((place) => entry.places?.includes(place)));
+    listSame(result).find((entry) =>
+      listLocations(result).every((location) => entry.places?.includes(location)),
+    );
   return {
     path,
     find,
@@ -84,10 +86,16 @@ export async function openAccepted(
       for (const result of added) {
         if (find(result) !== undefined) continue;
         const own = listSame(result).find(isOwn);
-        const places = [...new Set([...(own?.places ?? []), ...listPlaces(result)])].toSorted();
-        if (own !== undefined) file.setPlaces(own, places);
+        const locations = [...new Set([...(own?.places ?? []), ...listLocations(result)])].toSorted();
+        if (own !== undefined) file.setLocations(own, locations);
         else
-          file.add({ ...result, statement: normalize(result.statement), places, command: line, reason: '' });
+          file.add({
+            ...result,
+            statement: normalize(result.statement),
+            places: locations,
+            command: line,
+            reason: '',
+          });
       }
       try {
         file.write();
@@ -117,6 +125,6 @@ function normalize(statement: string): string {
   return hideUrlPasswords(statement).replaceAll(/\s+/g, ' ').trim();
 }
 
-function listPlaces({ places = [] }: AcceptedResult): readonly string[] {
-  return places.map(hideUrlPasswords);
+function listLocations({ places: locations = [] }: AcceptedResult): readonly string[] {
+  return locations.map(hideUrlPasswords);
 }

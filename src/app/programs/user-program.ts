@@ -30,12 +30,12 @@ export interface UserProgram {
 /** Throws `no-such-program`. */
 export function requireUserProgram(program: string): void {
   const isPath = program.includes('/');
-  const places = isPath
+  const paths = isPath
     ? [program]
     : programPath()
         .split(delimiter)
         .map((dir) => join(dir, program));
-  if (places.some(isProgram)) return;
+  if (paths.some(isProgram)) return;
   const ofPath = existsSync(program) ? 'it is not a file that you may execute' : 'there is no such file';
   throw new ReplabError('no-such-program', { program, ...(isPath && { detail: ofPath }) });
 }

@@ -42,7 +42,7 @@ export function sayElapsed(ms: number): string {
 }
 
 /** ` at n1`; empty if the node is not known. */
-export function sayPlace({ node }: Operation): string {
+export function sayAtNode({ node }: Operation): string {
   return node === null ? '' : ` at ${node}`;
 }
 
@@ -74,7 +74,7 @@ function nameChange(step: KeyStep): string {
 /** `Bob's read at n1`, or `a read at n1`. */
 export function sayRead(read: Operation, noun = 'read'): string {
   const person = namePerson(read);
-  return `${person === null ? 'a' : `${person}'s`} ${read.final ? 'final ' : ''}${noun}${sayPlace(read)}`;
+  return `${person === null ? 'a' : `${person}'s`} ${read.final ? 'final ' : ''}${noun}${sayAtNode(read)}`;
 }
 
 /** `Bob read x = 1 and wrote y = 2 at n1`. */
@@ -84,7 +84,7 @@ export function sayDeed(operation: Operation): string {
     ? stepsOf(operation).map(sayStep).join(' and ') || 'tried to read'
     : `sent ${operation.f}`;
   const end = { ok: '', fail: ' (refused)', info: ' (outcome unknown)' }[operation.outcome];
-  return `${who} ${steps}${sayPlace(operation)}${end}`;
+  return `${who} ${steps}${sayAtNode(operation)}${end}`;
 }
 
 function sayStep(step: KeyStep): string {

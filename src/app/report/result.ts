@@ -14,7 +14,7 @@ import {
   namePerson,
   sayDeed,
   sayKey,
-  sayPlace,
+  sayAtNode,
   sayRead,
   sayElapsed,
   sayValue,
@@ -323,7 +323,7 @@ function tellFailures(part: RunEvidence): News {
   const rival = kind === 'read' ? undefined : listRivals(part, first).findLast(({ loss }) => loss === null);
   const end =
     operation.outcome === 'fail'
-      ? `was refused${kind === 'write' ? sayPlace(operation) : ''}`
+      ? `was refused${kind === 'write' ? sayAtNode(operation) : ''}`
       : 'got no "ok", so its outcome is unknown';
   const other = rival === undefined ? null : namePerson(rival.operation);
   return [

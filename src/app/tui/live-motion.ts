@@ -53,8 +53,8 @@ export class LiveMotion {
     if (!this.#isOn || traffic === undefined) return false;
     const all = listTravellers({ ...observed!.now, snapshot: whole }, wires, traffic.atMs + pollAgeMs);
     const moving = all.filter(
-      ({ message, state, place }) =>
-        state === 'moving' && place < 1 && traffic.atMs + pollAgeMs - message.sentMs < longestMoveMs,
+      ({ message, state, position }) =>
+        state === 'moving' && position < 1 && traffic.atMs + pollAgeMs - message.sentMs < longestMoveMs,
     );
     return moment !== undefined || (moving.length > 0 && moving.length <= maxMoving);
   }

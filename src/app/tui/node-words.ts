@@ -1,5 +1,5 @@
 import { wholeUnits } from '../../lib/duration.ts';
-import { isClientPlace } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/place.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
 import { judgeState, type ShownState } from '../commands/shared/replica-state.ts';
 import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';
@@ -65,7 +65,7 @@ export function wireOf({ id, state }: NodeView, { snapshot, wires }: Scene): Spa
  * fault on one direction slows only that direction, although it affects the connections of both.
  */
 export function isSlow({ state, from, to }: LinkView, { wires }: Pick<Scene, 'wires'>): boolean {
-  return state === 'slow' && (isClientPlace(from) || wires.slowedBy(from, to).length > 0);
+  return state === 'slow' && (isClientEndpoint(from) || wires.slowedBy(from, to).length > 0);
 }
 
 /** A number of bytes with a unit, in at most three digits. */

@@ -1,6 +1,6 @@
 import type { Film, FilmState } from '../observe/motion/film.ts';
 import type { Happening } from '../observe/motion/happenings.ts';
-import { identifyWrite, waitingPlace, type Traveller } from '../observe/motion/under-way.ts';
+import { identifyWrite, waitingPosition, type Traveller } from '../observe/motion/under-way.ts';
 
 /** One frame of slow motion, for the picture. */
 export interface PictureMoment extends Pick<FilmState, 'seen' | 'logShifts'> {
@@ -107,11 +107,11 @@ function moveMessage(
   standing: readonly Traveller[],
   progress: number,
 ): Traveller {
-  if (kind === 'leave') return { message, place: progress * waitingPlace, state: 'moving' };
+  if (kind === 'leave') return { message, position: progress * waitingPosition, state: 'moving' };
   if (kind === 'lose')
-    return { message, place: Math.min(0.5, progress), state: progress < 0.5 ? 'moving' : 'lost' };
-  const start = standing.find((one) => sharesWrite(one, { message }))?.place ?? 0;
-  return { message, place: start + (1 - start) * progress, state: 'moving' };
+    return { message, position: Math.min(0.5, progress), state: progress < 0.5 ? 'moving' : 'lost' };
+  const start = standing.find((one) => sharesWrite(one, { message }))?.position ?? 0;
+  return { message, position: start + (1 - start) * progress, state: 'moving' };
 }
 
 function sharesWrite(

@@ -19,7 +19,7 @@ import type { FoundConflicts, ConflictSearch } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../../lib/advice.ts';
-import type { ClientPlace } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/place.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 import type { ReadStoredData } from './read-dataset.ts';
 
@@ -90,7 +90,7 @@ export interface ClientRules {
 
 export interface LeaderSearch {
   readonly shard: number;
-  readonly place: ClientPlace;
+  readonly endpoint: ClientEndpoint;
   readonly withinMs: number;
 }
 

@@ -1,4 +1,4 @@
-import { clientAt, regionOfClient, type ClientPlace } from '../../model/place.ts';
+import { clientAt, regionOfClient, type ClientEndpoint } from '../../model/place.ts';
 import { regionNames } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -15,18 +15,18 @@ export interface ClientTarget {
   readonly asApp?: boolean;
 }
 
-/** The address at which a client at `place` reaches the node. Null: the node has no address there. */
-export function targetIn({ nodes }: Snapshot, node: NodeId, place: ClientPlace): ClientTarget | null {
+/** The address at which a client at `endpoint` reaches the node. Null: the node has no address there. */
+export function targetIn({ nodes }: Snapshot, node: NodeId, endpoint: ClientEndpoint): ClientTarget | null {
   const view = nodes.find(({ id }) => id === node);
-  const address = view === undefined ? null : addressAt(view, place);
+  const address = view === undefined ? null : addressAt(view, endpoint);
   return address === null ? null : { node, address };
 }
 
-/** The place of clients in a region, or beside the nodes (null). `no-such-region` if the cluster does not have it. */
-export function placeIn(
+/** The client endpoint in a region, or beside the nodes (null). `no-such-region` if the cluster does not have it. */
+export function endpointIn(
   { name, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
   region: string | null,
-): ClientPlace {
+): ClientEndpoint {
   const names = regionNames(spec.regions);
   if (region === null || names.includes(region)) return clientAt(region);
   throw new ReplabError('no-such-region', {
@@ -51,9 +51,9 @@ export function shardFor(selector: string, snapshot: Snapshot, shard: number): S
  * Sorts nodes by the distance of their regions, the nearest first, and by number at the same distance. Faults do not
  * count: a slow line does not move a region, and the same command uses the same node.
  */
-export function byDistance({ links }: Snapshot, place: ClientPlace): (a: NodeId, b: NodeId) => number {
+export function byDistance({ links }: Snapshot, endpoint: ClientEndpoint): (a: NodeId, b: NodeId) => number {
   const latency = new Map(
-    links.filter(({ from }) => from === place).map((link) => [link.to, link.latencyMs]),
+    links.filter(({ from }) => from === endpoint).map((link) => [link.to, link.latencyMs]),
   );
   const far = (node: NodeId): number => latency.get(node) ?? Infinity;
   return (a, b) => (far(a) === far(b) ? 0 : far(a) - far(b));
@@ -77,8 +77,8 @@ export function isDown({ state }: Pick<NodeView, 'state'>): boolean {
   return state === 'killed' || state === 'stopped';
 }
 
-function addressAt({ address }: NodeView, place: ClientPlace): string | null {
-  const region = regionOfClient(place);
+function addressAt({ address }: NodeView, endpoint: ClientEndpoint): string | null {
+  const region = regionOfClient(endpoint);
   if (region === null) return address.client;
   return Object.hasOwn(address.clientAt, region) ? address.clientAt[region]! : null;
 }

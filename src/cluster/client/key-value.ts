@@ -1,5 +1,5 @@
 import { formatDuration } from '../../lib/duration.ts';
-import type { ClientPlace } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/place.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -11,7 +11,7 @@ import {
   byDistance,
   isDown,
   nodesToAsk,
-  placeIn,
+  endpointIn,
   targetIn,
   byPreference,
   type ClientTarget,
@@ -64,7 +64,7 @@ const maxHops = 5;
  */
 export class KeyValueClient {
   readonly #cluster: ClusterConnection;
-  readonly #place: ClientPlace;
+  readonly #endpoint: ClientEndpoint;
   readonly #rules: ClientRules;
   readonly #asApp: boolean;
   /** The open connections, by address. */
@@ -78,7 +78,7 @@ export class KeyValueClient {
   ) {
     this.#asApp = asApp;
     this.#cluster = cluster;
-    this.#place = placeIn(cluster, region);
+    this.#endpoint = endpointIn(cluster, region);
     this.#rules = cluster.kind.rules;
   }
 
@@ -178,15 +178,15 @@ export class KeyValueClient {
     const allWrite = this.#rules.leader === null && this.#rules.regional === undefined;
     const silent = allWrite ? nodesToAsk(snapshot).filter(({ role }) => role === null) : [];
     const targets = [...writers, ...silent.map(({ id }) => id)].flatMap(
-      (id) => targetIn(snapshot, id, this.#place) ?? [],
+      (id) => targetIn(snapshot, id, this.#endpoint) ?? [],
     );
     if (this.#rules.leader !== null) return targets;
-    const nearer = byDistance(snapshot, this.#place);
+    const nearer = byDistance(snapshot, this.#endpoint);
     return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));
   }
 
   async #searchLeader(shard: number, withinMs: number): Promise<ClientTarget | null> {
-    const search = { shard, place: this.#place, withinMs };
+    const search = { shard, endpoint: this.#endpoint, withinMs };
     return (await this.#rules.leader?.find(this.#cluster, search)) ?? null;
   }
 
@@ -208,7 +208,7 @@ export class KeyValueClient {
   async #targetOf(node: NodeId, snapshot: Snapshot): Promise<ClientTarget> {
     const isUp = ({ nodes }: Snapshot): boolean => nodes.some((one) => one.id === node && !isDown(one));
     const certain = isUp(snapshot) ? snapshot : await this.#cluster.freshSnapshot();
-    const target = isUp(certain) ? targetIn(certain, node, this.#place) : null;
+    const target = isUp(certain) ? targetIn(certain, node, this.#endpoint) : null;
     if (target !== null) return target;
     const state = certain.nodes.find(({ id }) => id === node)?.state ?? null;
     throw new ReplabError('node-down', { cluster: this.#cluster.name, node, state });

@@ -89,7 +89,7 @@ export function selectNode(selector: string, snapshot: Snapshot, options: Select
 
 /** Replaces every `@…` in a text by the nodes that it matches: `@leader/@followers` becomes `n1/n2,n3`. */
 export function expandSelectors(text: string, snapshot: Snapshot, options: SelectOptions): string {
-  // An `@` directly after a word is no selector: `client@eu` is a place.
+  // An `@` directly after a word is no selector: `client@eu` is an endpoint.
   return text.replaceAll(
     /(?<![a-z0-9])@(?:region:[a-z0-9-]+|[a-z]+(?:\.[a-z0-9]+)?(?::\d+(?![a-z0-9]))?)/g,
     (word) => selectOne(word, snapshot, options).join(','),

@@ -1,4 +1,4 @@
-import type { ClientPlace } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/place.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -8,7 +8,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { nodesToAsk, placeIn, shardFor, snapshotFor } from './cluster-view.ts';
+import { nodesToAsk, endpointIn, shardFor, snapshotFor } from './cluster-view.ts';
 import { type Answered, KeyValueClient, type ReadOptions } from './key-value.ts';
 import type {
   Lost,
@@ -61,7 +61,7 @@ export class Session {
   readonly #cluster: ClusterConnection;
   readonly #client: KeyValueClient;
   readonly #options: SessionOptions;
-  readonly #place: ClientPlace;
+  readonly #endpoint: ClientEndpoint;
   readonly #rng: ChoiceRng;
   readonly #rules: ClientRules;
   readonly #contexts: SessionContexts;
@@ -73,7 +73,7 @@ export class Session {
     this.as = options.as;
     this.#cluster = cluster;
     this.#client = new KeyValueClient(cluster, options.region ?? null, options);
-    this.#place = placeIn(cluster, options.region ?? null);
+    this.#endpoint = endpointIn(cluster, options.region ?? null);
     this.#options = options;
     this.#rng = options.rng ?? createChoiceRng(0);
     this.#rules = cluster.kind.rules;
@@ -264,7 +264,7 @@ export class Session {
       as: this.as ?? this.#state.client,
       turn: turn ?? this.#rng.seed,
       sinceWriteMs: wroteAt === null ? null : Date.now() - wroteAt,
-      place: this.#place,
+      endpoint: this.#endpoint,
       near: this.#options.near,
       prefersWritable: this.#rules.leader === null,
       rng: this.#rng,

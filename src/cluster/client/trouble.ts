@@ -1,4 +1,4 @@
-import { isClientPlace, type Place } from '../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../model/place.ts';
 import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -24,7 +24,7 @@ export function checkCause<Given>(facts: OnlyFacts<Given, FoundFact>): FoundCaus
 }
 
 /** The outermost known reason why a node does not answer `from`; null if none is known. */
-export function troubleOf(id: NodeId, snapshot: Snapshot, from: Place): Trouble | null {
+export function troubleOf(id: NodeId, snapshot: Snapshot, from: LinkEndpoint): Trouble | null {
   const node = snapshot.nodes.find((one) => one.id === id);
   if (node === undefined) return null;
   return processTrouble(node, snapshot) ?? linkTrouble(id, snapshot, from) ?? replicaTrouble(node, snapshot);
@@ -69,8 +69,8 @@ function processTrouble({ id, state, endedBy }: NodeView, { cluster }: Snapshot)
 }
 
 /** Names the faults on the node's machine together with those on the link, because both can make a node silent. */
-function linkTrouble(id: NodeId, snapshot: Snapshot, from: Place): Trouble | null {
-  const onLink = isClientPlace(from)
+function linkTrouble(id: NodeId, snapshot: Snapshot, from: LinkEndpoint): Trouble | null {
+  const onLink = isClientEndpoint(from)
     ? snapshot.links.flatMap((link) =>
         link.from === from && link.to === id && link.state !== 'ok' ? link.faults : [],
       )

@@ -1,5 +1,5 @@
 /**
- * Turns the places in a stack, which point into the minified chunks of dist/, into files and lines of the source.
+ * Turns the locations in a stack, which point into the minified chunks of dist/, into files and lines of the source.
  * The build writes a source map beside each file of chunks. Only this module reads them, and only after an error.
  */
 import { readFileSync } from 'node:fs';
@@ -16,17 +16,17 @@ interface ChunksMap {
   }[];
 }
 
-const placeInChunks = /(?<=\(|at |at async )\/.*\/([a-z-]+-[\da-f]{12}\.js):(\d+):(\d+)/g;
-const placeInSource = /^ +at (?:.*[( ])?(src\/[\w/.-]+:\d+)/gm;
+const locationInChunks = /(?<=\(|at |at async )\/.*\/([a-z-]+-[\da-f]{12}\.js):(\d+):(\d+)/g;
+const locationInSource = /^ +at (?:.*[( ])?(src\/[\w/.-]+:\d+)/gm;
 /** These files make errors for their callers, so the bug is further down the stack. */
 const errorMakers = /^src\/(?:lib\/assert|cluster\/control\/errors\/errors)\.ts:/;
 
-/** A place stays as it is if its map is gone, which happens to a process that runs during an upgrade. */
+/** A location stays as it is if its map is gone, which happens to a process that runs during an upgrade. */
 export function mapStack(stack: string): string {
   return stack.replaceAll(
-    placeInChunks,
-    (place, file: string, line: string, column: string) =>
-      tryOr(() => findSourceLine(file, Number(line) - 1, Number(column) - 1), null) ?? place,
+    locationInChunks,
+    (location, file: string, line: string, column: string) =>
+      tryOr(() => findSourceLine(file, Number(line) - 1, Number(column) - 1), null) ?? location,
   );
 }
 
@@ -48,6 +48,6 @@ export function findFirstSourceLine(stack: string): string | null {
   // When replab runs from its source, a stack has URLs or absolute paths.
   const source = ownFile('src/');
   const relative = stack.replaceAll(pathToFileURL(source).href, 'src/').replaceAll(source, 'src/');
-  const places = [...relative.matchAll(placeInSource)].map(([, place]) => place!);
-  return places.find((place) => !errorMakers.test(place)) ?? null;
+  const locations = [...relative.matchAll(locationInSource)].map(([, location]) => location!);
+  return locations.find((location) => !errorMakers.test(location)) ?? null;
 }

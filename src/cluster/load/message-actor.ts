@@ -4,7 +4,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { MessageCall } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { placeIn, targetIn } from '../client/cluster-view.ts';
+import { endpointIn, targetIn } from '../client/cluster-view.ts';
 import type { Messenger } from '../client/engine-access.ts';
 import { errorOfExchange } from '../client/exchange-errors.ts';
 import { firstState } from '../client/session/state.ts';
@@ -35,7 +35,10 @@ export function createMessageActor(
   ): Promise<CallResult> => {
     const empty = { node, answer: null, at: null };
     if (!messengers.has(node))
-      messengers.set(node, kind.access.openMessenger!(targetIn(snapshot, node, placeIn(cluster, region))!));
+      messengers.set(
+        node,
+        kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, region))!),
+      );
     const exchange = await messengers.get(node)!.send(body, as, withinMs);
     if (exchange.type !== 'reply') {
       const missesKey = exchange.code === errorCodes.noSuchKey;

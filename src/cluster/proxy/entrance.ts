@@ -15,7 +15,7 @@ export interface EntranceOptions {
   /** Clients of other protocols would misread an error in RESP. */
   readonly speaksResp: boolean;
   readonly clients: Crowd<Guest>;
-  /** The link from the entrance's place to a node; null while the node takes no new clients. */
+  /** The link from the entrance's endpoint to a node; null while the node takes no new clients. */
   linkTo(node: NodeId): Link | null;
 }
 

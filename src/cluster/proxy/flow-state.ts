@@ -13,7 +13,7 @@ import type { Hit } from './hit.ts';
  */
 export interface FlowState {
   readonly flow: Flow;
-  /** The distance between the two places, which applies without any fault. */
+  /** The distance between the two endpoints, which applies without any fault. */
   readonly base: FlowShape;
   state: 'pass' | 'hold' | 'reset';
   /** The faults that cause `state`. A change replaces the array, so that its identity shows the change. */

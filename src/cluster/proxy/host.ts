@@ -36,11 +36,11 @@ export interface Proxy {
     recording?: RecordingTarget,
   ): Promise<Readonly<Record<string, number>>>;
   /**
-   * Binds a listener for each of these places, which passes connections on to the links from there. Returns the ports.
+   * Binds a listener for each of these entrances, which passes connections on to the links from there. Returns the ports.
    * A connection waits at most `waitMs` for a route. Then it gets an error if clients speak RESP (default), or a reset.
    */
   openEntrances(
-    places: readonly OpenEntrance[],
+    entrances: readonly OpenEntrance[],
     waitMs: number,
     speaksResp?: boolean,
   ): Promise<readonly number[]>;
@@ -126,8 +126,8 @@ export async function startProxy({
   await ready.promise;
   return {
     open: (links, maxClients = 10_000, recording) => ask('open', { links, maxClients, recording }),
-    openEntrances: (places, waitMs, speaksResp = true) =>
-      ask('openEntrances', { places, waitMs, speaksResp }),
+    openEntrances: (entrances, waitMs, speaksResp = true) =>
+      ask('openEntrances', { places: entrances, waitMs, speaksResp }),
     openHubs: (node, services, options) => ask('openHubs', { node, services, ...options }),
     identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
     route: async (routes) => void (await ask('route', routes)),

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
-import { clientPlace, linkName } from '../../model/place.ts';
+import { clientEndpoint, linkName } from '../../model/place.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { KeptPort } from './kept-port.ts';
 import { createLink, isLinkHeld, type Link, type LinkDependencies } from './link.ts';
@@ -67,7 +67,7 @@ class Hub {
       () => null,
     );
     if (link === null || socket.destroyed) return resetSocket(socket);
-    if (link.id.from === clientPlace) counts.openedToNodes += 1;
+    if (link.id.from === clientEndpoint) counts.openedToNodes += 1;
     link.accept(socket.resume(), service);
   }
 }
@@ -90,7 +90,7 @@ export class Hubs {
     assert(!this.#open.has(to), 'the hubs of a node are opened once', { to });
     const loop = createLink({ from: to, to, isStream: true }, shared);
     const linkFrom = (caller: NodeId | null): Link | null =>
-      caller === to ? loop : (this.#links.get(linkName({ from: caller ?? clientPlace, to })) ?? null);
+      caller === to ? loop : (this.#links.get(linkName({ from: caller ?? clientEndpoint, to })) ?? null);
     // All callers share the port. It listens while one of them must meet silence.
     const refuses = (service: string): boolean =>
       shared.upstreamOf(to)?.servicePorts?.[service] === undefined &&

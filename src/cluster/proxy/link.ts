@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isClientPlace, linkName, regionOfClient, type LinkId } from '../../model/place.ts';
+import { isClientEndpoint, linkName, regionOfClient, type LinkId } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';
@@ -78,8 +78,8 @@ export function createLink(
         ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
         : null,
     gate: (dialler, service) =>
-      isClientPlace(from) && carriesData(service) ? gate.watch(to, dialler) : null,
-    room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
+      isClientEndpoint(from) && carriesData(service) ? gate.watch(to, dialler) : null,
+    room: isClientEndpoint(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);
       clients.leave(connection);
@@ -88,11 +88,11 @@ export function createLink(
   const accept = (socket: Socket, service?: string): ProxyConnection => {
     const connection = new ProxyConnection(shared, socket, service ?? null);
     connections.add(connection);
-    if (isClientPlace(from)) clients.join(connection);
+    if (isClientEndpoint(from)) clients.join(connection);
     return connection;
   };
   const port = new KeptPort((socket) => {
-    if (isClientPlace(from)) counts.openedToNodes += 1;
+    if (isClientEndpoint(from)) counts.openedToNodes += 1;
     accept(socket.resume());
   });
   return {
@@ -101,9 +101,9 @@ export function createLink(
     back,
     connections,
     accept,
-    listen: () => port.open(0, isClientPlace(from)),
+    listen: () => port.open(0, isClientEndpoint(from)),
     updatePort() {
-      if (isClientPlace(from)) updateClientPort(port, shared);
+      if (isClientEndpoint(from)) updateClientPort(port, shared);
     },
     view: () => ({
       ...id,
@@ -140,7 +140,7 @@ export function isLinkHeld({ forward, back }: Pick<Link, 'forward' | 'back'>): b
 function choosePort({ from }: LinkId, ports: UpstreamPorts | null, service: string | null): number | null {
   if (ports === null) return null;
   if (service !== null) return ports.servicePorts?.[service] ?? null;
-  if (!isClientPlace(from)) return ports.replicationPort;
+  if (!isClientEndpoint(from)) return ports.replicationPort;
   if (ports.clientPort === null) return null;
   return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
@@ -176,7 +176,7 @@ function sameIds(a: readonly string[], b: readonly string[]): boolean {
 
 /** Only the forward flow between built-in nodes carries frames. On other links, the proxy counts chunks. */
 function scannersOf({ from, isStream }: Flow): { readonly forward: Scanner; readonly back: Scanner } {
-  if (isClientPlace(from)) return { forward: chunkScanner('request'), back: chunkScanner('reply') };
+  if (isClientEndpoint(from)) return { forward: chunkScanner('request'), back: chunkScanner('reply') };
   if (isStream === true) return { forward: chunkScanner('chunk'), back: chunkScanner('chunk') };
   return { forward: frameScanner(new FrameScanner()), back: chunkScanner(null) };
 }

@@ -1,4 +1,4 @@
-import { isClientPlace, linkName, type LinkId } from '../../model/place.ts';
+import { isClientEndpoint, linkName, type LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { countsOf, judgeFlow } from '../../faults/faults.ts';
@@ -72,14 +72,14 @@ export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
       return await listenOnAll(opened);
     },
 
-    openEntrances({ places, ...options }) {
+    openEntrances({ places: requested, ...options }) {
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
-      for (const { from } of places) {
+      for (const { from } of requested) {
         const linkTo = (to: NodeId): Link | null =>
           (upstreamOf(to)?.clientPort ?? null) !== null ? (links.get(linkName({ from, to })) ?? null) : null;
         entrances.push(new Entrance({ ...options, clients, linkTo }));
       }
-      return Promise.all(entrances.map((entrance, i) => entrance.listen(places[i]!)));
+      return Promise.all(entrances.map((entrance, i) => entrance.listen(requested[i]!)));
     },
 
     openHubs(params) {
@@ -206,7 +206,7 @@ function judgeFlows(
 /** A built-in node answers on the link in the other direction. All others answer on the same connection. */
 function roundTripMs({ id, forward, back }: Link, links: ReadonlyMap<string, Link>): number {
   const answers =
-    isClientPlace(id.from) || back.flow.isStream === true
+    isClientEndpoint(id.from) || back.flow.isStream === true
       ? back
       : links.get(linkName({ from: id.to, to: id.from }))?.forward;
   return delayMsOf(forward) + (answers === undefined ? 0 : delayMsOf(answers));

@@ -1,4 +1,4 @@
-import type { ClientPlace, LinkId } from '../../model/place.ts';
+import type { ClientEndpoint, LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
@@ -38,7 +38,7 @@ export interface UpstreamPorts {
 }
 
 export interface OpenEntrance {
-  readonly from: ClientPlace;
+  readonly from: ClientEndpoint;
   /** Absent or 0: any port. */
   readonly port?: number;
   /** Its route may be pinned at a node that is down. */

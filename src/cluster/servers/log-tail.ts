@@ -34,8 +34,8 @@ export function findCrash(path: string): string | null {
 
 function describeCrash(lines: readonly string[]): string | null {
   const top = lines.findLastIndex((line, i) => frame.test(line) && !frame.test(lines[i - 1] ?? line));
-  const place = top === -1 ? null : findFirstSourceLine(lines.slice(top).join('\n'));
-  return place === null ? null : `${lines[top - 1]!.trim()}, at ${place}`;
+  const location = top === -1 ? null : findFirstSourceLine(lines.slice(top).join('\n'));
+  return location === null ? null : `${lines[top - 1]!.trim()}, at ${location}`;
 }
 
 function readLastLines(path: string, start: number): readonly string[] {

@@ -11,7 +11,7 @@ export interface RouteFacts extends Pick<ShardReport, 'writers' | 'roles'> {
 
 const withoutData: readonly string[] = ['joining', 'copying'];
 
-/** Decides where the two addresses of a shard lead, for the clients in one place. */
+/** Decides where the two addresses of a shard lead, for the clients at one endpoint. */
 export class AddressRoutes {
   readonly #distanceTo: (node: NodeId) => number;
   /** The node that the cluster address names. */

@@ -1,5 +1,5 @@
 import type { FaultParams } from '../../faults/fault.ts';
-import { isClientPlace, type Place } from '../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../model/place.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Handlers } from '../control/server.ts';
@@ -86,7 +86,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
 }
 
 function isOnClientLinks(fault: FaultParams): boolean {
-  const areClients = (places: readonly Place[]): boolean => places.every(isClientPlace);
+  const areClients = (endpoints: readonly LinkEndpoint[]): boolean => endpoints.every(isClientEndpoint);
   if (fault.kind === 'cut' || fault.kind === 'link') return areClients(fault.from) || areClients(fault.to);
   return fault.kind === 'partition' && fault.groups.filter((group) => !areClients(group)).length <= 1;
 }

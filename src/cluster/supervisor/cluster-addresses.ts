@@ -7,8 +7,8 @@ import {
   type AddressChoice,
   type AddressSettingName,
 } from '../../model/address.ts';
-import { regionOfClient, type ClientPlace } from '../../model/place.ts';
-import { clientPlaces, latencyMs } from '../../model/regions.ts';
+import { regionOfClient, type ClientEndpoint } from '../../model/place.ts';
+import { clientEndpoints, latencyMs } from '../../model/regions.ts';
 import type { AddressView, Snapshot } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
@@ -26,7 +26,7 @@ type Dependencies = Pick<
 >;
 
 interface AddressPair {
-  readonly from: ClientPlace;
+  readonly from: ClientEndpoint;
   readonly shard: number;
   readonly routes: AddressRoutes;
 }
@@ -40,7 +40,7 @@ const waitMs = 10_000;
 const urgentEvents: readonly EventName[] = ['promoted', 'stepped-down', 'paused'];
 
 /**
- * A cluster address and an address of the followers, for each shard and each place of clients. They get new routes
+ * A cluster address and an address of the followers, for each shard and each client endpoint. They get new routes
  * after every round of probes.
  */
 export class ClusterAddresses {
@@ -60,7 +60,7 @@ export class ClusterAddresses {
     this.#proxy = proxy;
     this.#world = world;
     this.#writers = shardsOf(shards).map(() => new RoutableWriters());
-    this.#pairs = clientPlaces(regions).flatMap((from) =>
+    this.#pairs = clientEndpoints(regions).flatMap((from) =>
       shardsOf(shards).map((shard) => ({
         from,
         shard,

@@ -1,5 +1,5 @@
 import type { ActiveFault } from '../../faults/fault.ts';
-import { isClientPlace } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/place.ts';
 
 /** A delay that grows by this share of the time makes the gaps between heartbeats 2.5 times as long. */
 const growth = 0.6;
@@ -41,7 +41,7 @@ export class GrowingLinks {
     return faults.map((fault) => {
       const { id, params } = fault;
       if (params.kind !== 'link' || params.delayMs <= longestJumpMs) return fault;
-      if (params.from.every(isClientPlace) || params.to.every(isClientPlace)) return fault;
+      if (params.from.every(isClientEndpoint) || params.to.every(isClientEndpoint)) return fault;
       const delayMs = growDelay(before.get(id)?.delayMs ?? 0, params.delayMs, passedMs);
       this.#delays.set(id, { delayMs, goalMs: params.delayMs });
       return { ...fault, params: { ...params, delayMs } };

@@ -1,12 +1,12 @@
 import {
   clientAt,
-  clientPlace,
-  isClientPlace,
+  clientEndpoint,
+  isClientEndpoint,
   linkName,
   linksOf,
-  type ClientPlace,
+  type ClientEndpoint,
 } from '../../model/place.ts';
-import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
+import { clientEndpoints, latencyMs, regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { MemberAddresses } from '../../node/process/ipc.ts';
 import { diskOf, type NodeId } from '../../replication/node-id.ts';
@@ -54,7 +54,7 @@ export class Roster {
   /** These are the ports of links, so the node does not know that a proxy listens there. */
   addressesFor(self: NodeId): MemberAddresses {
     const { nodes, regions } = this.spec;
-    const portsFrom = (from: ClientPlace | NodeId): Readonly<Record<NodeId, number>> =>
+    const portsFrom = (from: ClientEndpoint | NodeId): Readonly<Record<NodeId, number>> =>
       Object.fromEntries(
         nodes.filter((to) => to !== from).map((to) => [to, this.ports[linkName({ from, to })]!]),
       );
@@ -62,7 +62,7 @@ export class Roster {
       members: nodes.filter((node) => node !== this.#leaving),
       configuration: this.#world.record.now.configuration,
       peers: portsFrom(self),
-      clientPorts: portsFrom(clientPlace),
+      clientPorts: portsFrom(clientEndpoint),
       listeners: Object.fromEntries(regionNames(regions).map((name) => [name, portsFrom(clientAt(name))])),
     };
   }
@@ -147,12 +147,12 @@ export class Roster {
 /** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
 export function listLinks({ spec, attached }: ClusterRecord, engine: Engine): readonly OpenLink[] {
   const { nodes, regions } = spec;
-  return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
+  return linksOf(nodes, clientEndpoints(regions)).map(({ from, to }) => ({
     from,
     to,
     ...(!engine.sendsFrames && { isStream: true }),
-    ...(engine.cutsDrop && !isClientPlace(from) && { cutsDrop: true }),
-    ...(isClientPlace(from) && attached === undefined && { wire: engine.wire }),
+    ...(engine.cutsDrop && !isClientEndpoint(from) && { cutsDrop: true }),
+    ...(isClientEndpoint(from) && attached === undefined && { wire: engine.wire }),
     latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
   }));
 }

@@ -1,4 +1,4 @@
-import { clientAt, clientPlace, linkName } from '../../model/place.ts';
+import { clientAt, clientEndpoint, linkName } from '../../model/place.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ProbeReport } from '../servers/node-runner.ts';
@@ -99,7 +99,7 @@ function observe(
     pid: process?.identity?.pid ?? null,
     disk: node.disk,
     region: regionOf(spec.regions, id),
-    clientPort: ports[linkName({ from: clientPlace, to: id })] ?? null,
+    clientPort: ports[linkName({ from: clientEndpoint, to: id })] ?? null,
     clientPortAt: Object.fromEntries(
       regionNames(spec.regions).map((name) => [name, ports[linkName({ from: clientAt(name), to: id })]!]),
     ),

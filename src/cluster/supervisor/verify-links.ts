@@ -1,4 +1,4 @@
-import { isClientPlace } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -27,7 +27,7 @@ export async function verifyLinks(cluster: RunningCluster, mustConnect: readonly
   const poll = async () => {
     roster.changes.refuseIfClosed();
     const used = (await proxy.counters()).links.filter(
-      (link) => !isClientPlace(link.from) && link.connections > 0,
+      (link) => !isClientEndpoint(link.from) && link.connections > 0,
     );
     const direct = await listDirect(listRealServers(cluster));
     if (direct !== null && direct.length > 0) throw fail(direct.join('; '));

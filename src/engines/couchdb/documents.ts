@@ -15,7 +15,7 @@ export interface CouchDocument {
   readonly [field: string]: unknown;
 }
 
-export interface DocumentPlace {
+export interface DocumentLocation {
   readonly database: string;
   readonly id: string;
 }
@@ -40,13 +40,13 @@ export function parseErlangNode(name: string): NodeId {
 }
 
 /** `home` is the database of replab's keys. Other keys are `_db/DATABASE/ID`, and `_db/DATABASE` in the catalog. */
-export function nameKey(home: string, { database, id }: DocumentPlace): string {
+export function nameKey(home: string, { database, id }: DocumentLocation): string {
   if (database === home) return id;
   const escape = (name: string): string => name.replaceAll('/', '%2F');
   return otherDatabases + (database === catalogDatabase ? escape(id) : `${escape(database)}/${id}`);
 }
 
-export function placeKey(home: string, key: string): DocumentPlace {
+export function placeKey(home: string, key: string): DocumentLocation {
   if (!key.startsWith(otherDatabases)) return { database: home, id: key };
   const [first = '', ...rest] = key.slice(otherDatabases.length).split('/');
   const name = first.replaceAll('%2F', '/');

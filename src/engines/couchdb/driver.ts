@@ -17,7 +17,7 @@ import {
   type Revision,
 } from '../../replication/revisions.ts';
 import { CouchConnection, CouchError, nullOnStatus } from './connection.ts';
-import { catalogDatabase, nameKey, placeKey, type DocumentPlace } from './documents.ts';
+import { catalogDatabase, nameKey, placeKey, type DocumentLocation } from './documents.ts';
 import {
   listAnswered,
   readOwnLeaves,
@@ -73,22 +73,22 @@ async function runOperation(
     return refuse('unsupported', 'CouchDB changes each document by itself, so name one key');
   if (Buffer.byteLength(key) > longestKeyBytes)
     return refuse('too-large', `On CouchDB, a key has at most ${longestKeyBytes} bytes`);
-  const place = placeKey(home, key.toWellFormed());
+  const location = placeKey(home, key.toWellFormed());
   const isWrite = op.kind === 'put' || op.kind === 'del';
-  if (isReserved(place, isWrite))
+  if (isReserved(location, isWrite))
     return refuse('unsupported', 'CouchDB keeps ids that begin with _ for itself, and allows no empty id');
   const level = countLevel(isWrite ? 'w' : 'r', context);
   if (typeof level !== 'number') return level;
-  if (op.kind === 'versions') return await showVersions(connection, place, context);
-  if (op.kind === 'get') return await readKey(connection, place, level, context);
+  if (op.kind === 'versions') return await showVersions(connection, location, context);
+  if (op.kind === 'get') return await readKey(connection, location, level, context);
   const known = parseRevisionContext(context.context ?? '');
   // A user with a name replaces only what it has seen. As on the built-in nodes, its first deletion reads the key.
   const seen = known ?? (context.client === undefined || op.kind === 'del' ? null : []);
-  const write = { connection, place, members: context.members, w: level, seen };
+  const write = { connection, location, members: context.members, w: level, seen };
   return await (op.kind === 'put' ? putDocument(write, op.value) : deleteDocument(write));
 }
 
-function isReserved({ database, id }: DocumentPlace, isWrite: boolean): boolean {
+function isReserved({ database, id }: DocumentLocation, isWrite: boolean): boolean {
   if (id === '' || database === '') return true;
   if (isWrite) return id.startsWith('_') || database === catalogDatabase;
   return id.startsWith('_') && !id.startsWith('_design/') && database !== catalogDatabase;
@@ -113,17 +113,17 @@ function answerWith(leaves: readonly Revision[], copies: number): DriverOutcome 
 /** CouchDB does not say how many replicas have answered an ordinary read, so only one is certain. */
 async function readKey(
   connection: CouchConnection,
-  place: DocumentPlace,
+  location: DocumentLocation,
   r: number,
   { replicas, level, members, isLocal }: DriverContext,
 ): Promise<DriverOutcome> {
-  if (isLocal || (replicas === undefined && place.database === catalogDatabase))
-    return answerWith(await readOwnLeaves(connection, place), 1);
-  if (replicas === undefined) return answerWith(await readSiblings(connection, place, r), 1);
+  if (isLocal || (replicas === undefined && location.database === catalogDatabase))
+    return answerWith(await readOwnLeaves(connection, location), 1);
+  if (replicas === undefined) return answerWith(await readSiblings(connection, location, r), 1);
   const needed = level === undefined ? replicas.length : r;
   if (needed > replicas.length)
     return refuse('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
-  const copies = await readReplicaCopies(connection, place, members, replicas);
+  const copies = await readReplicaCopies(connection, location, members, replicas);
   const answered = listAnswered(copies);
   return answered.length < needed
     ? refuseUnreached(copies)
@@ -132,10 +132,10 @@ async function readKey(
 
 async function showVersions(
   connection: CouchConnection,
-  place: DocumentPlace,
+  location: DocumentLocation,
   { members, replicas: only }: DriverContext,
 ): Promise<DriverOutcome> {
-  const replicas = (await readReplicaCopies(connection, place, members, only)).map(({ node, leaves }) => ({
+  const replicas = (await readReplicaCopies(connection, location, members, only)).map(({ node, leaves }) => ({
     node,
     versions: leaves?.map(toVersion) ?? null,
   }));

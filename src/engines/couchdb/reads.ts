@@ -8,7 +8,7 @@ import {
   locateDocument,
   readRevision,
   type CouchDocument,
-  type DocumentPlace,
+  type DocumentLocation,
 } from './documents.ts';
 import { findShard, listConnected, listShardsOf, locateShard, readLeaves, type ShardMap } from './shards.ts';
 
@@ -37,7 +37,7 @@ function readWinner(connection: CouchConnection, document: string, r: number): P
  */
 export async function readSiblings(
   connection: CouchConnection,
-  { database, id }: DocumentPlace,
+  { database, id }: DocumentLocation,
   r: number,
 ): Promise<readonly Revision[]> {
   const document = path`/${database}` + locateDocument(id);
@@ -61,11 +61,11 @@ export async function readSiblings(
 /** Asks the replicas of a document one by one, through the server of the connection. `only` chooses among them. */
 export async function readReplicaCopies(
   connection: CouchConnection,
-  place: DocumentPlace,
+  location: DocumentLocation,
   members: readonly NodeId[],
   only?: readonly NodeId[],
 ): Promise<readonly ReplicaCopy[]> {
-  const shard = await findShard(connection, place);
+  const shard = await findShard(connection, location);
   if (shard === null)
     throw new CouchError(404, JSON.stringify({ error: 'not_found', reason: 'Database does not exist' }));
   // A call to a node without a connection would wait until the attempt to connect has failed.
@@ -73,7 +73,7 @@ export async function readReplicaCopies(
   const copies: ReplicaCopy[] = [];
   for (const node of (only ?? shard.homes ?? members).toSorted(compareNodes)) {
     const read = connected.includes(node)
-      ? readLeaves(connection, locateShard(shard.name, node), place.id)
+      ? readLeaves(connection, locateShard(shard.name, node), location.id)
       : null;
     copies.push({ node, leaves: (await read?.catch(nullOnStatus(500))) ?? null });
   }
@@ -93,10 +93,10 @@ export function refuseUnreached(copies: readonly ReplicaCopy[]): DriverOutcome {
 /** The leaves of a document in the server's own copy. */
 export async function readOwnLeaves(
   connection: CouchConnection,
-  place: DocumentPlace,
+  location: DocumentLocation,
 ): Promise<readonly Revision[]> {
-  const shard = await findShard(connection, place);
-  return shard === null ? [] : await readLeaves(connection, locateShard(shard.name), place.id);
+  const shard = await findShard(connection, location);
+  return shard === null ? [] : await readLeaves(connection, locateShard(shard.name), location.id);
 }
 
 /** A page of the server's own copy, with the winner of each key. */

@@ -9,7 +9,7 @@ import {
   parseErlangNode,
   readRevision,
   type CouchDocument,
-  type DocumentPlace,
+  type DocumentLocation,
 } from './documents.ts';
 
 /** A file that has a range of the documents of a database, or the catalog. */
@@ -90,7 +90,7 @@ export async function listOwnShards(connection: CouchConnection, node: NodeId): 
 /** Null if the server does not know the database. */
 export async function findShard(
   connection: CouchConnection,
-  { database, id }: DocumentPlace,
+  { database, id }: DocumentLocation,
 ): Promise<Shard | null> {
   if (database === catalogDatabase) return catalogShard;
   const map = await connection

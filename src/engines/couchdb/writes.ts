@@ -9,12 +9,12 @@ import {
   shortenRevision,
 } from '../../replication/revisions.ts';
 import { CouchError, path, type CouchConnection } from './connection.ts';
-import type { DocumentPlace } from './documents.ts';
+import type { DocumentLocation } from './documents.ts';
 import { listAnswered, readOwnLeaves, readReplicaCopies, readSiblings, refuseUnreached } from './reads.ts';
 
 export interface DocumentWrite {
   readonly connection: CouchConnection;
-  readonly place: DocumentPlace;
+  readonly location: DocumentLocation;
   readonly members: readonly NodeId[];
   readonly w: number;
   /** The revisions that the client has seen, the winner last. Null: the write replaces all that a read finds. */
@@ -32,7 +32,7 @@ type Deletions = ReadonlyMap<string, Stored | CouchError>;
  * order, a refused write has removed nothing.
  */
 export async function putDocument(write: DocumentWrite, value: string): Promise<DriverOutcome> {
-  const seen = write.seen ?? listLiveIds(await readSiblings(write.connection, write.place, write.w));
+  const seen = write.seen ?? listLiveIds(await readSiblings(write.connection, write.location, write.w));
   const stored = await store(write, { _rev: seen.at(-1), value });
   if (stored instanceof CouchError) return await judgeRejection(write, stored, value);
   const deletions = await deleteRevisions(write, seen.slice(0, -1));
@@ -40,11 +40,11 @@ export async function putDocument(write: DocumentWrite, value: string): Promise<
 }
 
 export async function deleteDocument(write: DocumentWrite): Promise<DriverOutcome> {
-  const { connection, place, members, w } = write;
-  let seen = write.seen?.length ? write.seen : listLiveIds(await readSiblings(connection, place, w));
+  const { connection, location, members, w } = write;
+  let seen = write.seen?.length ? write.seen : listLiveIds(await readSiblings(connection, location, w));
   if (seen.length === 0) {
     // The read does not tell whether it had its quorum, and no write would follow that could show it.
-    const copies = await readReplicaCopies(connection, place, members);
+    const copies = await readReplicaCopies(connection, location, members);
     const answered = listAnswered(copies);
     if (answered.length < w) return refuseUnreached(copies);
     seen = listLiveIds(joinRevisions(answered));
@@ -66,11 +66,11 @@ async function deleteRevisions(write: DocumentWrite, revs: readonly string[]): P
 }
 
 async function store(
-  { connection, place, w }: DocumentWrite,
+  { connection, location, w }: DocumentWrite,
   document: object,
 ): Promise<Stored | CouchError> {
   try {
-    const target = path`/${place.database}/${place.id}?w=${w}`;
+    const target = path`/${location.database}/${location.id}?w=${w}`;
     const { status, body } = await connection.send<{ readonly rev: string }>('PUT', target, document);
     return { rev: body.rev, isConfirmed: status !== 202 };
   } catch (error) {
@@ -102,8 +102,11 @@ async function conclude(
 }
 
 /** True if `w` replicas have a later revision. A 409 can also come from replicas that never had this one. */
-async function isReplaced({ connection, place, members, w }: DocumentWrite, rev: string): Promise<boolean> {
-  const copies = await readReplicaCopies(connection, place, members).catch((error: unknown) => {
+async function isReplaced(
+  { connection, location, members, w }: DocumentWrite,
+  rev: string,
+): Promise<boolean> {
+  const copies = await readReplicaCopies(connection, location, members).catch((error: unknown) => {
     if (error instanceof CouchError) return [];
     throw error;
   });
@@ -133,12 +136,12 @@ async function judgeRejection(
 
 /** The replicas that do not answer, or that have a revision with this value which the server that was asked lacks. */
 async function listDoubted(
-  { connection, place, members }: DocumentWrite,
+  { connection, location, members }: DocumentWrite,
   value: string | null,
 ): Promise<readonly NodeId[]> {
   try {
-    const own = new Set((await readOwnLeaves(connection, place)).map(({ id }) => id));
-    return (await readReplicaCopies(connection, place, members))
+    const own = new Set((await readOwnLeaves(connection, location)).map(({ id }) => id));
+    return (await readReplicaCopies(connection, location, members))
       .filter(({ leaves }) => leaves?.some((one) => one.value === value && !own.has(one.id)) ?? true)
       .map(({ node }) => node);
   } catch (error) {

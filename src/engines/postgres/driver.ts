@@ -295,10 +295,10 @@ function findFailed(statements: readonly string[], { error, results }: PgAnswer)
   return statements.findIndex((text) => (left -= Array.from(text).length + 1) <= 0);
 }
 
-function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>, place = ''): Failure {
+function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>, location = ''): Failure {
   return refuse(
     'sql-error',
-    (detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`) + place,
+    (detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`) + location,
   );
 }
 

@@ -4,8 +4,8 @@ import { ByteFeed } from '../../node/process/byte-feed.ts';
 import { takeBulk, takeLine } from '../../wire/resp/feed.ts';
 import type { RedisCommand } from './connection.ts';
 
-/** The logged commands whose first argument is no key, with the place of the key that they change. -1: there is none. */
-const keyPlaces = new Map([
+/** The logged commands whose first argument is no key, with the index of the key that they change. -1: there is none. */
+const keyIndexes = new Map([
   ...['bitop', 'msetex', 'xgroup'].map((name) => [name, 1] as const),
   ...['flushall', 'flushdb', 'function', 'script', 'swapdb'].map((name) => [name, -1] as const),
 ]);
@@ -40,8 +40,8 @@ export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGener
 export function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
   const [name, ...rest] = command.map((bytes) => printBytes(bytes));
   const action = name!.toLowerCase();
-  const place = keyPlaces.get(action) ?? 0;
-  const [key] = place < 0 ? [] : rest.splice(place, 1);
+  const keyIndex = keyIndexes.get(action) ?? 0;
+  const [key] = keyIndex < 0 ? [] : rest.splice(keyIndex, 1);
   const words = rest.map((word) =>
     rest.length > 1 && /^$|[\s']/.test(word) ? `'${word.replaceAll("'", "\\'")}'` : word,
   );

@@ -3,10 +3,10 @@ import { compareText } from '../../lib/text.ts';
 import type { CommitList, TrapEffect } from '../../model/commit.ts';
 import { allDataName, type DataChoice, type Dataset } from '../../model/dataset.ts';
 import {
-  alternatePlaces,
+  alternateTables,
   describeDifference,
   listDifferences,
-  namePlace,
+  nameLocation,
   type DataDifference,
 } from './differences.ts';
 import { CleanChanges, locateLack, locateRepeats, weighCommits, type WriteDirection } from './direction.ts';
@@ -141,7 +141,7 @@ export class CleanRuns {
     });
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
-    const ordered = alternatePlaces([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
+    const ordered = alternateTables([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
     const countPeers = (kind: 'row' | 'member', owner: string) =>
       [items.countOf(kind, this.#findPeers(owner)), this.#end.countOf(kind, this.#findPeers(owner))] as const;
     return {
@@ -151,7 +151,7 @@ export class CleanRuns {
         ...ordered.slice(0, maxSentences).map((one) => describeDifference(one, countPeers)),
       ].slice(0, maxSentences),
       count,
-      places: [...new Set([...excess.map(({ name }) => name), ...ordered.map(namePlace)])].slice(
+      places: [...new Set([...excess.map(({ name }) => name), ...ordered.map(nameLocation)])].slice(
         0,
         maxSentences,
       ),
@@ -168,7 +168,7 @@ export class CleanRuns {
       verdict: isProven ? (counted === 'more' ? 'twice' : 'absent') : 'differs',
       differences: shown.map(({ sentence }) => sentence),
       count: changes.length,
-      places: shown.map(({ place }) => place),
+      places: shown.map(({ location }) => location),
     };
   }
 
@@ -193,7 +193,7 @@ export class CleanRuns {
     return listDifferences(sides).filter((difference) => {
       // The commit that lacks may be the one that sets the count back to 0.
       if (!lacksCommit && isRetryCount(difference)) {
-        this.#masks.leftOut.set(namePlace(difference), 'retries');
+        this.#masks.leftOut.set(nameLocation(difference), 'retries');
         return false;
       }
       const { kind, one } = difference;

@@ -66,13 +66,13 @@ function listChanges(one: MaskedItem, clean: MaskedItem): readonly FieldChange[]
 }
 
 /** The table, the keys or the field of a difference, as `--ignore` takes them. */
-export function namePlace(difference: DataDifference): string {
+export function nameLocation(difference: DataDifference): string {
   const field = difference.kind === 'changed' ? difference.field : '';
   return nameField(difference.one.family, field).replaceAll(/<\w+>/g, '*');
 }
 
 /** Takes one difference of each table or key in turn, so that a long log does not push the others out of a report. */
-export function alternatePlaces(differences: readonly DataDifference[]): readonly DataDifference[] {
+export function alternateTables(differences: readonly DataDifference[]): readonly DataDifference[] {
   return [...Map.groupBy(differences, ({ one }) => one.family).values()]
     .flatMap((group) => [...group.entries()])
     .toSorted(([a], [b]) => a - b)
@@ -116,8 +116,8 @@ function describeChange({ one: { item }, field, found, expected }: FieldChange):
     key.length > 0 || item.kind === 'key' || item.fields.length === 1
       ? key
       : item.fields.filter(([name]) => name !== field).slice(0, 2);
-  const place = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
-  const subject = field === '' ? place : `${place}: ${showName(field)}`;
+  const location = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
+  const subject = field === '' ? location : `${location}: ${showName(field)}`;
   if (found.length !== expected.length && Math.max(found.length, expected.length) > 1)
     return `${subject} has ${count(found.length, 'value')}; the clean run left ${expected.length}`;
   const [here = '', there = ''] = [found, expected].map((leaves) =>

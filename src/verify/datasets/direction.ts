@@ -1,6 +1,6 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
@@ -60,11 +60,11 @@ export function locateRepeats(
   const partitions = repeated.flatMap(({ tables, database }) =>
     tables.filter((name) => !known.includes(name) && !known.includes(`${database}.${name}`)),
   );
-  const places = new WrittenPlaces(repeated);
+  const written = new WrittenTables(repeated);
   // A dataset has the rows of a partition under its parent, with whose name that of the partition mostly begins.
   const mayBeParent = (owner: string): boolean =>
     partitions.some((name) => name.startsWith(owner) || !known.some((one) => name.startsWith(one)));
-  return ({ one: { item } }) => places.mayHave(item.owner) || mayBeParent(item.owner);
+  return ({ one: { item } }) => written.mayHave(item.owner) || mayBeParent(item.owner);
 }
 
 interface CommitEvidence {

@@ -12,7 +12,7 @@ import { readTimeMs, timeMark } from './text-mask.ts';
 
 export interface HiddenChange {
   /** As `--ignore` takes it. */
-  readonly place: string;
+  readonly location: string;
   readonly sentence: string;
   /** False if concurrent requests or a slow run can cause it too. */
   readonly isProof: boolean;
@@ -41,17 +41,17 @@ export class MaskedChecks {
       ({ name, original }) => `${name}\n${original}`,
     );
     this.writtenFields = new Set(written.map(({ name }) => name));
-    this.#unsteady = new Set(this.#compare(ends[1], ends[0], true).map(({ place }) => place));
+    this.#unsteady = new Set(this.#compare(ends[1], ends[0], true).map(({ location }) => location));
   }
 
   /** Takes a run that is equal under the masks. A change counts only where the clean runs agree. */
   list(run: DataItems, lacksCommit: boolean): readonly HiddenChange[] {
     const changes = this.#compare(run, this.#ends[0], lacksCommit).filter(
-      ({ place }) => !this.#unsteady.has(place),
+      ({ location }) => !this.#unsteady.has(location),
     );
     if (changes.length === 0) return [];
-    const confirmed = new Set(this.#compare(run, this.#ends[1], lacksCommit).map(({ place }) => place));
-    return changes.filter(({ place }) => confirmed.has(place));
+    const confirmed = new Set(this.#compare(run, this.#ends[1], lacksCommit).map(({ location }) => location));
+    return changes.filter(({ location }) => confirmed.has(location));
   }
 
   spanUntil({ readAtMs }: Dataset): ClockSpan {
@@ -149,8 +149,8 @@ export class MaskedChecks {
 const otherOrder = 'has another order than the clean run left';
 
 function noteChange(name: string, predicate: string, isProof = false): HiddenChange {
-  const place = name.replaceAll(/<\w+>/g, '*');
-  return { place, sentence: `${showName(place)} ${predicate}`, isProof };
+  const location = name.replaceAll(/<\w+>/g, '*');
+  return { location, sentence: `${showName(location)} ${predicate}`, isProof };
 }
 
 function contrast(found: MaskedLeaf, expected: MaskedLeaf): string {

@@ -2,7 +2,7 @@ import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { lanes } from '../../replication/message-class.ts';
-import { clientPlace, type Place } from '../../model/place.ts';
+import { clientEndpoint, type LinkEndpoint } from '../../model/place.ts';
 import type { FaultParams, ParamsOf, NodeFaultParams } from '../../faults/fault.ts';
 import { isChaosKind, type ChaosKind } from './chaos-kinds.ts';
 import type { Operator } from './operator.ts';
@@ -175,9 +175,9 @@ export class Chaos {
   }
 
   /** The two ends of a link: two nodes, or a client and a node. */
-  #ends(node: NodeId): readonly [Place, Place] {
-    const ends: readonly [Place, Place] =
-      this.#rng.chance(0.85) && this.#nodes.length > 1 ? [node, this.#other(node)] : [clientPlace, node];
+  #ends(node: NodeId): readonly [LinkEndpoint, LinkEndpoint] {
+    const ends: readonly [LinkEndpoint, LinkEndpoint] =
+      this.#rng.chance(0.85) && this.#nodes.length > 1 ? [node, this.#other(node)] : [clientEndpoint, node];
     return this.#rng.chance(0.5) ? ends : [ends[1], ends[0]];
   }
 
@@ -188,10 +188,10 @@ export class Chaos {
       const [from, to] = this.#ends(node);
       return { kind, from: [from], to: [to] };
     }
-    const side: Place[] = this.#nodes.filter(() => this.#rng.chance(0.5));
+    const side: LinkEndpoint[] = this.#nodes.filter(() => this.#rng.chance(0.5));
     const group = side.length === 0 || side.length === this.#nodes.length ? [node] : side;
-    const rest: Place[] = this.#nodes.filter((other) => !group.includes(other));
-    (this.#rng.chance(0.5) ? group : rest).push(...(this.#rng.chance(0.3) ? [clientPlace] : []));
+    const rest: LinkEndpoint[] = this.#nodes.filter((other) => !group.includes(other));
+    (this.#rng.chance(0.5) ? group : rest).push(...(this.#rng.chance(0.3) ? [clientEndpoint] : []));
     // A node in both groups is a bridge between them.
     if (this.#rng.chance(0.2) && rest.length > 1) group.push(rest[0]!);
     return { kind, groups: [group, rest] };
@@ -200,7 +200,7 @@ export class Chaos {
   /** A link that delays frames, is narrow, or loses, copies and reorders them; often it does several of these. */
   #link(): FaultParams {
     const [from, to] = this.#ends(this.#victim());
-    const isClient = from === clientPlace || to === clientPlace;
+    const isClient = from === clientEndpoint || to === clientEndpoint;
     const delayMs = this.#rng.pick([0, 5, 50, 400]);
     const drawProbability = (): number => this.#rng.pick([0, 0, 0.02, 0.3]);
     const lanesMeant = !isClient && this.#rng.chance(0.3) ? [this.#rng.pick(lanes)] : [];

@@ -1,5 +1,5 @@
-import type { ClientPlace } from '../../model/place.ts';
-import { clientPlaces } from '../../model/regions.ts';
+import type { ClientEndpoint } from '../../model/place.ts';
+import { clientEndpoints } from '../../model/regions.ts';
 import type { Flow } from '../../faults/fault.ts';
 import { drawOutcome, latenessMs } from '../../faults/shape.ts';
 import type { Rng } from '../../lib/rng.ts';
@@ -26,7 +26,7 @@ export interface Tally {
 }
 
 interface Client {
-  readonly place: ClientPlace;
+  readonly endpoint: ClientEndpoint;
   readonly rng: Rng;
   readonly mind: TrialClient;
 }
@@ -64,11 +64,11 @@ export class Clients {
     this.#world = world;
     this.#options = options;
     const all = world.rng.fork('clients');
-    const places = clientPlaces(world.options.regions ?? undefined);
+    const endpoints = clientEndpoints(world.options.regions ?? undefined);
     this.#all = Array.from({ length: options.clients }, (_, i) => {
       const name = `c${i + 1}`;
       const rng = all.fork(name);
-      return { place: places[i % places.length]!, rng, mind: createClient(name, rng) };
+      return { endpoint: endpoints[i % endpoints.length]!, rng, mind: createClient(name, rng) };
     });
   }
 
@@ -121,14 +121,14 @@ export class Clients {
       answer(outcome);
     };
     const id = world.expectReply(to, (outcome) => {
-      const back = { from: client.place, to, direction: 'back' } as const;
+      const back = { from: client.endpoint, to, direction: 'back' } as const;
       this.#travel(client, back, {
         open: () => open,
         arrive: () => close(outcome),
         broken: () => close(null),
       });
     });
-    const forward = { from: client.place, to, direction: 'forward' } as const;
+    const forward = { from: client.endpoint, to, direction: 'forward' } as const;
     this.#travel(client, forward, {
       open: () => open,
       arrive: () => {

@@ -1,4 +1,4 @@
-import type { Place } from '../../model/place.ts';
+import type { LinkEndpoint } from '../../model/place.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { FrameStatus, Sender } from './connection.ts';
@@ -35,7 +35,7 @@ export class Dialogue implements Watcher {
   }
 
   /** Adds a request or its answer, which go between a client and a node. */
-  exchange(from: Place, to: Place, what: string): void {
+  exchange(from: LinkEndpoint, to: LinkEndpoint, what: string): void {
     this.#line(`${from} → ${to}`, what);
   }
 

@@ -10,6 +10,6 @@ export interface WorldOptions {
   readonly modeOptions: ModeOptions;
   readonly network: NetworkOptions;
   readonly node: NodeOptions;
-  /** Null or absent: there are no distances between places. */
+  /** Null or absent: there are no distances between endpoints. */
   readonly regions?: Regions | null;
 }

@@ -1,6 +1,6 @@
 import type { TrapEffect } from '../../model/commit.ts';
 import { addOwners, allDataName, type Dataset } from '../../model/dataset.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
@@ -17,7 +17,7 @@ export interface RunFacts {
 /** So many tests show nearly each column that a factory fills at random. */
 const testsToLearnFrom = 12;
 
-/** Compares the places of a statement just before an erasure. Null if a run has no snapshot of them. */
+/** Compares the tables of a statement just before an erasure. Null if a run has no snapshot of them. */
 export function compareBefore(
   site: TrapSite,
   pair: ErasureSite,
@@ -26,14 +26,14 @@ export function compareBefore(
   const erasures = [pair.trapped, ...pair.clean];
   const [found, first, second] = erasures.map((one) => start && completeSnapshot(one, start));
   if (!start || !found || !first || !second) return null;
-  const places = new WrittenPlaces();
+  const written = new WrittenTables();
   const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
     const { at: end, uses } = erasures[index]!;
-    places.add(commit);
+    written.add(commit);
     for (const one of listPositions(run, 'commit'))
       if (one.at > at && one.at < end && nameCommitGroup(one.commit) === nameCommitGroup(commit))
-        places.add(one.commit);
-    // The comparison needs only the counts, and sees no other places than those of the statement.
+        written.add(one.commit);
+    // The comparison needs only the counts, and sees no other tables than those of the statement.
     return {
       commits: Array.from({ length: uses }, () => ({
         statement: '',
@@ -49,7 +49,7 @@ export function compareBefore(
   if (
     site.trapped.commit.tables.length > 0 &&
     ![found, first].some(({ tables, unread }) =>
-      [...tables, ...unread].some(({ name }) => places.mayHave(name)),
+      [...tables, ...unread].some(({ name }) => written.mayHave(name)),
     )
   )
     return null;
@@ -58,7 +58,7 @@ export function compareBefore(
     ends: [first, second],
     commits,
     ignore,
-    only: (name) => places.mayHave(name),
+    only: (name) => written.mayHave(name),
   });
   if (clean.doubts.length > 0)
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
@@ -72,7 +72,7 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
   if (compared?.places === undefined || site.trapped.commit.tables.length === 0) return compared;
   const [first, second] = site.clean.map((one) => listErasures({ ...one, at: -1 }));
   if (first!.length !== second!.length) return compared;
-  const places = new WrittenPlaces([site.clean[0].commit]);
+  const written = new WrittenTables([site.clean[0].commit]);
   const random = first!.slice(0, testsToLearnFrom).flatMap(({ before }, at) => {
     const other = second![at]!.before;
     if (!before || !other) return [];
@@ -80,7 +80,7 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
       start: facts.start!,
       ends: [before, other],
       ignore: [],
-      only: (name) => places.mayHave(name),
+      only: (name) => written.mayHave(name),
     });
     return leftOut.flatMap(({ name, reason }) => (reason === 'varies' && doubts.length === 0 ? name : []));
   });
@@ -92,7 +92,7 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
 /** A snapshot reads only what its run has written, but another run may have written more. The rest is as at the start. */
 function completeSnapshot({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
   if (before === undefined || before.unread.some(({ name }) => name === allDataName)) return undefined;
-  const written = new WrittenPlaces(
+  const written = new WrittenTables(
     listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
   );
   const seen = new Set([...before.tables, ...before.keys].map(({ name }) => name));

@@ -4,7 +4,7 @@
  */
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import {
   findExactRetry,
   findUseSurplus,
@@ -51,12 +51,12 @@ export function maySwapIds({ trapped, clean }: TrapSite): boolean {
   );
 }
 
-/** The run has made each write to these places as often as a clean run, and its retry has changed no value. */
+/** The run has made each write to these tables as often as a clean run, and its retry has changed no value. */
 export function hasSameWrites(site: TrapSite): boolean {
   const { run, at, commit } = site.trapped;
-  const places = new WrittenPlaces([commit]);
+  const tables = new WrittenTables([commit]);
   const hasOtherCounts = tallySurplus(site, nameCommitGroup).some(
-    (one) => places.overlaps(one.commit) && nameCommitGroup(one.commit) !== nameCommitGroup(commit),
+    (one) => tables.overlaps(one.commit) && nameCommitGroup(one.commit) !== nameCommitGroup(commit),
   );
   if (hasOtherCounts) return false;
   const surplus = findUseSurplus(site);
@@ -71,10 +71,10 @@ export function hasSameWrites(site: TrapSite): boolean {
   return surplus === 1 && isIdempotent === true && findExactRetry(site) !== undefined;
 }
 
-/** The commits of the whole run on the places of this one. */
+/** The commits of the whole run on the tables of this one. */
 function listNeighbours({ run, commit }: RunPosition): readonly RunPosition[] {
-  const places = new WrittenPlaces([commit]);
-  return listPositions(run, 'commit').filter((one) => places.overlaps(one.commit));
+  const tables = new WrittenTables([commit]);
+  return listPositions(run, 'commit').filter((one) => tables.overlaps(one.commit));
 }
 
 function isOvertakenWhileHeld(all: readonly RunPosition[], { pattern }: Commit): boolean {

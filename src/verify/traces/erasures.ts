@@ -1,7 +1,7 @@
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { nameCommitGroup, type RunPosition } from './traced-run.ts';
 
 /** A commit that may remove what a statement has written. */
@@ -29,7 +29,7 @@ export function listErasures(
   skipped: readonly string[] = [],
 ): readonly Erasure[] {
   const group = nameCommitGroup(own);
-  const places = new WrittenPlaces([own]);
+  const tables = new WrittenTables([own]);
   const erasures: Erasure[] = [];
   let [uses, lastUseAt, changedAt, isWritten] = [0, from, -1, true];
   for (const [at, step] of run.steps.entries()) {
@@ -37,8 +37,8 @@ export function listErasures(
     const { commit } = step;
     const isUse = nameCommitGroup(commit) === group;
     if (isUse) [uses, lastUseAt] = [uses + 1, at];
-    if (isUse && at > from) places.add(commit);
-    const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, places);
+    if (isUse && at > from) tables.add(commit);
+    const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, tables);
     if (erases && isWritten) {
       // Another connection may have caused a later snapshot while the erasure ran.
       const before = run.snapshots.find(
@@ -46,7 +46,7 @@ export function listErasures(
       )?.data;
       erasures.push({ run, at, commit, uses, lastUseAt, before });
     }
-    if (erases || (step.type === 'commit' && places.overlaps(commit))) [changedAt, isWritten] = [at, !erases];
+    if (erases || (step.type === 'commit' && tables.overlaps(commit))) [changedAt, isWritten] = [at, !erases];
   }
   return erasures;
 }
@@ -54,12 +54,12 @@ export function listErasures(
 /** A function, or a script without keys, counts too: a needless comparison does no harm. */
 export function erasesFrom(
   { type, commit }: Extract<TraceStep, { readonly commit: Commit }>,
-  places: WrittenPlaces,
+  tables: WrittenTables,
 ): boolean {
   return (commit.writes ?? []).some(({ kind, pattern, keys }) => {
     if (kind !== 'erase' && (kind !== 'call' || keys !== undefined)) return false;
     return /^drop /i.test(pattern)
-      ? places.isDroppedBy(pattern)
-      : type === 'commit' && places.overlaps(commit, keys);
+      ? tables.isDroppedBy(pattern)
+      : type === 'commit' && tables.overlaps(commit, keys);
   });
 }

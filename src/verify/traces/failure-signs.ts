@@ -2,7 +2,7 @@
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';
@@ -47,13 +47,13 @@ export function findUsualNext({ trapped, clean }: TrapSite): TracedStatement | n
 
 /** The later statements that concern a commit. */
 function listRelated({ run, at, commit }: RunPosition): readonly TracedStatement[] {
-  const places = new WrittenPlaces([commit]);
+  const tables = new WrittenTables([commit]);
   return listSent(run, at).filter(
     (sent) =>
       sent.kind !== 'other' &&
       (sent.pattern === commit.pattern ||
         /(?:xact|txid)_status|^(?:KEYS|SCAN|DBSIZE)$/i.test(sent.pattern) ||
-        places.isNamedIn(sent)),
+        tables.isNamedIn(sent)),
   );
 }
 
@@ -66,14 +66,14 @@ export function findExactRepeat(site: TrapSite): Commit | undefined {
 
 /** A runner has given a test to another worker, so a table has lost commits to its namesake in another schema or database. */
 export function hasSwappedWorkers(site: TrapSite): boolean {
-  const namePlace = ({ database, tables }: Commit): string => [database, ...tables].join();
+  const nameTables = ({ database, tables }: Commit): string => [database, ...tables].join();
   const nameBare = ({ tables, pattern }: Commit): string =>
     tables.map((name) => name.split('.').at(-1)).join() || pattern;
   const [extra] = cancelEqual(
     [site.trapped.run.commits, site.clean[0].run.commits],
-    (one) => namePlace(one) + nameBare(one),
+    (one) => nameTables(one) + nameBare(one),
   );
-  return tallySurplus(site, (one) => namePlace(one) + nameBare(one)).some(
+  return tallySurplus(site, (one) => nameTables(one) + nameBare(one)).some(
     ({ commit, surplus }) => surplus < 0 && extra.some((one) => nameBare(one) === nameBare(commit)),
   );
 }

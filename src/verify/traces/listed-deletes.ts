@@ -1,6 +1,6 @@
 import type { TracedStatement } from '../../model/statement-kind.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { isNarrowEraser, onlyErases, type TracedRun } from './traced-run.ts';
 
 const listsAll = /^(?:KEYS|SCAN)$|^select (?!.*\b(?:where|limit|count)\b).* from /i;
@@ -15,7 +15,7 @@ export function markListedDeletes(raw: readonly TraceStep[]): Pick<TracedRun, 's
     if (!onlyErases(commit)) listings = [];
     const follows =
       isNarrowEraser(commit) &&
-      listings.some((one) => commit.tables.length === 0 || new WrittenPlaces([commit]).isNamedIn(one));
+      listings.some((one) => commit.tables.length === 0 || new WrittenTables([commit]).isNamedIn(one));
     return follows ? { ...step, commit: { ...commit, followsListing: true } } : step;
   });
   return { steps, commits: steps.flatMap((step) => (step.type === 'commit' ? [step.commit] : [])) };

@@ -2,7 +2,7 @@ import type { Commit } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
 import type { TracedStatement } from '../../model/statement-kind.ts';
 import { mayHideRows, type TraceStep } from '../../model/trace.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { erasesFrom, listErasures } from './erasures.ts';
 import { onlyErases, type DataSnapshot, type TracedRun } from './traced-run.ts';
 import { ValueChanges } from './value-changes.ts';
@@ -12,7 +12,7 @@ const limits = { snapshots: 500, snapshotsAfterTrap: 4, valuesPerSnapshot: 200_0
 
 interface FollowedWrite {
   readonly pattern: string;
-  readonly places: WrittenPlaces;
+  readonly tables: WrittenTables;
 }
 
 /** Follows the trace of a run, and says when to look at its data: before a statement may remove what no snapshot has seen. */
@@ -20,7 +20,7 @@ export class SnapshotPlan {
   readonly snapshots: DataSnapshot[] = [];
   readonly #start: Dataset;
   readonly #changes: ValueChanges;
-  readonly #written = new WrittenPlaces();
+  readonly #written = new WrittenTables();
   #unseen: Commit[] = [];
   #steps = 0;
   #values = 0;
@@ -70,12 +70,12 @@ export class SnapshotPlan {
     if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
       this.#allowedSnapshots = limits.snapshotsAfterTrap;
-      this.#trapped = { pattern: commit.pattern, places: new WrittenPlaces([commit]) };
-    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.places.add(commit);
+      this.#trapped = { pattern: commit.pattern, tables: new WrittenTables([commit]) };
+    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
     else if (
       this.#trapped !== null &&
       this.snapshots.length >= this.#allowedSnapshots &&
-      (this.#usedUp.size > 0 || erasesFrom(step, this.#trapped.places))
+      (this.#usedUp.size > 0 || erasesFrom(step, this.#trapped.tables))
     )
       for (const { pattern } of commit.writes ?? []) this.#usedUp.add(pattern);
     return false;
@@ -83,18 +83,18 @@ export class SnapshotPlan {
 
   #noteValues(commit: Commit): void {
     this.#changed = this.#changed.filter(
-      ({ pattern, places }) => pattern === commit.pattern || !erasesFrom({ type: 'commit', commit }, places),
+      ({ pattern, tables }) => pattern === commit.pattern || !erasesFrom({ type: 'commit', commit }, tables),
     );
     const twin = this.#changes.take(commit, this.#trapped !== null);
     if (twin !== null && listErasures(twin).length > 0)
-      this.#changed.push({ pattern: commit.pattern, places: new WrittenPlaces([commit]) });
+      this.#changed.push({ pattern: commit.pattern, tables: new WrittenTables([commit]) });
   }
 
   #isFollowed(commit: Commit, sent: TracedStatement): boolean {
     if (this.snapshots.length < this.#allowedSnapshots) return true;
-    if (this.#changed.some(({ places }) => places.overlaps(commit))) return true;
+    if (this.#changed.some(({ tables }) => tables.overlaps(commit))) return true;
     const isNew = this.#usedUp.size === 0 || (sent.kind === 'erase' && !this.#usedUp.has(sent.pattern));
-    return isNew && this.#trapped?.places.overlaps(commit) === true;
+    return isNew && this.#trapped?.tables.overlaps(commit) === true;
   }
 }
 
@@ -103,7 +103,7 @@ function endangers(statement: TracedStatement, commit: Commit): boolean {
   if (statement.pattern === commit.pattern) return false;
   const isNarrow =
     statement.keys !== undefined || (onlyErases(commit) && /^(?:delete|truncate) /i.test(statement.pattern));
-  return !isNarrow || new WrittenPlaces([commit]).isNamedIn(statement);
+  return !isNarrow || new WrittenTables([commit]).isNamedIn(statement);
 }
 
 function countValues({ tables, keys }: Dataset, only: DataChoice): number {

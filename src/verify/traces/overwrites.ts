@@ -2,7 +2,7 @@
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';
-import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
+import { splitByTable, WrittenTables } from '../../model/written-places.ts';
 import { listErasures } from './erasures.ts';
 import {
   findExactRetry,
@@ -21,7 +21,7 @@ export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolea
   if (surplus === 0 || clean.commit.isBlocking) return undefined;
   // A plain UPDATE does no harm twice, unless the program has read its own result and computed new values.
   const isExact = surplus > 0 && findExactRetry(site) !== undefined;
-  return splitByPlace(clean.commit)
+  return splitByTable(clean.commit)
     .filter((part) => isWanted(part) && (!isExact || mayActAgain(part)))
     .map((part) => findHidingCommit(clean, part, surplus))
     .find((later) => later !== undefined);
@@ -46,7 +46,7 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
   const { run, at } = position;
   const until = listErasures(position)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
-  const places = new WrittenPlaces([commit]);
+  const tables = new WrittenTables([commit]);
   return listPositions(run, 'commit')
     .filter((one) => one.at > at && one.at < until)
     .map((one) => one.commit)
@@ -56,7 +56,7 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
           hiding.includes(kind) &&
           (surplus !== 0 || !leavesValues(commit, pattern, later)) &&
           (kind === 'set' || surplus < 0 || later.pattern !== commit.pattern) &&
-          places.overlaps(later, keys),
+          tables.overlaps(later, keys),
       ),
     );
 }

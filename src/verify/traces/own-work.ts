@@ -3,7 +3,7 @@
  * may lack an entry. The best sign is that the program's other writes outlive the erasure, as a fixture would remove them too.
  */
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenPlaces } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-places.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,
@@ -28,14 +28,14 @@ export function weighInvalidation(write: RunPosition, erasure: Erasure): OwnWork
 /** For a write that the run has repeated. */
 export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork {
   const { run, at, lastUseAt } = site.trapped;
-  const places = new WrittenPlaces([write.commit]);
+  const tables = new WrittenTables([write.commit]);
   const between = listSent(run, lastUseAt, at);
   const isWrite = ({ kind }: TracedStatement): boolean => kind === 'add' || kind === 'set';
   const hasResult = leavesResult({ ...write, at: lastUseAt }, site.trapped);
   const copies = (sent: TracedStatement): boolean =>
     isWrite(sent) &&
     sent.keys === undefined &&
-    places.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(sent.pattern)?.[0] ?? '' });
+    tables.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(sent.pattern)?.[0] ?? '' });
   if (
     sendsMore(site, 'writes') ||
     (hasResult && between.some((sent) => sent.kind === 'call' || copies(sent)))
@@ -47,11 +47,11 @@ export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork
     site.trapped.commit.isOpaque === true &&
     next !== undefined &&
     onlyErases(next.commit) &&
-    places.overlaps(next.commit);
+    tables.overlaps(next.commit);
   if (mayCopy || between.some(copies)) return 'possible';
   // A worker reads its job, writes the result, and deletes the job. But so may a test with its fixture.
   const readAt = between.findIndex(
-    (sent) => (sent.kind === 'read' || /\breturning\b/i.test(sent.pattern)) && places.isNamedIn(sent),
+    (sent) => (sent.kind === 'read' || /\breturning\b/i.test(sent.pattern)) && tables.isNamedIn(sent),
   );
   if (readAt === -1) return 'no';
   const isNarrow = isNarrowEraser(site.clean[0].commit);
@@ -62,15 +62,15 @@ export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork
     next !== undefined &&
     !onlyErases(next.commit) &&
     next.commit.pattern !== write.commit.pattern &&
-    !places.overlaps(next.commit);
+    !tables.overlaps(next.commit);
   return isNarrow && isResult && listErasures(next).length === 0 ? 'possible' : 'no';
 }
 
-/** The last commit between the two is on other places, and the erasures of that moment leave it. */
+/** The last commit between the two is on other tables, and the erasures of that moment leave it. */
 function leavesResult({ run, at, commit }: RunPosition, erasure: Erasure): boolean {
   const writes = listPositions(run, 'commit').filter((one) => !onlyErases(one.commit));
   const result = writes.findLast((one) => one.at > at && one.at < erasure.at);
-  if (result === undefined || new WrittenPlaces([commit]).overlaps(result.commit)) return false;
+  if (result === undefined || new WrittenTables([commit]).overlaps(result.commit)) return false;
   const [removal] = listErasures(result);
   return removal === undefined || writes.some((one) => one.at > erasure.at && one.at < removal.at);
 }

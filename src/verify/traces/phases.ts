@@ -3,7 +3,7 @@
  * whose text may hide a difference: think of COPY, a subquery, or two updates in another order.
  */
 import type { Commit } from '../../model/commit.ts';
-import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
+import { splitByTable, WrittenTables } from '../../model/written-places.ts';
 import { erasesFrom, listErasures, type ErasureSite } from './erasures.ts';
 import {
   haveSameItems,
@@ -66,9 +66,9 @@ function listErasedParts({ run, at, commit: eraser }: RunPosition, previousAt: n
   return run.steps
     .slice(previousAt + 1, at)
     .flatMap((step) =>
-      step.type === 'commit' && step.commit.database === eraser.database ? splitByPlace(step.commit) : [],
+      step.type === 'commit' && step.commit.database === eraser.database ? splitByTable(step.commit) : [],
     )
-    .filter((part) => erasesFrom({ type, commit: eraser }, new WrittenPlaces([part])));
+    .filter((part) => erasesFrom({ type, commit: eraser }, new WrittenTables([part])));
 }
 
 function pairUp(

@@ -1,7 +1,7 @@
 /** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { splitByPlace, WrittenPlaces } from '../../model/written-places.ts';
+import { splitByTable, WrittenTables } from '../../model/written-places.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import { listChangedUses, type Deviation } from './changed-uses.ts';
 import type { RunFacts } from './compare-before.ts';
@@ -34,12 +34,12 @@ export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly 
 
 /** The statements that the run has skipped, added, or sent with other values. */
 export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviation[] {
-  // The rules for the trapped commit compare its places, but cannot see behind an overwrite.
-  const compared = new WrittenPlaces([site.trapped.commit]);
+  // The rules for the trapped commit compare its tables, but cannot see behind an overwrite.
+  const compared = new WrittenTables([site.trapped.commit]);
   return [...listChangedWrites(site, facts), ...listChangedDeletes(site)].filter(
     (one) =>
       one.change !== undefined ||
-      splitByPlace(one.trapped.commit).some((part) => !compared.overlaps(part)) ||
+      splitByTable(one.trapped.commit).some((part) => !compared.overlaps(part)) ||
       isSetBack(one, site),
   );
 }

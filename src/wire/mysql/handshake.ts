@@ -78,13 +78,13 @@ export class MysqlHandshake {
     const fields = new MysqlFields(payload, 1);
     this.version = readLatin1(fields.readUntilZero());
     const at = fields.at + 13;
-    const places = [at, at + 1, at + 5, at + 6];
-    this.#offered = places.reduce((all, place, i) => all | ((payload[place] ?? 0) << (8 * i)), 0);
+    const offsets = [at, at + 1, at + 5, at + 6];
+    this.#offered = offsets.reduce((all, offset, i) => all | ((payload[offset] ?? 0) << (8 * i)), 0);
     this.isMaria = (this.#offered & flags.mysql) === 0;
     if (this.isMaria) this.#offeredByMaria = payload[at + 14] ?? 0;
     if (!adapts) return;
     this.#offered &= ~unreadable;
-    writeFlags(payload, places, this.#offered);
+    writeFlags(payload, offsets, this.#offered);
   }
 
   /**
@@ -116,6 +116,6 @@ export class MysqlHandshake {
   }
 }
 
-function writeFlags(payload: Uint8Array, places: readonly number[], value: number): void {
-  for (const [i, place] of places.entries()) payload[place] = value >> (8 * i);
+function writeFlags(payload: Uint8Array, offsets: readonly number[], value: number): void {
+  for (const [i, offset] of offsets.entries()) payload[offset] = value >> (8 * i);
 }

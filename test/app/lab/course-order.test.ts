@@ -8,8 +8,8 @@ import { openAll, openLab } from '../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../src/app/lab/lab.ts';
 import { drawLabList } from '../../../src/app/lab/list-table.ts';
 import {
-  describeCoursePlace,
-  findCoursePlace,
+  describeCoursePosition,
+  findCoursePosition,
   findDoneLabs,
   findStanding,
 } from '../../../src/app/lab/standing.ts';
@@ -84,8 +84,8 @@ test('the tour has a short task in each mode, and takes about an hour', () => {
 test('the end of the tour names `watch`, an exercise and the course', () => {
   const root = tempDir();
   for (const name of tourLabs) markLabDone(root, openLab(null, name));
-  const place = findCoursePlace(root, openLab(null, tourLabs.at(-1)!), true);
-  const text = describeCoursePlace(place, 'replab').join('\n');
+  const place = findCoursePosition(root, openLab(null, tourLabs.at(-1)!), true);
+  const text = describeCoursePosition(place, 'replab').join('\n');
   expect(text).toMatch(/replab watch\n.*replab lab run .*\n.*replab lab next$/);
   expect(openLab(null, /lab run (\S+)/.exec(text)![1]!).tasks).not.toEqual([]);
 });
@@ -103,10 +103,10 @@ test('the next lab is the first open one, but the end of a lab leads forward', (
   // The reader opens it again, and leaves at once.
   saveProgress(root, labs[2]!, noProgress);
   expect(findStanding(root, false)).toMatchObject({ done: 1, next: { number: 1 } });
-  expect(findCoursePlace(root, labs[1]!)).toMatchObject({ number: 2, next: { number: 4 } });
-  expect(findCoursePlace(root, labs.at(-1)!)).toMatchObject({ next: { number: 1 } });
-  expect(findCoursePlace(root, labs[0]!, true)).toMatchObject({ next: { name: tourLabs[1] } });
-  expect(findCoursePlace(root, { name: 'failover', file: join(root, 'failover.md') })).toBeNull();
+  expect(findCoursePosition(root, labs[1]!)).toMatchObject({ number: 2, next: { number: 4 } });
+  expect(findCoursePosition(root, labs.at(-1)!)).toMatchObject({ next: { number: 1 } });
+  expect(findCoursePosition(root, labs[0]!, true)).toMatchObject({ next: { name: tourLabs[1] } });
+  expect(findCoursePosition(root, { name: 'failover', file: join(root, 'failover.md') })).toBeNull();
 });
 
 test('an exercise is done only after its tasks', () => {

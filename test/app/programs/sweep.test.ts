@@ -7,7 +7,7 @@ import { describeFailures } from '../../../src/app/programs/sweep/failures-text.
 import { excerptOutput } from '../../../src/app/programs/output.ts';
 import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
-import { describePlaces } from '../../../src/app/programs/sweep/sweep-text.ts';
+import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
 import { tempDir } from '../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -26,8 +26,10 @@ test.for([
 ] as const)(
   'with a difference in %s and writes to %j, --ignore is offered: %s',
   ([place, testPlaces, isOffered]) => {
-    const runs = [{ places: [place], target: { places: ['orders'], testPlaces } } as unknown as TrappedRun];
-    expect(describePlaces(runs, runs).join().includes('--ignore')).toBe(isOffered);
+    const runs = [
+      { places: [place], target: { tables: ['orders'], testTables: testPlaces } } as unknown as TrappedRun,
+    ];
+    expect(describeLocations(runs, runs).join().includes('--ignore')).toBe(isOffered);
   },
 );
 
@@ -63,7 +65,7 @@ test('the places of a commit tell its key from others, and have no number or ran
       ...commitsOf('SET *')[0]!,
       writes: [{ pattern: 'SET *', kind: 'set' as const, keys: [key] }],
     }));
-  expect(planSweep(run('qx'), run('zk'), wishes, 1).targets.map(({ places }) => places)).toEqual([
+  expect(planSweep(run('qx'), run('zk'), wishes, 1).targets.map(({ tables: places }) => places)).toEqual([
     ['v*:stats'],
     ['session:*'],
   ]);

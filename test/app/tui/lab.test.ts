@@ -25,7 +25,7 @@ const lab = readLab('one', 'one.md', markedLab);
 function modelOf(columns = 80, rows = 24, options: Partial<LabModelOptions> = {}): LabModel {
   return new LabModel({
     player: fakePlayer(lab),
-    place: {
+    position: {
       track: 'course',
       number: 14,
       total: 57,

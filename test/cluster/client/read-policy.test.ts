@@ -6,14 +6,20 @@ import {
   type Reader,
 } from '../../../src/cluster/client/session/read-policy.ts';
 import { createChoiceRng } from '../../../src/lib/chance.ts';
-import type { ClientPlace } from '../../../src/model/place.ts';
+import type { ClientEndpoint } from '../../../src/model/place.ts';
 import type { LinkView } from '../../../src/model/snapshot.ts';
 import { fc } from '../../support/property.ts';
 import { node, sample, silent } from './sample.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const snapshot = sample({ nodes: nodes.map((id) => node(id)) });
-const reader: Reader = { as: 'alice', turn: 0, sinceWriteMs: null, place: 'client', rng: createChoiceRng(1) };
+const reader: Reader = {
+  as: 'alice',
+  turn: 0,
+  sinceWriteMs: null,
+  endpoint: 'client',
+  rng: createChoiceRng(1),
+};
 const orderOf = (text: string, of: Partial<Reader> = {}) =>
   readOrder(parseReadPolicy(text), { ...reader, ...of }, snapshot);
 
@@ -80,8 +86,8 @@ describe('where a read goes', () => {
   });
 
   test('nearest: by the distance of regions, whatever faults add; by number where that is the same', () => {
-    const from = (place: ClientPlace, of = apart) =>
-      readOrder({ kind: 'nearest' }, { ...reader, place }, of).nodes;
+    const from = (place: ClientEndpoint, of = apart) =>
+      readOrder({ kind: 'nearest' }, { ...reader, endpoint: place }, of).nodes;
     expect(from('client@us')).toEqual(['n2', 'n1', 'n10', 'n3']);
     expect(from('client')).toEqual(['n1', 'n2', 'n3', 'n10']);
     const without = sample({ nodes: [node('n1'), node('n2', silent), node('n3'), node('n10')], links });

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parseLsof } from '../../../src/cluster/proxy/process-sockets.ts';
 import { connectivityAmong } from '../../../src/faults/connectivity.ts';
 import type { FaultView } from '../../../src/model/snapshot.ts';
-import { clientPlace, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/place.ts';
 import { until } from '../../support/until.ts';
 import { dial, listen, startNet } from './support.ts';
 
@@ -61,7 +61,7 @@ test('a hub gives each connection to the link of its caller, until the links are
   await until('the call to itself', () => service.text() === 'n1');
   (await dial(peer!)).socket.write('app');
   await until('the call of a client', () => service.text() === 'n1app');
-  expect(await link(linkName({ from: clientPlace, to: 'n1' }))).toMatchObject({ bytes: 3 });
+  expect(await link(linkName({ from: clientEndpoint, to: 'n1' }))).toMatchObject({ bytes: 3 });
   await faults();
   await until('the held call', () => service.text() === 'n1appn2');
   await proxy.closeLinks('n1');
@@ -70,7 +70,7 @@ test('a hub gives each connection to the link of its caller, until the links are
 
 test('an entrance sends no RESP to the clients of other protocols', async () => {
   const { proxy } = await startNet(['n1']);
-  const [port] = await proxy.openEntrances([{ from: clientPlace }], 50, false);
+  const [port] = await proxy.openEntrances([{ from: clientEndpoint }], 50, false);
   const client = await dial(port!);
   await until('the reset', () => client.closed);
   expect(client.received()).toHaveLength(0);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { clientPlace, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/place.ts';
 import { until } from '../../support/until.ts';
 import { dial, startNet, type End } from './support.ts';
 
 async function startEntrance(waitMs = 60_000, mostClients = 100) {
   const net = await startNet(['n1', 'n2'], { mostClients });
-  const [port] = await net.proxy.openEntrances([{ from: clientPlace }], waitMs);
+  const [port] = await net.proxy.openEntrances([{ from: clientEndpoint }], waitMs);
   const textAt = (node: string): string => net.nodes.get(node)!.client.text();
   return {
     ...net,
@@ -41,7 +41,7 @@ test('a node that is down is skipped, and the faults of the chosen link apply', 
   await send('abc');
   await until(
     'held bytes',
-    async () => (await link(linkName({ from: clientPlace, to: 'n2' }))).held.forward === 3,
+    async () => (await link(linkName({ from: clientEndpoint, to: 'n2' }))).held.forward === 3,
   );
   expect(textAt('n2')).toBe('');
   await faults();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientPlace, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/place.ts';
 import type { GateRule } from '../../../src/model/query-gate.ts';
 import { until } from '../../support/until.ts';
 import { startNet } from './support.ts';
@@ -19,7 +19,7 @@ async function startGate(pids = { server: process.pid, drill: nobody }) {
       until('the gate', async () => (await proxy.viewGate()).waiting === count),
     async connect() {
       const at = server.accepted.length;
-      const client = await dial(linkName({ from: clientPlace, to: 'n1' }));
+      const client = await dial(linkName({ from: clientEndpoint, to: 'n1' }));
       await until('the connection', () => server.accepted.length > at);
       const ask = async (text: string) => {
         const { length } = client.received();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hashSpelledWrites } from '../../../src/model/commit-values.ts';
 import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
-import { splitByPlace } from '../../../src/model/written-places.ts';
+import { splitByTable } from '../../../src/model/written-places.ts';
 import { maySwapIds } from '../../../src/verify/traces/concurrency.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import {
@@ -317,7 +317,7 @@ test.for([
 test('a delete in a transaction excuses only the writes to its own table', () => {
   const writes = ['update a set n = n - *', 'delete from b', 'insert into b values (*)'].map(traceSql);
   const commit = { statement: '', pattern: '', statements: [], tables: ['a', 'b'], writes };
-  expect(splitByPlace(commit).map(isCumulative)).toEqual([true, false]);
+  expect(splitByTable(commit).map(isCumulative)).toEqual([true, false]);
 });
 
 test.for([

@@ -193,10 +193,11 @@ function codeOf(error: unknown): string {
 
 /** The cluster that keeps this history, also if the user has named it by its path; null for any other file. */
 function findOwner({ root }: Context, file: string): string | null {
-  const findPlace = (path: string): string | null => tryOr(() => realpathSync(path), null);
+  const findRealPath = (path: string): string | null => tryOr(() => realpathSync(path), null);
   const name = basename(dirname(dirname(resolve(file))));
-  const place = findPlace(file);
-  return place !== null && place === findPlace(paths.history(join(root, name), basename(file, '.ndjson')))
+  const realPath = findRealPath(file);
+  return realPath !== null &&
+    realPath === findRealPath(paths.history(join(root, name), basename(file, '.ndjson')))
     ? name
     : null;
 }

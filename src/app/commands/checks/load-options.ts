@@ -1,4 +1,4 @@
-import { placeIn } from '../../../cluster/client/cluster-view.ts';
+import { endpointIn } from '../../../cluster/client/cluster-view.ts';
 import { keptGuarantees, parseGuarantees } from '../../../cluster/client/session/guarantees.ts';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import {
@@ -132,7 +132,7 @@ export async function planFor(
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
-  const reader = { as: '', turn: 0, sinceWriteMs: null, place: placeIn(cluster, region), rng };
+  const reader = { as: '', turn: 0, sinceWriteMs: null, endpoint: endpointIn(cluster, region), rng };
   readOrder(policy, reader, await cluster.freshSnapshot());
   if (workload === 'set' && cluster.spec.shards > 1) {
     const message =

@@ -7,7 +7,13 @@ import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Context } from '../command.ts';
-import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpPlace } from '../shared/dump-file.ts';
+import {
+  loadDumpFiles,
+  spoolInput,
+  readDump,
+  type DumpFile,
+  type DumpLocation,
+} from '../shared/dump-file.ts';
 import { nameInput } from '../shared/input.ts';
 import { adviseTool } from './init-folder.ts';
 
@@ -50,9 +56,13 @@ export async function readInitFile(
 }
 
 /** On the built-in nodes, the user may have forgotten `--engine`. */
-function refuseInitFile({ engine }: ClusterKind, place: DumpPlace, advice: string | undefined): ReplabError {
+function refuseInitFile(
+  { engine }: ClusterKind,
+  location: DumpLocation,
+  advice: string | undefined,
+): ReplabError {
   return new ReplabError('init-failed', {
-    ...place,
+    ...location,
     isBuiltIn: engine.database === null,
     ...(advice && { advice }),
   });
@@ -62,7 +72,7 @@ function refuseInitFile({ engine }: ClusterKind, place: DumpPlace, advice: strin
 function adviseForLayout(
   { engine }: ClusterKind,
   layout: MigrationLayout | undefined,
-  { detail }: DumpPlace,
+  { detail }: DumpLocation,
   dependsOnEngine: boolean,
 ): string | undefined {
   if (layout === undefined || layout.isGuess === true) return undefined;
@@ -93,11 +103,13 @@ export async function loadInitFiles(
     others: nodes.map(({ id }) => id).filter((id) => id !== node),
     region: null,
     findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
-    refuse: (place, isOfLine) =>
+    refuse: (location, isOfLine) =>
       refuseInitFile(
         cluster.kind,
-        place,
-        isOfLine ? adviseForLayout(cluster.kind, layout, place, true) : 'The line may be right. Start again.',
+        location,
+        isOfLine
+          ? adviseForLayout(cluster.kind, layout, location, true)
+          : 'The line may be right. Start again.',
       ),
   });
   for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));

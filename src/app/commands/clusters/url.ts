@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
+import { endpointIn, targetIn } from '../../../cluster/client/cluster-view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -8,7 +8,7 @@ import { defineCommand, type DocumentResult } from '../command.ts';
 import { regionWords } from '../shared/completes.ts';
 import { withCompletion, flag, oneOf, text, optionalNode } from '../params.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
-import type { ClientPlace } from '../../../model/place.ts';
+import type { ClientEndpoint } from '../../../model/place.ts';
 import { reformatUrl, urlFormats, type HostChoice } from './url-formats.ts';
 
 export const urlCommand = defineCommand({
@@ -60,7 +60,7 @@ export const urlCommand = defineCommand({
           detail: `the engine ${engine} has no JDBC driver`,
           advice: 'Leave out --format, or use --format hosts.',
         });
-      const place = placeIn(cluster, from);
+      const endpoint = endpointIn(cluster, from);
       const snapshot = await cluster.freshSnapshot();
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       if (sentinel)
@@ -74,13 +74,14 @@ export const urlCommand = defineCommand({
       );
       if (view === undefined && shared.length !== 1)
         throw usageError('url', `${cluster.name} has no single address for all keys, so name a node.`);
-      const ofNode = view && (direct ? view.address.direct : targetIn(snapshot, view.id, place)?.address);
+      const ofNode = view && (direct ? view.address.direct : targetIn(snapshot, view.id, endpoint)?.address);
       const address = view === undefined ? shared[0]!.address : ofNode;
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
       const target = { node: node ?? snapshot.nodes[0]!.id, address };
       const { url: plain, httpHost } = cluster.kind.access.revealUrl(cluster, target, { isAdmin: admin });
-      const choice = node === null && format.endsWith('hosts') ? listHosts(snapshot, place, replicas) : null;
+      const choice =
+        node === null && format.endsWith('hosts') ? listHosts(snapshot, endpoint, replicas) : null;
       const url = reformatUrl(plain, format, urlForms, choice);
       const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };
       return { kind: 'document', json, text: () => url };
@@ -97,11 +98,11 @@ function requireReplicaAddresses({ cluster, replicaAddresses }: Snapshot): Snaps
 }
 
 /** Nodes that are down count too, because they keep their ports. */
-function listHosts(snapshot: Snapshot, place: ClientPlace, replicas: boolean): HostChoice {
+function listHosts(snapshot: Snapshot, endpoint: ClientEndpoint, replicas: boolean): HostChoice {
   const { writers, roles } = snapshot.health.shards[0]!;
   const followers = roles['followers']?.length ? roles['followers'] : writers.slice(1);
   const toAddresses = (nodes: readonly string[]): readonly string[] =>
-    nodes.flatMap((id) => targetIn(snapshot, id, place)?.address ?? []);
+    nodes.flatMap((id) => targetIn(snapshot, id, endpoint)?.address ?? []);
   return {
     role: replicas ? 'replicas' : 'leader',
     all: toAddresses(snapshot.nodes.map(({ id }) => id)),

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { isDown, placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
+import { isDown, endpointIn, targetIn } from '../../../cluster/client/cluster-view.ts';
 import { DumpError, type DumpText } from '../../../cluster/client/dumps/contract.ts';
 import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
 import { Spool } from '../../../cluster/client/dumps/spool.ts';
@@ -181,9 +181,9 @@ async function loadFile(
     region,
     findAddress(wanted) {
       requireRunning(wanted);
-      return targetIn(snapshot, wanted, placeIn(cluster, region))?.address;
+      return targetIn(snapshot, wanted, endpointIn(cluster, region))?.address;
     },
-    refuse: (place) => new ReplabError('partly-done', { ...facts, ...place }),
+    refuse: (location) => new ReplabError('partly-done', { ...facts, ...location }),
   });
   const { statementCount } = file;
   const loaded = { changed, warnings: [...new Set([...earlier, ...warnings])] };

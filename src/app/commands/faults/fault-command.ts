@@ -19,7 +19,7 @@ import {
   type Option,
   type DocumentResult,
 } from '../command.ts';
-import { placeWords } from '../shared/completes.ts';
+import { endpointWords } from '../shared/completes.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { flag, lasting } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
@@ -55,7 +55,7 @@ export function faultCommand(spec: FaultCommand): Command {
     name: kind,
     summary: lowerFirst(faultKinds[kind].summary),
     notes: spec.notes,
-    args: { target: { completes: placeWords, ...spec.target } },
+    args: { target: { completes: endpointWords, ...spec.target } },
     options: { ...words, ...add, ...forOption },
     ...(spec.mainOptions && { mainOptions: spec.mainOptions }),
     effectCheck: () => ['faults'],

@@ -84,7 +84,7 @@ export function ofPlaceholder(placeholder: string | null): Completes | undefined
 export const nodeWords: Completes = { kind: 'words', separators: ',', words: nodesAndSelectors };
 
 /** The same as `nodeWords`, in the grammar of faults: `n1,n2/client`, `n1:@leader`. */
-export const placeWords: Completes = {
+export const endpointWords: Completes = {
   kind: 'words',
   separators: ',/:',
   words: (known) => [
@@ -96,7 +96,7 @@ export const placeWords: Completes = {
 
 /** The same as `placeWords`, and the presets. */
 export const groupWords: Completes = {
-  ...placeWords,
+  ...endpointWords,
   alone: [
     { word: 'ring', means: 'each node reaches only its two neighbours' },
     { word: 'bridge:', means: 'two halves, and one node that reaches both' },

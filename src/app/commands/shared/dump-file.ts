@@ -18,7 +18,7 @@ import {
 import type { Spool } from '../../../cluster/client/dumps/spool.ts';
 import { unpackDump, type NamedText } from '../../../cluster/client/dumps/unpack.ts';
 import { KeyValueClient } from '../../../cluster/client/key-value.ts';
-import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
+import { findDriverEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { describeInvisible } from '../../../cluster/client/sql-script.ts';
 import { ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
@@ -46,10 +46,10 @@ export interface DumpRoute {
   readonly region: string | null;
   findAddress(node: NodeId): string | null | undefined;
   /** Makes the error for a line, once a part of its file may have been sent. Without `isOfLine`, the connection has failed there. */
-  refuse(place: DumpPlace, isOfLine: boolean): Error;
+  refuse(location: DumpLocation, isOfLine: boolean): Error;
 }
 
-export interface DumpPlace {
+export interface DumpLocation {
   readonly source: string;
   readonly line: number;
   readonly detail: string;
@@ -80,7 +80,7 @@ export async function spoolInput(
 /** `upPart` is there if the file has down parts. With `mayBeRequest`, the engine's client would refuse the file, but its server may take it. */
 type ReadDump = { readonly upPart?: DumpText } & (
   | { readonly file: DumpFile }
-  | { readonly refusal: DumpPlace; readonly mayBeRequest: boolean }
+  | { readonly refusal: DumpLocation; readonly mayBeRequest: boolean }
 );
 
 /** Unpacks a file and passes over all of it, so that a refusal comes before anything is sent. */
@@ -154,7 +154,7 @@ async function checkDump(
 }
 
 /** The facts for an error about a line. It throws any other error again, and `over-limit` for a statement that is too large. */
-export function locateDumpError({ source, text }: NamedText, error: unknown): DumpPlace {
+export function locateDumpError({ source, text }: NamedText, error: unknown): DumpLocation {
   if (!(error instanceof DumpError)) throw error;
   const line = findDumpLine(text, error.at) + error.linesLater;
   if (error instanceof DumpLimitError)
@@ -189,7 +189,7 @@ export async function loadDumpFiles(
     findEndpoint(node) {
       const address = route.findAddress(node);
       if (typeof address !== 'string') throw new ReplabError('node-down', { cluster: cluster.name, node });
-      return findClientEndpoint(database!, cluster, { node, address });
+      return findDriverEndpoint(database!, cluster, { node, address });
     },
     advance(at) {
       reached = at;

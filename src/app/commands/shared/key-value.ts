@@ -15,7 +15,7 @@ import { type PositionView, positionView } from '../../../replication/position-v
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../modes/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
-import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
+import { endpointIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError, hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -111,7 +111,7 @@ export async function withUser<T>(
       if (input.token !== null) session.learn(await tokenIn(context, input.token, cluster));
       return await use({ session, history, cluster });
     } catch (error) {
-      throw await explained(error, cluster, placeIn(cluster, input.region));
+      throw await explained(error, cluster, endpointIn(cluster, input.region));
     } finally {
       session.close();
     }

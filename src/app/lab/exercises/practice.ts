@@ -4,7 +4,7 @@ import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid, TaskScreen } from '../aid.ts';
 import type { LabPlayerSettings } from '../lab-player.ts';
 import type { Lab } from '../lab.ts';
-import { findCoursePlace, labelCoursePlace } from '../standing.ts';
+import { findCoursePosition, labelCoursePosition } from '../standing.ts';
 import { markLabDone } from '../progress.ts';
 import { tellLabFinished } from '../standing-text.ts';
 import { Talk, type Talking } from './talk.ts';
@@ -26,7 +26,7 @@ export function practiseTasks(
 ): CommandResult {
   const { aid, isTour } = options;
   const { root, signal } = settings;
-  const place = findCoursePlace(root, lab, isTour);
+  const position = findCoursePosition(root, lab, isTour);
   const solved = lab.tasks.map(() => false);
   const tasks = lab.tasks.map((task, i): TaskWorkOptions => ({
     lab,
@@ -38,7 +38,10 @@ export function practiseTasks(
   const staysOpen = `The tasks of ${lab.name} stay open. To skip a task, type \`done\` in it.`;
 
   async function* onScreen(showTasks: TaskScreen): Talking {
-    const around = { place: place && labelCoursePlace(place), following: place?.next ? 'next lab' : 'leave' };
+    const around = {
+      position: position && labelCoursePosition(position),
+      following: position?.next ? 'next lab' : 'leave',
+    };
     const ending = await showTasks(
       tasks.map((one) => new TaskWork(one)),
       around,
@@ -50,7 +53,7 @@ export function practiseTasks(
       return;
     }
     markLabDone(root, lab);
-    if (isThrough && place?.next) options.onGoOn();
+    if (isThrough && position?.next) options.onGoOn();
     else yield tellLabFinished(root, lab, aid, isTour);
   }
 
@@ -66,7 +69,7 @@ export function practiseTasks(
       }
       markLabDone(root, lab);
       yield tellLabFinished(root, lab, aid, isTour);
-      if (talk.isOver || !place?.next) return;
+      if (talk.isOver || !position?.next) return;
       yield talk.output('Press Enter to open it, or type `quit`.', 'dim');
       if ((await typed.next())?.trim() === '') options.onGoOn();
       signal.throwIfAborted();

@@ -113,7 +113,7 @@ async function* askTasks(
     // Node.js stops reading the terminal a tick later. A screen that opened before that would get no keys.
     await nextTurn();
     const works = tasks.map((one) => new TaskWork(one, one.commands));
-    return await showTasks(works, { place: null, following: 'finish' });
+    return await showTasks(works, { position: null, following: 'finish' });
   }
   for (const one of tasks)
     if (!talk.isOver) yield* new TaskSession({ ...one, talk, calledElsewhere }, one.commands).solve();

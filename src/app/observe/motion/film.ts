@@ -14,7 +14,7 @@ import {
   identifyWrite,
   listUnderWay,
   placeMessage,
-  waitingPlace,
+  waitingPosition,
   isWriteOf,
   isUp,
   listUncopied,
@@ -246,7 +246,11 @@ export class Film {
       )
       .map(
         (message) =>
-          placeMessage(message, atMs, snapshot, wires) ?? { message, place: waitingPlace, state: 'moving' },
+          placeMessage(message, atMs, snapshot, wires) ?? {
+            message,
+            position: waitingPosition,
+            state: 'moving',
+          },
       );
   }
 }

@@ -10,15 +10,15 @@ import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies
 import type { Observation, SeenOperation } from '../observation.ts';
 import { outlineFault, decodeFault } from '../../../faults/faults.ts';
 
-/** A message on its link. `place` goes from 0 at the sender to 1 at the receiver. */
+/** A message on its link. `position` goes from 0 at the sender to 1 at the receiver. */
 export interface Traveller {
   readonly message: PassingMessage;
-  readonly place: number;
+  readonly position: number;
   readonly state: 'moving' | 'waiting' | 'lost';
 }
 
 /** A message that waits stands here, before the mark of a cut in the middle. */
-export const waitingPlace = 0.15;
+export const waitingPosition = 0.15;
 
 /** The writes that are on slow or cut links at `atMs`. On other links a write takes too short a time to be seen. */
 export function listTravellers(seen: Observation, wires: Connectivity, atMs: number): readonly Traveller[] {
@@ -45,15 +45,19 @@ export function placeMessage(
   const isPaused = nodes.some(({ id, state }) => id === to && state === 'paused');
   const lagMs = findLinkLagMs(snapshot, to);
   if (wires.cutBy(from, to).length > 0 || isPaused || lagMs === Infinity)
-    return { message, place: waitingPlace, state: 'waiting' };
+    return { message, position: waitingPosition, state: 'waiting' };
   const parts = wires.shapeOf(from, to).filter((part) => isFor(part, message.class));
   const latencyMs = links.find((link) => link.from === from && link.to === to)?.latencyMs ?? 0;
   const delayMs = parts.reduce((sum, part) => sum + part.delayMs, latencyMs + lagMs);
   if (delayMs === 0)
     return parts.some((part) => part.bytesPerSecond !== null)
-      ? { message, place: 0.5, state: 'moving' }
+      ? { message, position: 0.5, state: 'moving' }
       : null;
-  return { message, place: Math.min(1, Math.max(waitingPlace, (atMs - sentMs) / delayMs)), state: 'moving' };
+  return {
+    message,
+    position: Math.min(1, Math.max(waitingPosition, (atMs - sentMs) / delayMs)),
+    state: 'moving',
+  };
 }
 
 export function isUp({ nodes }: Snapshot, node: NodeId): boolean {

@@ -1,6 +1,6 @@
 import type { PackedMotions } from '../lesson.ts';
 import { unpackTimeline, type PackedTimeline } from '../packing.ts';
-import type { ScenePlace } from '../scenes.ts';
+import type { ScenePosition } from '../scenes.ts';
 import { connectControls } from './controls.ts';
 import { listenForKeys } from './keys.ts';
 import { Lesson, listenForLessonKeys } from './lesson.ts';
@@ -20,7 +20,7 @@ for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
   const timeline = unpackTimeline(await readPacked<PackedTimeline>(section));
   const viewer = new Viewer(section.querySelector('.viewer')!, timeline);
   connectControls(viewer);
-  connectScenes(viewer, JSON.parse(section.dataset['place']!) as ScenePlace);
+  connectScenes(viewer, JSON.parse(section.dataset['place']!) as ScenePosition);
   connectPointer(viewer);
   viewer.start();
   viewers.push(viewer);

@@ -7,26 +7,26 @@ import {
   nameSceneId,
   showsLoad,
   wholeRun,
-  type ScenePlace,
+  type ScenePosition,
 } from '../scenes.ts';
 import { drawSlide } from '../slide/draw-slide.ts';
 import type { Viewer } from './viewer.ts';
 
 /** Adds the links to the scenes, the buttons beside them and the result. It keeps the URL and the scene in step. */
-export function connectScenes(viewer: Viewer, place: ScenePlace): void {
+export function connectScenes(viewer: Viewer, position: ScenePosition): void {
   const { root, timeline } = viewer;
   const scenes = [...new Set([...listScenes(timeline), wholeRun])];
-  const hashOf = (scene: number): string => `#${nameSceneId(timeline, place, scene)}`;
+  const hashOf = (scene: number): string => `#${nameSceneId(timeline, position, scene)}`;
   const findNamed = (): number | undefined => scenes.find((scene) => hashOf(scene) === location.hash);
   const head = [
     // A browser scrolls to these when the URL names a scene.
     scenes.map((scene) => tag('div', { class: 'anchor', id: hashOf(scene).slice(1) })),
     tag('div', { class: 'setup' }),
-    tag('div', { class: 'bar' }, linkScenes(timeline, place, scenes, wholeRun)),
+    tag('div', { class: 'bar' }, linkScenes(timeline, position, scenes, wholeRun)),
     tag('div', { class: 'told', 'aria-live': 'polite' }),
   ];
   root.insertAdjacentHTML('afterbegin', joinMarkup(head));
-  addButtons(viewer, place);
+  addButtons(viewer, position);
 
   let inUrl = findNamed() ?? findOpeningScene(timeline);
   let told: number | null = null;
@@ -59,7 +59,7 @@ export function connectScenes(viewer: Viewer, place: ScenePlace): void {
 }
 
 /** Filters and plots are open for a load and folded otherwise, until the reader decides. */
-function addButtons(viewer: Viewer, place: ScenePlace): void {
+function addButtons(viewer: Viewer, position: ScenePosition): void {
   const { root, timeline } = viewer;
   const add = (textContent: string, onClick: () => void): HTMLButtonElement => {
     const button = Object.assign(document.createElement('button'), { textContent });
@@ -82,13 +82,13 @@ function addButtons(viewer: Viewer, place: ScenePlace): void {
   addFold('Zoom and filter', 'with-controls');
   if (timeline.plots.length > 0)
     addFold('Plots', 'with-plots', () => root.querySelector('.plot')!.scrollIntoView({ block: 'nearest' }));
-  add('Save as SVG', () => saveSlide(viewer, place));
+  add('Save as SVG', () => saveSlide(viewer, position));
 }
 
-function saveSlide({ timeline, scene }: Viewer, place: ScenePlace): void {
-  const svg = drawSlide(timeline, place, scene, document.querySelector('style')!.textContent);
+function saveSlide({ timeline, scene }: Viewer, position: ScenePosition): void {
+  const svg = drawSlide(timeline, position, scene, document.querySelector('style')!.textContent);
   const page = /([\w.-]+)\.html?$/i.exec(location.pathname)?.[1] ?? 'replab';
   const href = URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' }));
-  const download = `${page}-${nameSceneId(timeline, place, scene)}.svg`;
+  const download = `${page}-${nameSceneId(timeline, position, scene)}.svg`;
   Object.assign(document.createElement('a'), { href, download }).click();
 }

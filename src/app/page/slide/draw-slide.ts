@@ -7,7 +7,7 @@ import { listSigns } from '../legend.ts';
 import { tag, type Markup, type MarkupChild } from '../markup.ts';
 import type { Timeline } from '../page-data.ts';
 import { resultSigns } from '../scene-head.ts';
-import { findScene, numberScene, type ScenePlace } from '../scenes.ts';
+import { findScene, numberScene, type ScenePosition } from '../scenes.ts';
 import { printCount } from '../wording.ts';
 import { inlineStyle } from './inline-style.ts';
 import { simplifyScene } from './simplify-scene.ts';
@@ -29,11 +29,11 @@ interface SlidePart {
 }
 
 /** Returns one scene as an SVG document of 16:9 that needs nothing else. `css` is the style of the page. */
-export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, css: string): string {
+export function drawSlide(timeline: Timeline, position: ScenePosition, scene: number, css: string): string {
   const range = findScene(timeline, scene);
   const shown = simplifyScene(timeline, range);
   const view = { ...buildFirstView(shown, buildStretchedAxis(shown, range), room), singleMax };
-  const head = drawHead(timeline, place, scene);
+  const head = drawHead(timeline, position, scene);
   const legend = drawSigns(view);
   const legendTop = height - 34 - legend.height;
   const { markup, unlabelled } = fitDiagram(view, legendTop - head.height - 10);
@@ -41,7 +41,7 @@ export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, 
     `Time runs to the right${view.axis.isStretched ? ', and is not to scale' : ''}.`,
     ...(unlabelled > 0 ? [`There is no room for ${printCount(unlabelled, 'label')}.`] : []),
     ...shown.notes,
-    `Recorded with replab${place.titles.length > 1 && range.setup !== undefined ? `: ${range.setup}` : ''}.`,
+    `Recorded with replab${position.titles.length > 1 && range.setup !== undefined ? `: ${range.setup}` : ''}.`,
   ];
   const foot = fitProse(remarks.join(' '), [12, 11], room, 2);
   const svg = tag(
@@ -54,7 +54,7 @@ export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, 
       class: 'slide',
       role: 'img',
     },
-    tag('title', {}, place.runTitle),
+    tag('title', {}, position.runTitle),
     range.result !== undefined && tag('desc', {}, range.result.text),
     tag('rect', { class: 'backdrop', width, height }),
     head.markup,
@@ -67,14 +67,14 @@ export function drawSlide(timeline: Timeline, place: ScenePlace, scene: number, 
   return `<?xml version="1.0" encoding="UTF-8"?>\n${text.replaceAll(/[\ufffe\uffff]/g, '\ufffd')}\n`;
 }
 
-function drawHead(timeline: Timeline, place: ScenePlace, scene: number): SlidePart {
+function drawHead(timeline: Timeline, position: ScenePosition, scene: number): SlidePart {
   const { title, result, setup } = findScene(timeline, scene);
-  const number = numberScene(timeline, place, scene);
-  const name = number === null ? title : `Scene ${number} of ${place.titles.length} · ${title}`;
-  const subtitle = place.titles.length > 1 ? name : setup;
+  const number = numberScene(timeline, position, scene);
+  const name = number === null ? title : `Scene ${number} of ${position.titles.length} · ${title}`;
+  const subtitle = position.titles.length > 1 ? name : setup;
   const titles = [
     // Bold letters are wider.
-    drawProse('heading', margin, 48, fitProse(place.runTitle, [30, 27, 24], room * 0.92, 1)),
+    drawProse('heading', margin, 48, fitProse(position.runTitle, [30, 27, 24], room * 0.92, 1)),
     subtitle !== undefined && drawProse('plain', margin, 76, fitProse(subtitle, [18, 15], room, 1)),
   ];
   const top = subtitle === undefined ? 66 : 90;

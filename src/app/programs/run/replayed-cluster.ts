@@ -9,7 +9,7 @@ import {
   replayEvent,
   type NodeStates,
 } from '../../../model/node-states.ts';
-import { clientPlace } from '../../../model/place.ts';
+import { clientEndpoint } from '../../../model/place.ts';
 import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
@@ -137,8 +137,8 @@ export class ReplayedCluster {
   #findObstacleAt(node: NodeId, withoutLate = false): WriteObstacle | null {
     const members = this.#members;
     const { cutBy } = (this.#links ??= connectivityUnder(members, this.#faults, this.#spec.engine));
-    const answers = judgeFlow(this.#faults, { from: clientPlace, to: node, direction: 'back' });
-    if (cutBy(clientPlace, node).length > 0 || answers.state !== 'pass') return { why: 'clients cut off' };
+    const answers = judgeFlow(this.#faults, { from: clientEndpoint, to: node, direction: 'back' });
+    if (cutBy(clientEndpoint, node).length > 0 || answers.state !== 'pass') return { why: 'clients cut off' };
     const isFull = (id: NodeId): boolean =>
       this.#faults.some(
         ({ params }) => params.kind === 'disk' && params.trouble === 'full' && params.node === id,

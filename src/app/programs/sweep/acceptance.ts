@@ -51,13 +51,13 @@ export class SweepAcceptor {
       only.every(({ commit }) => commit === null) &&
       present.some((one) => one.statement === statement && one.trap === trap);
     const gone = this.#file.listGone(present, wasTried, isComplete && only.length === 0 && match === null);
-    const newPlaces = present
+    const newLocations = present
       .filter((one) => this.#file.find(one) === undefined)
-      .flatMap(({ places = [], ...rest }) => {
+      .flatMap(({ places: locations = [], ...rest }) => {
         const entry = this.#file.find(rest);
-        return entry === undefined ? [] : places.filter((place) => !entry.places?.includes(place));
+        return entry === undefined ? [] : locations.filter((location) => !entry.places?.includes(location));
       });
-    return { file: this.#file.path, isSaved: false, added: [], newPlaces: [...new Set(newPlaces)], gone };
+    return { file: this.#file.path, isSaved: false, added: [], newPlaces: [...new Set(newLocations)], gone };
   }
 
   save(result: SweepResult, review: Acceptance): Acceptance {
@@ -69,13 +69,13 @@ export class SweepAcceptor {
 
   #toEntry(run: TrappedRun): AcceptedResult {
     // Commits on other tables or keys may have the same pattern.
-    const { target, places = target.places } = run;
-    const unseen = run.hasUnseenPlaces === true ? [...target.places, ...target.testPlaces] : [];
+    const { target, places: locations = target.tables } = run;
+    const unseen = run.hasUnseenLocations === true ? [...target.tables, ...target.testTables] : [];
     return {
       statement: this.#hide(target.name),
       trap: target.trap.effect,
       result: labelRun(run),
-      places: [...new Set([...places, ...unseen])].map(this.#hide),
+      places: [...new Set([...locations, ...unseen])].map(this.#hide),
     };
   }
 }

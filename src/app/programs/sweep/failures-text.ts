@@ -46,9 +46,9 @@ export function describeFailures(
       .flatMap((line) => fold(line, cells - 1));
     unlisted -= commits.flat().length;
     const brief = commits.flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)]);
-    const places =
+    const origins =
       [full, brief].find(({ length }) => length + output.length <= room) ?? commits.map(nameCommit);
-    return [...places.map((line) => shortenToCells(line, cells - 1)), ...output];
+    return [...origins.map((line) => shortenToCells(line, cells - 1)), ...output];
   });
   return [
     `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}`,

@@ -23,9 +23,9 @@ export interface Target {
   /** The pattern of the commit without random names, so that it is the same in each sweep. */
   readonly name: string;
   /** Its tables or keys, without the parts that may differ between sweeps: schemas, numbers and random names. */
-  readonly places: readonly string[];
+  readonly tables: readonly string[];
   /** The same for all commits of its test. A run that stops here leaves some of these, and lacks the others. */
-  readonly testPlaces: readonly string[];
+  readonly testTables: readonly string[];
   /** Equal for the commits of one statement. */
   readonly group: string;
   readonly trap: { readonly effect: SweptEffect; readonly nth: number; readonly match: string | null };
@@ -92,8 +92,8 @@ export function planSweep(
       .map((effect) => ({
         number,
         index: at,
-        places: generalize(listNames(commit)),
-        testPlaces: generalize(listTestCommits(second, second[at]!).flatMap(listNames)),
+        tables: generalize(listNames(commit)),
+        testTables: generalize(listTestCommits(second, second[at]!).flatMap(listNames)),
         name: known.has(commit.pattern)
           ? commit.pattern
           : commit.pattern.replaceAll(/\w+/g, (word) => (knownWords.has(word) ? word : '*')),

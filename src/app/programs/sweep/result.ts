@@ -83,7 +83,7 @@ export interface RunJudgement {
   /** Where the data differ, as names for `--ignore`. */
   readonly places?: readonly string[] | undefined;
   /** Data beyond `places` may be wrong: the run stopped halfway, or evidence is gone. */
-  readonly hasUnseenPlaces?: boolean;
+  readonly hasUnseenLocations?: boolean;
   /** The run of `--verify`. */
   readonly verify?: CapturedRun;
   /** The last run on the data that this one has left. */
@@ -164,14 +164,14 @@ export function isNewFinding(run: RunJudgement): boolean {
 /** Among equals, the first wins. It gets the places of all, so that an accepted result hides no other. */
 export function pickGravest<T extends RunJudgement>(all: readonly T[]): T {
   const rank = (one: T): number => weights.indexOf(weighRun(one, false));
-  const places = [...new Set(all.flatMap((one) => one.places ?? []))];
-  const hasUnseenPlaces = all.some(
-    (one) => one.hasUnseenPlaces || one.halfway || (one.verdict === 'erased' && one.places === undefined),
+  const locations = [...new Set(all.flatMap((one) => one.places ?? []))];
+  const hasUnseenLocations = all.some(
+    (one) => one.hasUnseenLocations || one.halfway || (one.verdict === 'erased' && one.places === undefined),
   );
   return {
     ...all.toSorted((a, b) => rank(a) - rank(b))[0]!,
-    hasUnseenPlaces,
-    ...(places.length > 0 && { places }),
+    hasUnseenLocations,
+    ...(locations.length > 0 && { places: locations }),
   };
 }
 

@@ -28,7 +28,7 @@ export function listSweepFields(report: SweepReport): object {
     counts: countResults(report),
     cleanRuns,
     runs: runs.map((whole) => {
-      const { target, needsStrict: _, hasUnseenPlaces: __, ...run } = whole;
+      const { target, needsStrict: _, hasUnseenLocations: __, ...run } = whole;
       return {
         commit: target.number,
         trap: target.trap.effect,

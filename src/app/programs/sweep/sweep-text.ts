@@ -26,7 +26,7 @@ import { describeOrigin, describeVariants, listDetails, nameRun } from './run-te
 const labelCells = 17;
 const { labelLines, foldSentences } = layOutRows(labelCells);
 const shownDetails = 5;
-const shownPlaces = 12;
+const shownLocations = 12;
 
 export interface SweepReport extends SweepResult {
   /** Such as `node on 3 PostgreSQL nodes`. */
@@ -76,7 +76,7 @@ export function describeSweep(
           'fix' in one ? one.fix : [],
         ),
       ),
-      ...row('differences in', describePlaces(shown, runs)),
+      ...row('differences in', describeLocations(shown, runs)),
       ...row(
         'not compared',
         runs.every(({ verdict }) => verdict === 'failed') ? [] : describeLeftOut(leftOut),
@@ -114,7 +114,7 @@ export function describeUntried({ schemaChanges, rolledBack }: SweepResult): rea
 }
 
 function describeAcceptance(report: SweepReport): readonly string[] {
-  const { file, isSaved, added, newPlaces, gone } = report.acceptance;
+  const { file, isSaved, added, newPlaces: newLocations, gone } = report.acceptance;
   const { accepted } = countResults(report);
   return [
     ...(accepted === 0
@@ -123,7 +123,7 @@ function describeAcceptance(report: SweepReport): readonly string[] {
     ...new Set(
       added.map(({ result, trap, statement }) => `new: ${result}, ${trap}: ${shortenStatement(statement)}`),
     ),
-    ...(newPlaces.length === 0 ? [] : [`known results have new places: ${newPlaces.join(', ')}`]),
+    ...(newLocations.length === 0 ? [] : [`known results have new places: ${newLocations.join(', ')}`]),
     ...gone.map(
       ({ result, trap, statement }) => `no longer occurs: ${result}, ${trap}: ${shortenStatement(statement)}`,
     ),
@@ -135,17 +135,20 @@ function describeAcceptance(report: SweepReport): readonly string[] {
 }
 
 /** Only the user knows whether a table has orders or the heartbeats of a library. */
-export function describePlaces(shown: readonly TrappedRun[], runs: readonly TrappedRun[]): readonly string[] {
-  const all = [...new Set(shown.flatMap(({ places = [] }) => places))];
+export function describeLocations(
+  shown: readonly TrappedRun[],
+  runs: readonly TrappedRun[],
+): readonly string[] {
+  const all = [...new Set(shown.flatMap(({ places: locations = [] }) => locations))];
   const names = all.filter((name) => !all.some((whole) => name.startsWith(`${whole}.`)));
   if (names.length === 0) return [];
-  const rest = names.length > shownPlaces ? ` and ${names.length - shownPlaces} more` : '';
+  const rest = names.length > shownLocations ? ` and ${names.length - shownLocations} more` : '';
   // Without the program's only table, a sweep would compare nothing.
-  const written = new Set(runs.flatMap(({ target }) => [...target.places, ...target.testPlaces]));
-  const isOnlyPlace = new Set([...written, ...names]).size === 1;
+  const written = new Set(runs.flatMap(({ target }) => [...target.tables, ...target.testTables]));
+  const isOnlyTable = new Set([...written, ...names]).size === 1;
   return [
-    names.slice(0, shownPlaces).map(quoteWord).join(', ') + rest,
-    ...(isOnlyPlace ? [] : ['--ignore NAME leaves out a mere log or statistic']),
+    names.slice(0, shownLocations).map(quoteWord).join(', ') + rest,
+    ...(isOnlyTable ? [] : ['--ignore NAME leaves out a mere log or statistic']),
   ];
 }
 
@@ -206,7 +209,7 @@ function describeRuns(
   const run = equal.find(({ halfway }) => halfway) ?? equal[0]!;
   const { label, weight } = verdicts[run.verdict];
   const clean = cleanRuns[0]!.program;
-  const places = equal.flatMap((one) => [
+  const origins = equal.flatMap((one) => [
     nameRun(one, plan!.commits),
     ...describeOrigin(one),
     ...describeVariants(one, runs),
@@ -217,7 +220,7 @@ function describeRuns(
     run.verdict === 'failed'
       ? describeFailures(equal, clean, (columns ?? Infinity) - labelCells)
       : [
-          ...foldSentences([...places, ...listDetails(run, shownDetails)], columns),
+          ...foldSentences([...origins, ...listDetails(run, shownDetails)], columns),
           ...excerptOutput(run.program, 3, clean.output),
           ...quote(
             'the rerun:',

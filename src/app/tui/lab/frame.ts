@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab/lab.ts';
 import { findClusterName } from '../../lab/named-clusters.ts';
 import { commandsOfScreen } from '../../lab/step-screen.ts';
-import { labelCoursePlace } from '../../lab/standing.ts';
+import { labelCoursePosition } from '../../lab/standing.ts';
 import { justify, paintLine, safe, widthOfLine, type Line, type Painter } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage, labelRule } from './layout.ts';
@@ -58,11 +58,11 @@ export function shortenLabTitle({ front, engine }: Lab): string {
   return front.title.split(' - ')[0]! + (engine === null ? '' : ` (${engine})`);
 }
 
-function headLine({ player, chapter, at, place, glyphs, size, ascii }: LabModel): Line {
+function headLine({ player, chapter, at, position, glyphs, size, ascii }: LabModel): Line {
   const question = `question ${at + 1} of ${player.chapters.length}`;
   const where = [
     ...(chapter.question === null ? [] : [question]),
-    ...(place === null ? [] : [labelCoursePlace(place)]),
+    ...(position === null ? [] : [labelCoursePosition(position)]),
   ];
   const name = safe(shortenLabTitle(player.lab), ascii);
   return justify(

@@ -26,7 +26,14 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
     throw new Error('A lesson shows a run that has ended.');
   };
   const player = { lab, chapters, cluster: null, play };
-  const model = new LabModel({ player, place: null, progress: noProgress, ascii: false, called: '', size });
+  const model = new LabModel({
+    player,
+    position: null,
+    progress: noProgress,
+    ascii: false,
+    called: '',
+    size,
+  });
   const lesson: LessonScreen[] = [];
   for (const [at, seen] of results.entries()) {
     model.at = at;
@@ -47,9 +54,9 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
 function* drawChapter(model: LabModel): Generator<LessonScreen> {
   const { plan, chapter, state, screens } = model;
   const { question } = chapter;
-  const place = question === null ? '' : `Question ${model.at + 1} of ${model.player.chapters.length}`;
+  const position = question === null ? '' : `Question ${model.at + 1} of ${model.player.chapters.length}`;
   const tell = (heading: string, story: readonly StoryPart[]): readonly LessonScreen[] =>
-    story.length === 0 ? [] : [{ place, heading, story, text: [], picture: [], motion: null }];
+    story.length === 0 ? [] : [{ place: position, heading, story, text: [], picture: [], motion: null }];
   const listTexts = (items: readonly ProseItem[]): readonly StoryPart[] =>
     items.map((item) => ({ kind: 'text', markdown: textOfItem(model, item) }));
   const ask = (right: number | null): readonly StoryPart[] => {
@@ -68,7 +75,7 @@ function* drawChapter(model: LabModel): Generator<LessonScreen> {
     else if (!model.isReady(page)) return;
     else {
       const step = `step ${screens.indexOf(page) + 1} of ${screens.length}`;
-      yield { place: place === '' ? step : `${place}, ${step}`, ...drawStep(model, page) };
+      yield { place: position === '' ? step : `${position}, ${step}`, ...drawStep(model, page) };
     }
   }
   const { right = null, after = [] } = state.seen ?? {};

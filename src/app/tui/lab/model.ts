@@ -1,6 +1,6 @@
 import { blocksOf, hintsOf, type Chapter } from '../../lab/lab.ts';
 import { listExplained, type LabPlayer, type ChapterResult } from '../../lab/lab-player.ts';
-import type { CoursePlace } from '../../lab/standing.ts';
+import type { CoursePosition } from '../../lab/standing.ts';
 import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
 import {
   commandsOfScreen,
@@ -63,8 +63,8 @@ const unread: ChapterState = {
 
 export interface LabModelOptions {
   readonly player: Pick<LabPlayer, 'lab' | 'chapters' | 'cluster' | 'play'>;
-  /** The place of the lab, with this lab counted as done; null for a user's own file. */
-  readonly place: CoursePlace | null;
+  /** The position of the lab, with this lab counted as done; null for a user's own file. */
+  readonly position: CoursePosition | null;
   readonly progress: LabProgress;
   readonly ascii: boolean;
   /** The beginning of a command line that the user types in another terminal. */
@@ -82,7 +82,7 @@ export class LabModel {
   readonly draw: typeof drawPicture;
   readonly ascii: boolean;
   readonly called: string;
-  readonly place: CoursePlace | null;
+  readonly position: CoursePosition | null;
   readonly #plans: readonly ChapterPlan[];
   #size: Size;
   #chapters: readonly ChapterState[];
@@ -105,7 +105,7 @@ export class LabModel {
 
   constructor({
     player,
-    place,
+    position,
     progress,
     ascii,
     called,
@@ -116,7 +116,7 @@ export class LabModel {
     this.motion = new MotionControl(hasMotion);
     this.player = player;
     this.draw = draw;
-    this.place = place;
+    this.position = position;
     this.#plans = planLab(player.lab);
     this.ascii = ascii;
     this.called = called;
@@ -234,7 +234,7 @@ export class LabModel {
   /** Enter opens this after the lab; null if it only leaves. */
   get following(): 'the tasks' | 'next lab' | null {
     if (this.player.lab.tasks.length > 0) return 'the tasks';
-    return this.place?.next ? 'next lab' : null;
+    return this.position?.next ? 'next lab' : null;
   }
 
   get isMoreBelow(): boolean {

@@ -1,7 +1,7 @@
 import { foldLine } from '../../../lib/fold.ts';
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
-import { describeAfterTour, numberInTrack, type CoursePlace } from '../../lab/standing.ts';
+import { describeAfterTour, numberInTrack, type CoursePosition } from '../../lab/standing.ts';
 import { plainCommandText } from '../../lab/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
@@ -107,9 +107,9 @@ export function explainPage(model: LabModel): readonly Line[] {
   );
 }
 
-/** The reader's score and place, and the points of the lab once more. */
+/** The reader's score and position, and the points of the lab once more. */
 export function endPage(model: LabModel): readonly Line[] {
-  const { player, score, place, glyphs } = model;
+  const { player, score, position, glyphs } = model;
   const points = blocksOf(player.lab).flatMap(({ commands }) =>
     commands.flatMap(({ marks }) => marks?.point || []),
   );
@@ -120,9 +120,9 @@ export function endPage(model: LabModel): readonly Line[] {
       `You have finished ${player.lab.tasks.length > 0 ? 'the questions of ' : ''}"**${player.lab.front.title}**".${scored}`,
     ),
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
-    place === null ? [] : placeLines(model, place),
+    position === null ? [] : positionLines(model, position),
     prose(model, describeFollowing(model)),
-    place?.track === 'tour' && place.next === null
+    position?.track === 'tour' && position.next === null
       ? describeAfterTour(model.called)
           .flatMap((line) => foldLine(line, widthOfPage(model)))
           .map((line) => indented([safe(line, model.ascii)]))
@@ -130,7 +130,10 @@ export function endPage(model: LabModel): readonly Line[] {
   );
 }
 
-function placeLines(model: LabModel, { track, number, total, done, part }: CoursePlace): readonly Line[] {
+function positionLines(
+  model: LabModel,
+  { track, number, total, done, part }: CoursePosition,
+): readonly Line[] {
   return [
     ...prose(
       model,
@@ -140,9 +143,9 @@ function placeLines(model: LabModel, { track, number, total, done, part }: Cours
   ];
 }
 
-function describeFollowing({ following, place }: LabModel): string {
+function describeFollowing({ following, position }: LabModel): string {
   if (following === 'the tasks') return 'Enter goes on to the tasks of this lab.';
-  return place?.next
-    ? `Enter goes on to ${numberInTrack(place.track, place.next.number)}, **${place.next.name}**.`
+  return position?.next
+    ? `Enter goes on to ${numberInTrack(position.track, position.next.number)}, **${position.next.name}**.`
     : '';
 }

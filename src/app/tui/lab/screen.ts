@@ -1,5 +1,5 @@
 import type { LabPlayer } from '../../lab/lab-player.ts';
-import type { CoursePlace } from '../../lab/standing.ts';
+import type { CoursePosition } from '../../lab/standing.ts';
 import type { LabProgress } from '../../lab/progress.ts';
 import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
@@ -14,7 +14,7 @@ import { keyFor } from './keys.ts';
 import { LabModel } from './model.ts';
 
 export interface LabIo extends ScreenIo {
-  readonly place: CoursePlace | null;
+  readonly position: CoursePosition | null;
   readonly complete: CompleteLine;
   /** Writes and opens the page of the run so far. Returns a message for the reader. */
   openPage(predictions: readonly (number | null)[]): Promise<string>;
@@ -34,7 +34,7 @@ export async function openLabScreen(
 ): Promise<'leave' | 'go-on'> {
   const model = new LabModel({
     player,
-    place: io.place,
+    position: io.position,
     progress,
     ascii,
     called: io.called,

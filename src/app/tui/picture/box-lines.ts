@@ -2,7 +2,7 @@ import { shortDuration, wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
-import { isClientPlace } from '../../../model/place.ts';
+import { isClientEndpoint } from '../../../model/place.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
 import { lineText, widthOf, widthOfLine, wrapLine, type Line, type Span } from '../line.ts';
@@ -212,7 +212,7 @@ export function listNodeNotes(
     isTrue && texts.length > 0
       ? [['caution', texts.find((text) => widthOf(text) <= width) ?? texts.at(-1)!]]
       : [];
-  const clients = snapshot.links.filter(({ from, to }) => to === id && isClientPlace(from));
+  const clients = snapshot.links.filter(({ from, to }) => to === id && isClientEndpoint(from));
   const cut = clients.filter((link) => link.state === 'held' || link.state === 'reset');
   const cutOff = cut.length === clients.length ? 'clients' : cut.map(({ from }) => from).join(' ');
   const led =

@@ -85,11 +85,11 @@ function placeWords(
     placed.every((one) => x + widthOf(text) <= one.x || one.x + widthOf(one.span[1]) <= x);
   // A message needs a third of the line to move in.
   const max = Math.min(width - 2, Math.max(7, Math.floor((width * 2) / 3 / tokens.length)));
-  for (const { forms, place, toRight, isLost } of tokens) {
+  for (const { forms, position, toRight, isLost } of tokens) {
     const words = forms.find((one) => widthOf(one) < max) ?? clip(forms.at(-1)!, max - 1, glyphs.more);
     const head = isLost ? glyphs.cut : toRight ? glyphs.forwards : glyphs.backwards;
     const text = toRight ? words + head : head + words;
-    const wanted = Math.round(place * Math.max(0, width - widthOf(text)));
+    const wanted = Math.round(position * Math.max(0, width - widthOf(text)));
     // A later message stays behind an earlier one.
     const x = Array.from({ length: width }, (_, i) => wanted + (toRight ? -i : i)).find((at) =>
       isFree(at, text),

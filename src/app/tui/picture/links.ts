@@ -21,7 +21,7 @@ export interface PictureLink {
   readonly labels: readonly string[];
   /** A link with a lower rank is left out later. */
   readonly rank: number;
-  /** The messages that move on it. Their places count from the left. */
+  /** The messages that move on it. Their positions count from the left. */
   readonly tokens?: readonly (LinkToken & { readonly toRight: boolean })[];
 }
 
@@ -57,7 +57,7 @@ function loadLink(a: StoryNode, b: StoryNode, story: PictureStory, loads: LinkLo
   const link = describeLink(a, b, story, loads);
   const tokens = [
     ...loads.listTokens(a.id, b.id).map((one) => ({ ...one, toRight: true })),
-    ...loads.listTokens(b.id, a.id).map((one) => ({ ...one, place: 1 - one.place, toRight: false })),
+    ...loads.listTokens(b.id, a.id).map((one) => ({ ...one, position: 1 - one.position, toRight: false })),
   ];
   const [there, back] = [loads.labelWaiting(a, b), loads.labelWaiting(b, a)];
   if (tokens.length + there.length + back.length === 0) return link;

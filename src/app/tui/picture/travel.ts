@@ -16,10 +16,10 @@ import type { PictureMoment } from '../slow-motion.ts';
 import type { PictureStory, StoryNode } from './story.ts';
 import { labelMessage, labelWrites, nameType } from './travel-words.ts';
 
-/** A message, or a number of them, at its place on a link. `forms` has its words, the longest first. */
+/** A message, or a number of them, at its position on a link. `forms` has its words, the longest first. */
 export interface LinkToken {
   readonly forms: readonly string[];
-  readonly place: number;
+  readonly position: number;
   readonly isLost: boolean;
 }
 
@@ -80,16 +80,16 @@ export class LinkLoads {
     const together = [
       ...Map.groupBy(
         own,
-        ({ place, state, message }) => `${Math.round(place * 10)} ${state} ${message.count > 0}`,
+        ({ position, state, message }) => `${Math.round(position * 10)} ${state} ${message.count > 0}`,
       ).values(),
     ];
-    if (together.length > maxTokens) return [{ forms: this.#labelAll(own), place: 0.5, isLost: false }];
+    if (together.length > maxTokens) return [{ forms: this.#labelAll(own), position: 0.5, isLost: false }];
     return together.map((all) => ({
       forms:
         all.length === 1 || !isFollowed(all[0]!.message)
           ? labelMessage(all[0]!.message, this.#story)
           : this.#labelAll(all),
-      place: all[0]!.place,
+      position: all[0]!.position,
       isLost: all[0]!.state === 'lost',
     }));
   }

@@ -31,7 +31,12 @@ export function promptLines(model: PromptModel, painter: Painter): readonly stri
   );
   const lines = head.lines.slice(0, Math.max(0, free - 1));
   const all = [
-    justify([' ', ['bold', safe(head.title, ascii)]], [['dim', `${head.place} `]], size.columns, glyphs.more),
+    justify(
+      [' ', ['bold', safe(head.title, ascii)]],
+      [['dim', `${head.position} `]],
+      size.columns,
+      glyphs.more,
+    ),
     ...lines,
     labelRule(model, head.left, [['dim', ` ${head.right} `]]),
     ...drawBody(model, free - lines.length),

@@ -47,7 +47,7 @@ export interface PromptEntry {
 /** The rows above the picture. */
 export interface PromptHead {
   readonly title: string;
-  readonly place: string;
+  readonly position: string;
   readonly lines: readonly Line[];
   /** The labels of the rule below the lines. */
   readonly left: Line;

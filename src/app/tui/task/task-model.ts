@@ -61,7 +61,7 @@ export class TaskModel extends PromptModel {
     const { lines, left } = drawGoal(this, task, this.#listFindings(), { room, easyRoom, right });
     return {
       title: task.title,
-      place: [number, this.#around.place].filter((one) => one !== null).join(` ${this.glyphs.dot} `),
+      position: [number, this.#around.position].filter((one) => one !== null).join(` ${this.glyphs.dot} `),
       lines,
       left: this.#isTrying && left.length === 0 ? [['dim', ' checking ']] : left,
       right,

@@ -31,7 +31,7 @@ export class WhatIfModel extends PromptModel {
       clusterName === null
         ? ' What if '
         : ` What if ${this.glyphs.dot} cluster ${safe(clusterName, this.ascii)} `;
-    return { title: this.#title, place: '', lines: [], left: [left], right: 'a second cluster' };
+    return { title: this.#title, position: '', lines: [], left: [left], right: 'a second cluster' };
   }
 
   listKeys(): readonly (readonly [string, string])[] {

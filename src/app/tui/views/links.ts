@@ -1,5 +1,5 @@
 import type { LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { isClientPlace, type Place } from '../../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../../model/place.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { fit, widthOf, type Line, type Paint, type Span } from '../line.ts';
 import { shortDuration } from '../../../lib/duration.ts';
@@ -28,8 +28,8 @@ export const linksView: View = (scene, { columns, rows }) => {
   ];
   const room = Math.max(3, rows - below.length);
   const matrix = matrixLines(scene, { columns, rows: room });
-  const places = sendersOf(snapshot).length;
-  const part = matrix.length <= places ? `${matrix.length - 1} of ${places} rows` : '';
+  const senderCount = sendersOf(snapshot).length;
+  const part = matrix.length <= senderCount ? `${matrix.length - 1} of ${senderCount} rows` : '';
   return body([...matrix, ...below].slice(0, rows), part);
 };
 
@@ -41,20 +41,20 @@ export function matrixLines(scene: Scene, { columns, rows }: Size): readonly Lin
   const { snapshot, state, glyphs } = scene;
   const to = snapshot.nodes;
   const from = sendersOf(snapshot);
-  const names = Math.min(16, Math.max(7, ...from.map((place) => place.length + 1)));
+  const names = Math.min(16, Math.max(7, ...from.map((sender) => sender.length + 1)));
   const cell = Math.min(12, Math.max(1, Math.floor((columns - 1 - names) / Math.max(1, to.length))));
-  const chosen = from.filter((place) => state.view !== 'links' || passes(state.filter, place));
+  const chosen = from.filter((sender) => state.view !== 'links' || passes(state.filter, sender));
   const shown = windowAround(chosen, rows - 1, Math.max(0, chosen.indexOf(state.selected)));
   const byEnds = new Map(snapshot.links.map((link) => [`${link.from} ${link.to}`, link]));
   const head: Line = [
     ' '.repeat(1 + names),
     ...to.map(({ id }): Span => ['dim', cell < 3 ? fit(id.slice(-1), cell, '') : fit(id, cell, '')]),
   ];
-  const line = (place: Place): Line => [
-    place === state.selected ? ['bold', glyphs.selected] : ' ',
-    ['bold', fit(place, names, glyphs.more)],
+  const line = (sender: LinkEndpoint): Line => [
+    sender === state.selected ? ['bold', glyphs.selected] : ' ',
+    ['bold', fit(sender, names, glyphs.more)],
     ...to.map((node): Span => {
-      const [paint, sign, ...words] = cellOf(scene, place, node, byEnds.get(`${place} ${node.id}`));
+      const [paint, sign, ...words] = cellOf(scene, sender, node, byEnds.get(`${sender} ${node.id}`));
       // A text that does not fit is left out, because the beginning of a number would be a wrong number.
       const forms = [...words.map((word) => `${sign} ${word}`), ...words.map((word) => `${sign}${word}`)];
       return [paint, fit(forms.find((form) => widthOf(form) < cell) ?? sign, cell, '')];
@@ -64,14 +64,14 @@ export function matrixLines(scene: Scene, { columns, rows }: Size): readonly Lin
 }
 
 /** The nodes, then the clients of each region. */
-function sendersOf({ nodes, links: all }: Snapshot): readonly Place[] {
-  return [...nodes.map(({ id }) => id), ...new Set(all.map(({ from }) => from).filter(isClientPlace))];
+function sendersOf({ nodes, links: all }: Snapshot): readonly LinkEndpoint[] {
+  return [...nodes.map(({ id }) => id), ...new Set(all.map(({ from }) => from).filter(isClientEndpoint))];
 }
 
 /** The paint and the sign of a cell, then texts that can follow the sign, the best one first. */
 function cellOf(
   scene: Scene,
-  from: Place,
+  from: LinkEndpoint,
   to: NodeView,
   link: LinkView | undefined,
 ): readonly [Paint, string, ...string[]] {
@@ -89,7 +89,7 @@ function cellOf(
     const long = scene.state.view === 'links' ? how.map((word) => `${by[0]} ${word}`) : [];
     return ['bad', glyphs.cut, ...long, by[0]!];
   }
-  if (isDown(to.id) || (!isClientPlace(from) && isDown(from))) return ['dim', '-'];
+  if (isDown(to.id) || (!isClientEndpoint(from) && isDown(from))) return ['dim', '-'];
   if (link === undefined || !isSlow(link, scene)) {
     const far = (link?.latencyMs ?? 0) > 0 ? [shortDuration(link!.latencyMs)] : [];
     return ['dim', glyphs.dot, ...far];

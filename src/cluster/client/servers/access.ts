@@ -5,7 +5,7 @@ import { ReplabError } from '../../control/errors/errors.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
-import { askDirectly, tryDriver, findClientEndpoint } from './drivers.ts';
+import { askDirectly, tryDriver, findDriverEndpoint } from './drivers.ts';
 import { errorOfFailure, resultAs } from '../node-connection.ts';
 import { endClientFact } from '../../control/unseen-clients.ts';
 import { adviseOnHalt } from './halts.ts';
@@ -64,7 +64,7 @@ function revealUrl(
     const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }
-  const { host, port, user: usual, password, database } = findClientEndpoint(engine, cluster, target);
+  const { host, port, user: usual, password, database } = findDriverEndpoint(engine, cluster, target);
   const user = isAdmin ? (engine.adminUser ?? usual) : usual;
   if (engine.nameHost !== undefined)
     return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };

@@ -26,7 +26,7 @@ export function findPatience({ timeoutMs = 30_000 }: ClusterConnection): Patienc
 const loginShare = 1 / 3;
 
 /** The login for a server of the cluster. All clients get it here. */
-export function findClientEndpoint(
+export function findDriverEndpoint(
   engine: ServerEngine,
   { name, dir }: ClusterConnection,
   { node, address, asApp }: ClientTarget,
@@ -45,7 +45,7 @@ export async function openDriverAt(
   signal: AbortSignal,
 ): Promise<Driver> {
   const open = await engine.loadDriver();
-  const endpoint = findClientEndpoint(engine, cluster, target);
+  const endpoint = findDriverEndpoint(engine, cluster, target);
   return await open(endpoint, signal).catch((error: unknown) => {
     if (!(error instanceof Error) || engine.isLoginRefusal?.(error) !== true) throw error;
     const detail = `${engine.title} answers: ${hideLogin(error.message, endpoint)}`;
@@ -90,7 +90,7 @@ export async function tryDriver<T>(
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     if (ended.aborted) return { code: 'node-silent', facts: driver === undefined ? {} : { isSlow: true } };
-    const serverError = quoteServerError(error, findClientEndpoint(engine, cluster, target));
+    const serverError = quoteServerError(error, findDriverEndpoint(engine, cluster, target));
     return { code: 'node-down', facts: serverError === null ? {} : { serverError } };
   } finally {
     clearTimeout(loginTimer);

@@ -1,7 +1,7 @@
 import type { ChoiceRng } from '../../../lib/chance.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { hash48 } from '../../../lib/hash.ts';
-import type { ClientPlace } from '../../../model/place.ts';
+import type { ClientEndpoint } from '../../../model/place.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
@@ -85,7 +85,7 @@ export interface Reader {
   readonly turn: number;
   /** The time since its last write; null if it has not written. */
   readonly sinceWriteMs: number | null;
-  readonly place: ClientPlace;
+  readonly endpoint: ClientEndpoint;
   readonly near?: readonly NodeId[] | undefined;
   /** If several nodes take writes, a reader stays with the one that gets its writes. */
   readonly prefersWritable?: boolean;
@@ -133,11 +133,14 @@ function order(nodes: ReadOrder['nodes']): ReadOrder {
   return { nodes, home: null, turned: false };
 }
 
-function sortNearest({ place, near = [], prefersWritable }: Reader, snapshot: Snapshot): readonly NodeId[] {
+function sortNearest(
+  { endpoint, near = [], prefersWritable }: Reader,
+  snapshot: Snapshot,
+): readonly NodeId[] {
   const writers = prefersWritable ? snapshot.health.shards[0]!.writers : [];
   return idsOf(nodesToAsk(snapshot), snapshot)
     .toSorted(byPreference(writers))
-    .toSorted(byDistance(snapshot, place))
+    .toSorted(byDistance(snapshot, endpoint))
     .toSorted(byPreference(near));
 }
 

@@ -189,9 +189,9 @@ class MysqlDumpLoad {
 function locateError(batch: readonly DumpStatement[], error: unknown): unknown {
   if (!(error instanceof MysqlError)) return error;
   // The server counts lines from the start of the statement.
-  const [place = '', line = 1] =
+  const [location = '', line = 1] =
     (error.errno === errors.syntax && / at line (\d+)$/.exec(error.message)) || [];
-  const words = decodeDumpText(error.message.slice(0, error.message.length - place.length));
+  const words = decodeDumpText(error.message.slice(0, error.message.length - location.length));
   const { at } = batch[error.answered] ?? batch.at(-1)!;
   return new DumpError(at, `${words} (error ${error.errno})`, Number(line) - 1);
 }

@@ -10,7 +10,7 @@ import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { regionConditions } from './conditions.ts';
 import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
-import { clientPlace } from '../../../model/place.ts';
+import { clientEndpoint } from '../../../model/place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { troubleOf, checkCause, type FoundCause } from '../../../cluster/client/trouble.ts';
@@ -87,9 +87,10 @@ function explainRegions(snapshot: Snapshot, { code, facts }: ReplabError): Found
   if (leader !== null)
     return checkCause({
       writer: leader,
-      ...troubleOf(leader, snapshot, home === null ? String(node) : clientPlace),
+      ...troubleOf(leader, snapshot, home === null ? String(node) : clientEndpoint),
     });
   const candidate = nodes.find(({ id, role }) => region.nodes.includes(id) && role !== null)?.id;
-  if (candidate === undefined) return checkCause({ ...troubleOf(region.nodes[0]!, snapshot, clientPlace) });
+  if (candidate === undefined)
+    return checkCause({ ...troubleOf(region.nodes[0]!, snapshot, clientEndpoint) });
   return { because: `The region ${name} has no leader`, remedy: advise('promote', cluster, [candidate]) };
 }

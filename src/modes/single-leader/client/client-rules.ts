@@ -60,7 +60,7 @@ function leaderAhead({ shard, at }: Answered, whole: Snapshot): string | null {
 /** Asks every node whether it leads a shard, and takes the leader of the highest epoch. Null: there is none. */
 async function searchLeader(
   cluster: ClusterConnection,
-  { shard, place, withinMs }: LeaderSearch,
+  { shard, endpoint, withinMs }: LeaderSearch,
 ): Promise<ClientTarget | null> {
   const snapshot = await cluster.recentSnapshot();
   const { access } = cluster.kind;
@@ -70,7 +70,7 @@ async function searchLeader(
   );
   const answers = await Promise.all(
     snapshot.nodes.map(async ({ id }) => {
-      const target = targetIn(snapshot, id, place);
+      const target = targetIn(snapshot, id, endpoint);
       if (target === null) return null;
       const epoch = await access.askLedEpoch(cluster, target, shard, patienceMs);
       return epoch === null || epoch instanceof ReplabError ? epoch : { target, epoch };

@@ -10,7 +10,7 @@ export interface StoredTable {
   readonly schema: number;
   readonly file: number;
   /** The `ctid` of its row in `pg_class`. */
-  readonly place: string | undefined;
+  readonly ctid: string | undefined;
   readonly columns: StoredColumn[];
 }
 
@@ -47,9 +47,9 @@ const selectFacts = `select json_build_object(
   'encoding', getdatabaseencoding(),
   'labels', (select json_object_agg(oid, enumlabel) from pg_enum),
   'tables', (select json_agg(json_build_object('oid', c.oid::int8, 'name', relname, 'schema', relnamespace::int8,
-      'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'place', c.ctid, 'columns', array(
+      'file', coalesce(pg_relation_filenode(c.oid), 0)::int8, 'ctid', c.ctid, 'columns', array(
         select json_build_object('name', case when not attisdropped then attname end, 'type', atttypid::int8, 'bytes', attlen, 'align', attalign,
-          'isVirtual', attgenerated = 'v', 'place', ctid)
+          'isVirtual', attgenerated = 'v', 'ctid', ctid)
         from pg_attribute where attrelid = c.oid and attnum > 0 and (c.oid >= ${oids.firstOfUsers} or c.oid = ${oids.attributes}) order by attnum)))
     from pg_class c where relkind in ('r', 't') or c.oid >= ${oids.firstOfUsers})) as facts`;
 
@@ -128,7 +128,7 @@ export class ForkCatalog {
     if (owner === undefined || Number(attnum) < 1) return;
     owner.columns[Number(attnum) - 1] = {
       name: nameColumn(attname!),
-      place: change.place,
+      ctid: change.ctid,
       type: Number(atttypid),
       bytes: Number(attlen),
       align: attalign!,
@@ -137,9 +137,9 @@ export class ForkCatalog {
   }
 
   /** RENAME COLUMN and DROP COLUMN both change the name. Some changes of the type need no rewrite. */
-  #followColumn({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
+  #followColumn({ ctid, formerCtid, skipped }: HeapChange, data: Buffer): void {
     for (const { columns } of this.#byOid.values()) {
-      const old = columns.find((one: StoredColumn | undefined) => one?.place === formerPlace);
+      const old = columns.find((one: StoredColumn | undefined) => one?.ctid === formerCtid);
       if (old === undefined || old.name === null) continue;
       const row = Buffer.alloc(attributeRow.bytes);
       row.write(old.name, attributeRow.name);
@@ -147,18 +147,18 @@ export class ForkCatalog {
       data.copy(row, skipped);
       columns[columns.indexOf(old)] = {
         ...old,
-        place,
+        ctid,
         type: row.readUInt32LE(attributeRow.type),
         name: nameColumn(printPgName(row.subarray(attributeRow.name))),
       };
     }
   }
 
-  #followClass({ place, formerPlace, skipped }: HeapChange, data: Buffer): void {
+  #followClass({ ctid, formerCtid, skipped }: HeapChange, data: Buffer): void {
     const old =
       skipped === undefined
         ? this.#byOid.get(data.readUInt32LE())
-        : [...this.#byOid.values()].find((one) => one.place === formerPlace);
+        : [...this.#byOid.values()].find((one) => one.ctid === formerCtid);
     if (old === undefined && skipped !== undefined) return;
     const row = Buffer.alloc(classRow.bytes);
     if (old !== undefined) {
@@ -173,10 +173,10 @@ export class ForkCatalog {
     const rewritten = this.#byFile.get(file);
     const columns =
       rewritten?.name === `pg_temp_${oid}`
-        ? rewritten.columns.map((one, i) => ({ ...one, place: old?.columns[i]?.place }))
+        ? rewritten.columns.map((one, i) => ({ ...one, ctid: old?.columns[i]?.ctid }))
         : (old?.columns ?? []);
     const name = printPgName(row.subarray(classRow.name));
-    const table = { oid, name, schema: row.readUInt32LE(classRow.schema), file, place, columns };
+    const table = { oid, name, schema: row.readUInt32LE(classRow.schema), file, ctid, columns };
     this.#byOid.set(oid, table);
     this.#byFile.set(file, table);
   }

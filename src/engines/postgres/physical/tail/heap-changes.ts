@@ -13,8 +13,8 @@ export interface HeapChange {
   /** The new row, or the replica identity of a deleted one. Null: the record lacks it. */
   readonly tuple: HeapTuple | null;
   /** The `ctid` of the new row, and that of the row which an update or a delete removes. */
-  readonly place?: string;
-  readonly formerPlace?: string;
+  readonly ctid?: string;
+  readonly formerCtid?: string;
   /** Only if an update leaves out unchanged bytes at either end: the number of those at the start. */
   readonly skipped?: number;
   /** An insert with ON CONFLICT counts only if a later record confirms it. */
@@ -47,7 +47,7 @@ export function listHeapChanges(record: WalRecord): readonly HeapChange[] {
             {
               action: 'delete',
               tuple: readTuple(main.subarray(8)),
-              formerPlace: `(${block.number},${main.readUInt16LE(4)})`,
+              formerCtid: `(${block.number},${main.readUInt16LE(4)})`,
             },
           ];
     default:
@@ -72,19 +72,19 @@ function readUpdate({ main, blocks }: WalRecord, block: WalBlock): HeapChange {
   return {
     action: 'update',
     ...readNewRow(block, main.readUInt16LE(12), block.data.subarray(prefix + suffix)),
-    formerPlace: `(${(blocks[1] ?? block).number},${main.readUInt16LE(4)})`,
+    formerCtid: `(${(blocks[1] ?? block).number},${main.readUInt16LE(4)})`,
     ...(prefix + suffix > 0 && { skipped: prefix > 0 ? block.data.readUInt16LE(0) : 0 }),
   };
 }
 
 /** A record with an image of the page may have the row only there. */
-function readNewRow(block: WalBlock, item: number, logged: Buffer): Pick<HeapChange, 'tuple' | 'place'> {
-  const place = `(${block.number},${item})`;
-  if (logged.length > 0) return { place, tuple: readTuple(logged) };
+function readNewRow(block: WalBlock, item: number, logged: Buffer): Pick<HeapChange, 'tuple' | 'ctid'> {
+  const ctid = `(${block.number},${item})`;
+  if (logged.length > 0) return { ctid, tuple: readTuple(logged) };
   const image = block.readImage();
   const pointer = image.readUInt32LE(20 + 4 * item);
   const start = (pointer & 0x7fff) - (pgPageBytes - image.length);
-  return { place, tuple: readTuple(image.subarray(start + unloggedBytes, start + (pointer >>> 17))) };
+  return { ctid, tuple: readTuple(image.subarray(start + unloggedBytes, start + (pointer >>> 17))) };
 }
 
 /** The start of a row's header, which the WAL leaves out. */

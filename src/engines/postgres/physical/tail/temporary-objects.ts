@@ -29,12 +29,12 @@ export class TemporaryObjects {
   }
 
   /** Takes a change of a catalog, and returns true only if it surely concerns a temporary object. */
-  take(catalog: string, { action, tuple, place, formerPlace }: HeapChange): boolean {
+  take(catalog: string, { action, tuple, ctid, formerCtid }: HeapChange): boolean {
     const isTemporary =
       action === 'insert'
         ? tuple !== null && this.#takeInsert(catalog, tuple.data)
-        : this.#rows.delete(catalog + formerPlace!);
-    if (isTemporary && place !== undefined) this.#rows.add(catalog + place);
+        : this.#rows.delete(catalog + formerCtid!);
+    if (isTemporary && ctid !== undefined) this.#rows.add(catalog + ctid);
     return isTemporary;
   }
 

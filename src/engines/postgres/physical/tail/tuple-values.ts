@@ -14,7 +14,7 @@ export interface StoredColumn {
   /** The server computes the value for each read, and stores a null. */
   readonly isVirtual: boolean;
   /** The `ctid` of its row in `pg_attribute`. */
-  readonly place: string | undefined;
+  readonly ctid: string | undefined;
 }
 
 export interface StoredTypes {
