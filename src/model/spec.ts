@@ -44,8 +44,11 @@ export interface NodeProgram {
 export const clusterNamePattern = /^[a-z0-9][a-z0-9._-]{0,62}$/;
 export const maxNodes = 64;
 
-/** The engine of the nodes that come with replab. It has every mode. */
+/** The engine of the nodes that come with replab. A stored record that names no engine means this one. */
 export const builtInEngine = 'replab';
+
+/** The engine that runs without `--engine`. Printed commands and messages leave it out. */
+export const defaultEngine = builtInEngine;
 
 /** The engine of nodes that run the user's program. `--program` chooses it. */
 export const programEngineName = 'program';

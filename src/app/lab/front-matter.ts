@@ -1,6 +1,6 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
 import { engineNames } from '../../engines/engines.ts';
-import { builtInEngine } from '../../model/spec.ts';
+import { defaultEngine } from '../../model/spec.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { modeNames } from '../../replication/modes.ts';
 import { checkYamlDepth } from './lab-syntax.ts';
@@ -109,7 +109,7 @@ class FrontReader {
   }
 
   private engines(root: YAMLMap): readonly string[] {
-    const engines = this.list(root, 'engines', oneOf(engineNames)) ?? [builtInEngine];
+    const engines = this.list(root, 'engines', oneOf(engineNames)) ?? [defaultEngine];
     if (engines.length > 0) return engines;
     throw this.wrong(nodeOf(root, 'engines')!, '`engines` needs at least one engine.');
   }

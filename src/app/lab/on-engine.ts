@@ -1,4 +1,4 @@
-import { builtInEngine } from '../../model/spec.ts';
+import { defaultEngine } from '../../model/spec.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
 
@@ -32,6 +32,6 @@ export function readBlockEngines(
 export function putOnEngine(command: CommandLine, engine: string): CommandLine {
   const { words, text } = command;
   const namesEngine = words.some((word) => /^--engine(=|$)/.test(word));
-  if (engine === builtInEngine || words[0] !== 'up' || namesEngine) return command;
+  if (engine === defaultEngine || words[0] !== 'up' || namesEngine) return command;
   return { ...command, words: [...words, '--engine', engine], text: `${text} --engine ${engine}` };
 }

@@ -5,7 +5,7 @@ import { pollUntil } from '../../cluster/control/poll.ts';
 import { formatEngineFlags } from '../../cluster/servers/engine-lists.ts';
 import { engines } from '../../engines/engines.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';
-import { builtInEngine } from '../../model/spec.ts';
+import { defaultEngine } from '../../model/spec.ts';
 import { runCaptured, type ProgramSetting, type RunServer } from './captured-run.ts';
 import type { ProgramHost, ServeOptions } from './host.ts';
 import { OutputFile } from './output-file.ts';
@@ -129,10 +129,9 @@ export class UserServer implements RunServer {
   #advise(): string {
     if (!this.isStarted)
       return 'End that process, and keep the server in the foreground, so that replab can end it.';
-    const engine =
-      (this.#options.engine ?? builtInEngine) !== builtInEngine
-        ? ''
-        : ` DATABASE_URL needs ${formatEngineFlags(engines.filter(({ variables }) => variables.url === 'DATABASE_URL'))}.`;
+    const flags = formatEngineFlags(engines.filter(({ variables }) => variables.url === 'DATABASE_URL'));
+    const isDefault = (this.#options.engine ?? defaultEngine) === defaultEngine;
+    const engine = isDefault ? ` DATABASE_URL needs ${flags}.` : '';
     const jobs = (this.#options.jobs ?? 1) > 1 ? ` ${jobsAdvice}` : '';
     if (this.exit !== null && /(?:table|relation|column)\b.* already exists/i.test(this.output.read()))
       return 'If the server runs its migrations at startup, leave out --init, or `init:` in replab.yaml.';

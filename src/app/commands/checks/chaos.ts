@@ -4,7 +4,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { maxNodes, builtInEngine } from '../../../model/spec.ts';
+import { maxNodes, defaultEngine } from '../../../model/spec.ts';
 import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
@@ -58,7 +58,7 @@ export const chaosCommand = defineCommand({
         ? withCluster(context, async ({ spec, kind }) => showPlan(asked, kind, spec.nodes))
         : runOn(context, asked);
     const nodes = nodesUpTo(options.nodes ?? 3);
-    if (options.plan) return showPlan(asked, await loadClientKind({ engine: builtInEngine, mode }), nodes);
+    if (options.plan) return showPlan(asked, await loadClientKind({ engine: defaultEngine, mode }), nodes);
     return withOwnCluster(context, {
       prefix: 'chaos',
       options: { mode, nodes: String(nodes.length) },

@@ -1,6 +1,5 @@
 import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import { scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
 import { choice, flag, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
@@ -116,7 +115,7 @@ function shapeCluster<T extends StartValues>(options: T): T {
   // An election needs a third node.
   return {
     ...options,
-    engine: options.engine ?? builtInEngine,
+    engine: options.engine ?? engine.name,
     nodes: failover?.fallback === 'manual' ? chooseNodeCount(options) : nodes,
   };
 }

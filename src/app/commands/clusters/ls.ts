@@ -1,6 +1,6 @@
 import { greetClusters, type ClusterState, type ClusterSummary } from '../../../cluster/control/attach.ts';
 import { labRoots } from '../../../cluster/control/lab-cluster.ts';
-import { builtInEngine } from '../../../model/spec.ts';
+import { defaultEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
@@ -45,9 +45,9 @@ const paints: Readonly<Partial<Record<ClusterState, keyof Style>>> = {
   unresponsive: 'bad',
 };
 
-/** The column ENGINE appears only if a cluster runs a real one. */
+/** The column ENGINE appears only if a cluster does not run the default. */
 function tabulateClusters(clusters: readonly ClusterSummary[], style: Style): string {
-  const hasEngines = clusters.some(({ spec }) => spec !== null && spec.engine !== builtInEngine);
+  const hasEngines = clusters.some(({ spec }) => spec !== null && spec.engine !== defaultEngine);
   const titles = ['CLUSTER', 'STATE', ...(hasEngines ? ['ENGINE'] : []), 'MODE', 'NODES', 'SUPERVISOR'];
   const rows = clusters.map((one) => rowOf(one, hasEngines));
   return table(titles, rows, style, [titles.length - 2, titles.length - 1]);

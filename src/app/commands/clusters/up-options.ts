@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { maxNodes, type Durability, builtInEngine } from '../../../model/spec.ts';
+import { maxNodes, type Durability, defaultEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { Option, ValuesOf } from '../command.ts';
@@ -21,7 +21,7 @@ export function offerEngines(names: readonly string[]): Option<string | null> {
     fixedAnd(words, () => listDownloadWords(words)),
     text(
       'ENGINE',
-      `the database: ${words.join(', ')}; postgres@18 chooses a version; the default is ${builtInEngine}, which needs no installation`,
+      `the database: ${words.join(', ')}; postgres@18 chooses a version; the default is ${defaultEngine}, which needs no installation`,
       parseEngineWord,
     ),
   );

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, type ClusterSpec } from '../../../model/spec.ts';
+import { defaultEngine, type ClusterSpec } from '../../../model/spec.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';
@@ -160,7 +160,7 @@ function parseSetting(
     value,
     cluster,
     mode,
-    ...(spec.engine === builtInEngine ? {} : { engine: spec.engine }),
+    ...(spec.engine === defaultEngine ? {} : { engine: spec.engine }),
     nodes: nodes.length,
     regions: regions === undefined ? null : formatNewRegions(regions, nodes),
     names: known

@@ -3,7 +3,7 @@ import { formatChoice, listProducts, readChoice } from '../../../cluster/servers
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
-import { builtInEngine } from '../../../model/spec.ts';
+import { defaultEngine } from '../../../model/spec.ts';
 import { notOneOf, UsageError } from '../params.ts';
 import type { Candidate } from './completes.ts';
 
@@ -21,7 +21,7 @@ export const engineWords: readonly string[] = engines.flatMap(listEngineWords);
 
 /** The engine for a value of `--engine` that `parseEngineWord` has accepted. */
 export function findEngineOf(word: string | null): EngineRow {
-  const { product } = readChoice(word ?? builtInEngine);
+  const { product } = readChoice(word ?? defaultEngine);
   return engines.find((engine) => listEngineWords(engine).includes(product))!;
 }
 

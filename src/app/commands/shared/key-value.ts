@@ -40,7 +40,7 @@ import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { asAppOption, writeAmongTraps } from './as-app.ts';
 import { explainPosition } from './position-words.ts';
-import { builtInEngine, runsUserProgram } from '../../../model/spec.ts';
+import { runsUserProgram } from '../../../model/spec.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = withCompletion(
@@ -317,7 +317,7 @@ function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection
   const able = replicationModes
     .filter(({ accepted }) => accepted.operations.includes(op.kind))
     .map(({ name }) => name);
-  const nodes = kind.engine.name === builtInEngine ? '' : ' on the built-in nodes';
+  const nodes = replicationModes.some((mode) => mode === kind.face) ? '' : ' on the built-in nodes';
   const why = kind.descriptor.accepted.without?.[op.kind];
   const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.descriptor.name}, ${why}`}`;
   return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });

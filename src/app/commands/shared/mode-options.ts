@@ -9,7 +9,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 import { engines, findKind } from '../../../engines/engines.ts';
-import { builtInEngine } from '../../../model/spec.ts';
+import { defaultEngine } from '../../../model/spec.ts';
 import { addressSettings } from '../../../model/address.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
@@ -135,7 +135,7 @@ export function checkGivenOptions(
       return;
     case 'unknown': {
       const other = replicationModes.find(({ options }) => options.some(({ name }) => name === mistake.name));
-      if (engine !== builtInEngine || other === undefined)
+      if (!replicationModes.some((listed) => listed === mode) || other === undefined)
         throw usage(
           `The engine ${engine} has no option --${mistake.name} in the mode ${mode.name}. It has ${mode.options.map(({ name }) => `--${name}`).join(', ')}.`,
         );
@@ -144,7 +144,7 @@ export function checkGivenOptions(
       );
     }
     case 'value': {
-      const where = engine === builtInEngine ? '' : ` with the engine ${engine}`;
+      const where = engine === defaultEngine ? '' : ` with the engine ${engine}`;
       throw usage(
         `--${mistake.name} is ${JSON.stringify(mistake.value)}; expected ${mistake.expected}${where}.`,
       );

@@ -1,4 +1,4 @@
-import { builtInEngine } from '../../../model/spec.ts';
+import { defaultEngine } from '../../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { parseActor } from '../../../replication/actor.ts';
 import { firstLayout } from '../../../replication/layout.ts';
@@ -23,7 +23,7 @@ export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'):
   const { cluster, mode, engine } = snapshot;
   if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
   // A user with siblings on a server wants its conflicts. Several leaders on an SQL engine may need another version.
-  const keepsEngine = mode === 'leaderless' && engine !== builtInEngine;
+  const keepsEngine = mode === 'leaderless' && engine !== defaultEngine;
   throw new ReplabError('unsupported', {
     cluster,
     detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
