@@ -34,6 +34,8 @@ export function defineServerEngine(
     ...engine,
     database: engine,
     sendsFrames: false,
+    handoverFailsWrites: true,
+    needsPacing: true,
     faultMisfits: engineMisfits,
     sql: { listTables, queriesMayWrite: true, endsWithClient: true, ...engine.sql },
     steering: 'servers',

@@ -73,6 +73,12 @@ export interface Engine {
   readonly namesSuspects: 'all' | 'followers' | 'none';
   /** Two nodes have one connection for both directions, so a silence in one of them makes each suspect the other. */
   readonly suspectsBothWays?: true;
+  /** During a handover, a write may fail. Otherwise it waits for the new leader. */
+  readonly handoverFailsWrites?: true;
+  /** A slow link would trip the timeouts of its nodes, so the supervisor raises them or adds the delay gradually. */
+  readonly needsPacing?: true;
+  /** Absent if the engine takes no `--config`. */
+  readonly loadSettingTable?: () => Promise<SettingTable>;
 }
 
 export interface EngineMode {
@@ -112,8 +118,6 @@ export interface Database extends Product {
   readonly search: ServerSearch;
   /** The installation that runs if the user names no version; null if there is none. */
   find(env: Readonly<Record<string, string | undefined>>): Promise<Installation | null>;
-  /** Absent if the engine takes no `--config`. */
-  loadSettingTable?(): Promise<SettingTable>;
 }
 
 /** Tells installations.ts where the servers of an engine may be, and which of them are usable. */
@@ -134,6 +138,8 @@ export interface ServerSearch {
 /** The ways in which the SQL of an engine differs from that of SQLite. */
 export interface SqlDialect {
   readonly grammar?: SqlGrammar;
+  /** SQLite runs inside the node, so no SQL client or migration tool can connect. */
+  readonly isEmbedded?: true;
   /** The clients from which a command with a backslash may come. The default is psql. */
   readonly backslashClients?: string;
   /** The query that lists the tables of users. */

@@ -123,7 +123,7 @@ export class Pacer {
   get #isActive(): boolean {
     const { record, kind } = this.#world;
     const matters = (fault: ActiveFault): boolean =>
-      isLag(fault) || (fault.params.kind === 'link' && kind.engine.database !== null);
+      isLag(fault) || (fault.params.kind === 'link' && kind.engine.needsPacing === true);
     return record.now.phase !== 'stopping' && this.#faults.some(matters);
   }
 

@@ -25,7 +25,7 @@ export const replabEngine: EngineRow = {
   variables: respVariables,
   logsEntries: true,
   checksClientEpochs: true,
-  sql: {},
+  sql: { isEmbedded: true },
   steering: 'replicas',
   dumps: {
     what: 'SQL, or a dump of sqlite3, with a single leader',

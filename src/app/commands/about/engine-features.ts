@@ -11,7 +11,7 @@ export interface EngineFeature {
 }
 
 export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] {
-  const { dumps, databaseNames: names, database, urlForms } = engine;
+  const { dumps, databaseNames: names, loadSettingTable, urlForms } = engine;
   const modes = Object.values(engine.modes);
   const hasJdbc = urlForms?.jdbc !== undefined;
   const lags = listLaggings(modes);
@@ -25,7 +25,7 @@ export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] 
     ),
     offer(
       '--config',
-      database?.loadSettingTable && 'a setting of the server, for all nodes or one',
+      loadSettingTable && 'a setting of the server, for all nodes or one',
       'its settings are the options above',
     ),
     offer('url --format', urlFormats.filter((format) => hasJdbc || !format.startsWith('jdbc')).join(', ')),

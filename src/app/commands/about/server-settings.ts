@@ -13,10 +13,10 @@ export interface ChangedSetting {
   readonly owned: boolean;
 }
 
-export async function listChangedSettings({ database, modes }: Engine): Promise<readonly ChangedSetting[]> {
-  const { options } = Object.values(modes)[0]!.descriptor;
+export async function listChangedSettings(engine: Engine): Promise<readonly ChangedSetting[]> {
+  const { options } = Object.values(engine.modes)[0]!.descriptor;
   const defaults = Object.fromEntries(options.map(({ name, fallback }) => [name, fallback]));
-  const table = await database?.loadSettingTable?.();
+  const table = await engine.loadSettingTable?.();
   return (table?.groups ?? []).flatMap(({ when, rows }) =>
     rows.map((row) => ({
       name: row.name,

@@ -27,7 +27,7 @@ export async function addServerConfig(
   given: readonly GivenConfig[],
   engineWord: string | null = null,
 ): Promise<ClusterSpec> {
-  const table = await engine.database?.loadSettingTable?.();
+  const table = await engine.loadSettingTable?.();
   if (table === undefined || kept?.attached !== undefined) throw refuseEngine(engine);
   const config: Record<string, string> = { ...kept?.spec.config };
   for (const one of given) {

@@ -63,7 +63,7 @@ function refuseInitFile(
 ): ReplabError {
   return new ReplabError('init-failed', {
     ...location,
-    isBuiltIn: engine.database === null,
+    isBuiltIn: engine.sql.isEmbedded === true,
     ...(advice && { advice }),
   });
 }
@@ -77,12 +77,11 @@ function adviseForLayout(
 ): string | undefined {
   if (layout === undefined || layout.isGuess === true) return undefined;
   const { tool, table } = layout;
-  const isBuiltIn = engine.database === null;
-  const way = adviseTool(tool, isBuiltIn);
+  const way = adviseTool(tool, engine.sql);
   if (!dependsOnEngine) return `Correct the file, or ${way}.`;
   if (table.split(' or ').some((name) => detail.includes(name)))
     return `Only the tool creates its table of versions, so ${way}.`;
-  return isBuiltIn
+  return engine.sql.isEmbedded
     ? `If the migrations are for another database, name its engine, such as --engine postgres. If they are for SQLite, ${way}; \`replab help sql-tables\` lists what the built-in nodes lack.`
     : `If the line is right, ${way}.`;
 }

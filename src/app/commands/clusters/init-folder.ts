@@ -9,6 +9,7 @@ import {
 } from '../../../cluster/client/dumps/migrations/folder.ts';
 import { findMigrationLayout } from '../../../cluster/client/dumps/migrations/layouts.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import type { SqlDialect } from '../../../cluster/servers/kind.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -36,18 +37,14 @@ export interface InitFiles {
   readonly report?: FolderReport;
 }
 
-/** The way round all that replab cannot do for a tool. No such tool can connect to the built-in nodes. */
-export function adviseTool(tool: string, isBuiltIn: boolean): string {
-  return isBuiltIn
+/** The way round all that replab cannot do for a tool. */
+export function adviseTool(tool: string, sql: SqlDialect): string {
+  return sql.isEmbedded
     ? `let ${tool} migrate a file of SQLite, and give the output of \`sqlite3 FILE .dump\` to --init`
     : `run ${tool} itself with --setup, in place of --init`;
 }
 
-export function listInitFiles(
-  context: Pick<Context, 'announce'>,
-  path: string,
-  isBuiltIn: boolean,
-): InitFiles {
+export function listInitFiles(context: Pick<Context, 'announce'>, path: string, sql: SqlDialect): InitFiles {
   // If the path cannot be read at all, `readInitFile` says why.
   const entries = path === '-' ? null : tryOr(() => readdirSync(path), null);
   if (entries === null) return { sessions: [[{ name: path }]] };
@@ -55,7 +52,7 @@ export function listInitFiles(
   const say = (sentence: string): void => context.announce(escapeControls(sentence));
   const locate = (sessions: InitFiles['sessions']): InitFiles['sessions'] =>
     sessions.map((files) => files.map((file) => ({ ...file, name: join(path, file.name) })));
-  const layout = findLayout(path, top, isBuiltIn);
+  const layout = findLayout(path, top, sql);
   if (layout === null || layout.isGuess === true)
     for (const name of top.filter((one) => downName.test(one) && sqlName.test(one)))
       say(
@@ -65,11 +62,11 @@ export function listInitFiles(
   const applied = new Set(layout.sessions.flat().map(({ name }) => name));
   const leftOut = layout.names.filter((name) => !applied.has(name));
   const report = { path, tool: layout.tool, applied: [...applied], leftOut };
-  for (const sentence of describeLayout(layout, report, isBuiltIn)) say(sentence);
+  for (const sentence of describeLayout(layout, report, sql)) say(sentence);
   return { sessions: locate(layout.sessions), layout, report };
 }
 
-function findLayout(path: string, top: readonly string[], isBuiltIn: boolean): MigrationLayout | null {
+function findLayout(path: string, top: readonly string[], sql: SqlDialect): MigrationLayout | null {
   const refuse = (sentence: string): Error => usageError('up', escapeControls(sentence));
   let layout: MigrationLayout | null;
   try {
@@ -77,7 +74,7 @@ function findLayout(path: string, top: readonly string[], isBuiltIn: boolean): M
   } catch (error) {
     if (!(error instanceof MigrationRefusal)) throw error;
     throw refuse(
-      `${error.message}. Correct the folder, or ${adviseTool(error.tool, isBuiltIn)}. With one --init for each file, they run as plain SQL.`,
+      `${error.message}. Correct the folder, or ${adviseTool(error.tool, sql)}. With one --init for each file, they run as plain SQL.`,
     );
   }
   const unreadable = layout?.names.find((name) => name.endsWith('/'));
@@ -91,7 +88,7 @@ function findLayout(path: string, top: readonly string[], isBuiltIn: boolean): M
 function describeLayout(
   { table, unused, isGuess, warnings = [] }: MigrationLayout,
   { path, tool, applied, leftOut }: FolderReport,
-  isBuiltIn: boolean,
+  sql: SqlDialect,
 ): readonly string[] {
   const {
     own = [],
@@ -105,7 +102,7 @@ function describeLayout(
     ...(own.length > maxNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
   ];
   const files = count(applied.length, 'file');
-  const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${isBuiltIn ? ', on a real engine' : ''}.`;
+  const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${sql.isEmbedded ? ', on a real engine' : ''}.`;
   return [
     isGuess === true
       ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`

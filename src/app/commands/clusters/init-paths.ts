@@ -22,7 +22,7 @@ export async function readInitPath(
   path: string,
   { kind, config }: { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>,
 ): Promise<InitPath> {
-  const listed = listInitFiles(context, path, kind.engine.database === null);
+  const listed = listInitFiles(context, path, kind.engine.sql);
   const sessions: DumpFile[][] = [];
   for (const session of listed.sessions) {
     const files: DumpFile[] = [];

@@ -47,13 +47,12 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       text: (style) => {
         const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
         const { from, heldMs, changed } = answer;
-        // A database server may answer a write with an error instead of delaying it.
-        const held = cluster.kind.engine.database === null ? 'writes waited' : 'writes failed or waited for';
+        const held = cluster.kind.engine.handoverFailsWrites ? 'failed or waited for' : 'waited';
         return [
           `${answer.node} ${changed ? 'leads' : 'already leads'}${where} epoch ${answer.epoch}${changed ? '' : ', so nothing has changed'}`,
           ...(from === null
             ? []
-            : [`${from} handed over${heldMs === null ? '' : `, and ${held} ${heldMs} ms`}`]),
+            : [`${from} handed over${heldMs === null ? '' : `, and writes ${held} ${heldMs} ms`}`]),
           ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
           formatEventNumber(answer.event, style),
         ].join('\n');

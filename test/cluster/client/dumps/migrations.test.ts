@@ -18,7 +18,7 @@ function list(files: Files, inner = '') {
   const { sessions, report, layout } = listInitFiles(
     { announce: (sentence) => void said.push(sentence) },
     join(root, inner),
-    false,
+    {},
   );
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
   return {
