@@ -33,6 +33,7 @@ export function defineServerEngine(
     variables: { url: 'DATABASE_URL' },
     ...engine,
     database: engine,
+    productTitle: engine.title,
     sendsFrames: false,
     handoverFailsWrites: true,
     needsPacing: true,

@@ -1,6 +1,6 @@
 import type { Command } from './command.ts';
 import type { CommandName } from './commands.ts';
-import { engines } from '../../engines/engines.ts';
+import { databases } from '../../engines/engines.ts';
 import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { Op } from '../../replication/request.ts';
@@ -91,21 +91,19 @@ export function groupModeOptions(taken: Command['takesModeOptions']): readonly O
   );
   const nameShared = ({ name, placeholder }: OptionSpec): string =>
     builtIn.get(name)?.placeholder === placeholder ? `--${name}` : `--${name}=${placeholder}`;
-  const ofEngines = engines
-    .filter(({ database }) => database !== null)
-    .map((engine) => {
-      const descriptors = Object.values(engine.modes)
-        .map(({ descriptor }) => descriptor)
-        .filter(isTaken);
-      return {
-        title: `Options of --engine ${engine.name}`,
-        options: descriptors.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
-        shared: descriptors.map(({ name, options }) => {
-          const names = options.filter((one) => builtIn.has(one.name)).map(nameShared);
-          return [`--mode ${name}`, `of the options above, it takes ${names.join(', ') || 'none'}`] as const;
-        }),
-      };
-    });
+  const ofEngines = databases.map((engine) => {
+    const descriptors = Object.values(engine.modes)
+      .map(({ descriptor }) => descriptor)
+      .filter(isTaken);
+    return {
+      title: `Options of --engine ${engine.name}`,
+      options: descriptors.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
+      shared: descriptors.map(({ name, options }) => {
+        const names = options.filter((one) => builtIn.has(one.name)).map(nameShared);
+        return [`--mode ${name}`, `of the options above, it takes ${names.join(', ') || 'none'}`] as const;
+      }),
+    };
+  });
   return [
     ...replicationModes.filter(isTaken).map(({ name, options }) => ({
       title: `Options of --mode ${name}`,

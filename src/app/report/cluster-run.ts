@@ -16,8 +16,8 @@ export function describeClusterRun(
   const { spec, originMs, version, events } = recording;
   const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
   const started = events.filter(isNamed('load-started')).find(({ fields }) => fields.id === load)?.fields;
-  const { database } = requireKind(spec).engine;
-  const name = database === null ? spec.name : `${spec.name} (${database.title})`;
+  const { productTitle } = requireKind(spec).engine;
+  const name = productTitle === undefined ? spec.name : `${spec.name} (${productTitle})`;
   return {
     title: load === null ? `Cluster ${name}` : `Load ${load} on ${name}`,
     ...(timelines[0] && { result: timelines[0].result }),

@@ -63,11 +63,7 @@ export function describeSetupLine(
   const lasting = first!.filter(
     (part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)),
   );
-  return [
-    ...(engine.database === null ? [] : [engine.title]),
-    spec.program?.command ?? spec.mode,
-    ...lasting,
-  ].join(', ');
+  return [engine.productTitle ?? [], spec.program?.command ?? spec.mode, lasting].flat().join(', ');
 }
 
 /** The numbers of a timeline, as `report --json` has them. Only `finalReads` counts the final reads of loads. */

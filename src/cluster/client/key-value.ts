@@ -262,7 +262,7 @@ export class KeyValueClient {
   /** An error names the shard only if there are several. */
   #factsOf(shard: number) {
     const { name, spec, kind } = this.#cluster;
-    const database = kind.engine.database?.title;
+    const database = kind.engine.productTitle;
     if (database !== undefined) return { cluster: name, database };
     return spec.shards === 1 ? { cluster: name } : { cluster: name, shard };
   }

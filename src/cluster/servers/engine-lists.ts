@@ -3,17 +3,17 @@ import type { Engine, EngineMode } from './kind.ts';
 
 /** `PostgreSQL, Redis and the built-in nodes`: those of `engines` that have an ability. */
 export function nameEngines(engines: readonly Engine[], has: (engine: Engine) => boolean): string {
-  const able = engines.filter(has);
-  const builtIn = able.some(({ database }) => database === null) ? ['the built-in nodes'] : [];
-  return joinWithAnd([...able.flatMap(({ database }) => database?.title ?? []), ...builtIn]);
+  const titles = engines.filter(has).map(({ productTitle }) => productTitle);
+  const builtIn = titles.includes(undefined) ? ['the built-in nodes'] : [];
+  return joinWithAnd([...titles.filter((title) => title !== undefined), ...builtIn]);
 }
 
 /** The options that choose one of these engines, in backquotes and joined by `or`. */
-export function formatEngineFlags(engines: readonly Engine[]): string {
+export function formatEngineFlags(engines: readonly Pick<Engine, 'name'>[]): string {
   return engines.map(({ name }) => `\`--engine ${name}\``).join(' or ');
 }
 
-export function findsCommits({ wire }: Engine): boolean {
+export function findsCommits({ wire }: Pick<Engine, 'wire'>): boolean {
   return wire !== undefined;
 }
 

@@ -31,13 +31,17 @@ export interface Engine {
   readonly aliases: readonly string[];
   /** The name of the product, such as `PostgreSQL`. */
   readonly title: string;
+  /** The product that headings and errors name. Absent: they speak only of the cluster and its mode. */
+  readonly productTitle?: string;
+  /** Replaces `name` in the refusal of a fault, if `--engine` does not take that word. */
+  readonly refusalName?: string;
   /** A sentence that `up` prints about every cluster of this engine. */
   readonly warning?: string;
   /** The product that users mean by `--shards`, and that replab does not run. */
   readonly shardedProduct?: string;
   /** The first is the default. */
   readonly modes: Readonly<Partial<Record<AnyModeName, EngineMode>>>;
-  /** The product that the machine must have, and that errors name. Null: replab or the user brings the program. */
+  /** The server that the machine must have. Null: there is nothing to find or install. */
   readonly database: Database | null;
   /**
    * Nodes exchange replab's frames, so the proxy can tell messages apart: it records them, and gives them lanes.

@@ -9,7 +9,7 @@ export function requireWire({ engine, allEngines }: SupervisorKind, cluster: str
   if (findsCommits(engine)) return;
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `Traps do not work on ${engine.database === null ? engine.title : engine.name}: replab finds commits only in the protocols of ${nameEngines(allEngines, findsCommits)}`,
+    detail: `Traps do not work on ${engine.refusalName ?? engine.name}: replab finds commits only in the protocols of ${nameEngines(allEngines, findsCommits)}`,
     advice: `Hold back all answers of a node instead: \`replab cut -c ${cluster} n1:client\`.`,
   });
 }

@@ -293,7 +293,7 @@ function refuseEngineMisfit({ cluster, engine, kind }: FaultDependencies, params
   if (misfit === null || !(misfit.name in engine.faultMisfits)) return;
   const { why } = engine.faultMisfits[misfit.name as keyof typeof engine.faultMisfits]!;
   throw new ReplabError('unsupported', {
-    detail: `\`${misfit.name}\` does not work on ${engine.database === null ? engine.title : engine.name}: ${why}`,
+    detail: `\`${misfit.name}\` does not work on ${engine.refusalName ?? engine.name}: ${why}`,
     advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${cluster}\`.`,
   });
 }

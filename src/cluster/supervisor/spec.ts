@@ -37,7 +37,7 @@ export function completeSpec(
 
   if (shards > 1 && !mode.hasShards)
     throw usage(
-      engine.database === null
+      engine.productTitle === undefined
         ? `The mode ${mode.name} has no shards.`
         : `The engine ${engine.name} has no shards${engine.shardedProduct === undefined ? '' : `: replab does not support ${engine.shardedProduct}`}. Leave out --shards, or use --engine replab with a single leader.`,
     );

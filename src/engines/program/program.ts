@@ -9,6 +9,7 @@ export const programEngine: EngineRow = {
   name: programEngineName,
   aliases: [],
   title: 'your program',
+  refusalName: 'your program',
   modes: { custom: { descriptor: customMode, lagging: () => laggingByLink } },
   database: null,
   sendsFrames: true,

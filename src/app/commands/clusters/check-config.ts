@@ -64,10 +64,10 @@ export function blameServerConfig(error: unknown): unknown {
   return usageError('up', `The cluster does not start with these values of --config. ${detail}`);
 }
 
-function refuseEngine({ name, database }: Engine): ReplabError {
+function refuseEngine({ name, productTitle }: Engine): ReplabError {
   return usageError(
     'up',
-    database === null
+    productTitle === undefined
       ? `--config is for the settings of a database server, as with --engine postgres. The built-in nodes have options instead, such as --sync 1: \`replab engines ${name}\` lists them.`
       : '--config cannot change the settings of these servers.',
   );

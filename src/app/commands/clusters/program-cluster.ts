@@ -128,7 +128,7 @@ async function startForProgram(
   const hidePasswords = (text: string): string => hideUrlPasswords(text).replaceAll(password, '…');
   return {
     name: spec.name,
-    title: count(spec.nodes.length, `${kind.engine.database?.title ?? 'built-in'} node`),
+    title: count(spec.nodes.length, `${kind.engine.productTitle ?? 'built-in'} node`),
     init: started.init,
     use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
     buildEnv,

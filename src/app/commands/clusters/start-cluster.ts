@@ -207,7 +207,7 @@ async function withSettings(
 
 /** The error names the mode and the engine, because the user may have asked for others. */
 function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
-  const database = findEngine(spec?.engine ?? '')?.database?.title;
+  const database = findEngine(spec?.engine ?? '')?.productTitle;
   return new ReplabError('cluster-exists', {
     cluster: name,
     mode: spec?.mode ?? null,

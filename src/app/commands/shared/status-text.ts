@@ -69,8 +69,8 @@ function aboutLine({ engine, descriptor }: ClusterKind, snapshot: Snapshot, styl
 }
 
 /** The line about a cluster begins with its database, if it has one. */
-export function listDatabase({ database }: Engine): readonly string[] {
-  return database === null ? [] : [database.title];
+export function listDatabase({ productTitle }: Engine): readonly string[] {
+  return productTitle === undefined ? [] : [productTitle];
 }
 
 /** Empty for the default of `--address`. */

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { findsCommits, formatEngineFlags } from '../../../cluster/servers/engine-lists.ts';
-import { engines } from '../../../engines/engines.ts';
+import { databases } from '../../../engines/engines.ts';
 import { replabEngine } from '../../../engines/replab/replab.ts';
 import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
@@ -143,7 +143,7 @@ function describeIdleRun(run: WatchedRun, variable: string): string {
 }
 
 function describeServerChoice(): string {
-  const servers = engines.filter((engine) => engine.database !== null && findsCommits(engine));
+  const servers = databases.filter(findsCommits);
   // The built-in nodes speak a part of that protocol.
   const titles = servers.map(({ title, wire }) => (wire === replabEngine.wire ? `a full ${title}` : title));
   return `If it needs ${titles.join(' or ')}, add ${formatEngineFlags(servers)}.`;

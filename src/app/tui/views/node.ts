@@ -96,7 +96,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
     [
       'clients',
       plain(node.address.client),
-      ['dim', `  for any ${scene.kind.engine.database?.title ?? 'Redis'} client; network faults apply`],
+      ['dim', `  for any ${scene.kind.engine.productTitle ?? 'Redis'} client; network faults apply`],
     ],
     ['direct', plain(node.address.direct), ['dim', '  without the proxy: network faults do not apply']],
     ...(node.busyMs > 0 && node.state === 'running'
