@@ -57,8 +57,3 @@ export const programEngineName = 'program';
 export function exchangesFrames(engine: string): boolean {
   return engine === builtInEngine || engine === programEngineName;
 }
-
-/** True if the nodes run the user's program, of which replab knows only what it prints. */
-export function runsUserProgram({ engine }: Pick<ClusterSpec, 'engine'>): boolean {
-  return engine === programEngineName;
-}

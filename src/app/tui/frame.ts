@@ -29,7 +29,6 @@ import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
 import { decodeAdvice, formatAdvice } from '../../lib/advice.ts';
-import { runsUserProgram } from '../../model/spec.ts';
 
 export interface ScreenFrame {
   readonly lines: readonly Line[];
@@ -97,8 +96,7 @@ function about(scene: Scene, columns: number): Line {
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),
-    // A user's program may print no position, and its positions may also count reads.
-    ...(runsUserProgram(snapshot) ? [] : [rate]),
+    ...(scene.kind.engine.printsStatus ? [] : [rate]),
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     // The first line already names the nodes that are behind, and the troubles of each shard.
     ...(snapshot.divergence.state === 'behind' ||

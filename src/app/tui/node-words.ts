@@ -9,7 +9,7 @@ import type { Scene } from './scene.ts';
 
 /** The role or state of a node as a sign and a word, because colour alone is not readable for everyone. */
 export function roleOf(node: NodeView, { kind, snapshot, glyphs }: Scene): Span {
-  return showState(judgeState(node, snapshot, kind.descriptor, wholeUnits), glyphs);
+  return showState(judgeState(node, snapshot, kind, wholeUnits), glyphs);
 }
 
 export function showState({ text, paint, sign, isReplaced }: ShownState, glyphs: Scene['glyphs']): Span {

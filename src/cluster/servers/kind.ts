@@ -77,6 +77,12 @@ export interface Engine {
   readonly namesSuspects: 'all' | 'followers' | 'none';
   /** Two nodes have one connection for both directions, so a silence in one of them makes each suspect the other. */
   readonly suspectsBothWays?: true;
+  /** replab cannot tell which nodes keep a key, how many have a write, or what a session has seen. */
+  readonly hidesReplication?: true;
+  /** replab knows a node only by what it prints. Any field may be missing, and a position may also count reads. */
+  readonly printsStatus?: true;
+  /** Only replab's own clients can use its ports. */
+  readonly hasPrivatePorts?: true;
   /** During a handover, a write may fail. Otherwise it waits for the new leader. */
   readonly handoverFailsWrites?: true;
   /** A slow link would trip the timeouts of its nodes, so the supervisor raises them or adds the delay gradually. */

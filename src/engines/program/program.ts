@@ -14,6 +14,9 @@ export const programEngine: EngineRow = {
   database: null,
   sendsFrames: true,
   cutsDrop: true,
+  hidesReplication: true,
+  printsStatus: true,
+  hasPrivatePorts: true,
   faultMisfits: {
     'link --lane': { ...engineMisfits['link --lane'], why: 'all its messages share one lane' },
     'link --class': { ...engineMisfits['link --class'], why: 'all its messages are of one class' },

@@ -3,7 +3,6 @@ import { defineCommand } from '../command.ts';
 import { keyArg } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 export const ringCommand = defineCommand({
   name: 'ring',
@@ -17,7 +16,7 @@ export const ringCommand = defineCommand({
   examples: [{ run: 'replab ring x', does: 'show the replicas of x' }],
   run: (context, { args: { key } }) =>
     withCluster(context, async ({ name: cluster, spec, kind, freshSnapshot }) => {
-      if (runsUserProgram(spec)) {
+      if (kind.engine.hidesReplication) {
         const advice = `Ask a node: \`replab get -c ${cluster} KEY --read ${spec.nodes[0]}\`.`;
         throw new ReplabError('unsupported', {
           cluster,

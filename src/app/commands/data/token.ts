@@ -28,7 +28,6 @@ import { identityWords } from '../shared/completes.ts';
 import { readText } from '../shared/input.ts';
 import { withCompletion, optional, required, requiredChoice } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 const actions = ['show', 'clear', 'export', 'import'] as const;
 type Action = (typeof actions)[number];
@@ -61,7 +60,7 @@ export const tokenCommand = defineCommand({
   ],
   run: (context, { args: { action, name, source } }) =>
     withCluster(context, async (cluster) => {
-      if (runsUserProgram(cluster.spec)) {
+      if (cluster.kind.engine.hidesReplication) {
         const detail = 'Only your program knows what a user has seen';
         const advice = '`replab help own-nodes` shows how your program gives a user a `token`.';
         throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });

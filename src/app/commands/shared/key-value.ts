@@ -40,7 +40,6 @@ import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { asAppOption, writeAmongTraps } from './as-app.ts';
 import { explainPosition } from './position-words.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = withCompletion(
@@ -223,9 +222,9 @@ export async function writeKeys(
     // This comes first, because a failed question must not turn an acknowledged write into an error.
     const outage =
       region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
+    const { hidesReplication } = cluster.kind.engine;
     const awaited =
-      at ??
-      (rules.leader !== null ? 'the leader' : runsUserProgram(cluster.spec) ? 'a node' : 'the replicas');
+      at ?? (rules.leader !== null ? 'the leader' : hidesReplication ? 'a node' : 'the replicas');
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
     const write = () =>
@@ -248,7 +247,7 @@ export async function writeKeys(
       op.kind === 'del' &&
       !rules.hasCommonLog &&
       (position === null ? copies === 0 : samePosition(answered.at, zeroPosition));
-    const isCounted = !runsUserProgram(cluster.spec);
+    const isCounted = !hidesReplication;
     const spread = !isCounted
       ? 'copies not known'
       : `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
@@ -317,7 +316,7 @@ function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection
   const able = replicationModes
     .filter(({ accepted }) => accepted.operations.includes(op.kind))
     .map(({ name }) => name);
-  const nodes = replicationModes.some((mode) => mode === kind.face) ? '' : ' on the built-in nodes';
+  const nodes = replicationModes.some((mode) => mode === kind.descriptor) ? '' : ' on the built-in nodes';
   const why = kind.descriptor.accepted.without?.[op.kind];
   const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.descriptor.name}, ${why}`}`;
   return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });

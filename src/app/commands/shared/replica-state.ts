@@ -1,7 +1,6 @@
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import type { ModeDescriptor } from '../../../replication/mode.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The role of a node that works normally, or else its problem. */
 export interface ShownState {
@@ -16,7 +15,7 @@ export interface ShownState {
 export function judgeState(
   node: NodeView,
   shard: Snapshot,
-  { leaderPer }: ModeDescriptor,
+  { engine, descriptor: { leaderPer } }: ClusterKind,
   formatMs: (ms: number) => string = formatDuration,
 ): ShownState {
   const { id, state, role, stopped, troubles, busyMs } = node;
@@ -27,7 +26,7 @@ export function judgeState(
   if (node.probeError != null) return { text: 'error', paint: 'caution', sign: 'unknown' };
   if (role === null) return { text: `silent ${formatMs(busyMs)}`, paint: 'caution', sign: 'unknown' };
   const { writers } = shard.health.shards[0]!;
-  if (leaderPer === null ? runsUserProgram(shard) && role === 'leader' : writers.includes(id))
+  if (leaderPer === null ? engine.printsStatus && role === 'leader' : writers.includes(id))
     return { text: role, paint: 'good', sign: 'leader' };
   if (leaderPer === 'shard' && shard.nodes.some((one) => writers.includes(one.id) && one.role === role))
     return { text: role, paint: 'bad', sign: 'leader', isReplaced: true };

@@ -12,7 +12,6 @@ import { table, type TableCell } from './table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
 import { parseAddressBehaviour } from '../../../model/address.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {
@@ -20,7 +19,7 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
   const about = [
     aboutLine(kind, snapshot, style),
     ...distanceLine(snapshot),
-    ...(showsPorts(snapshot, style) ? addressLine(snapshot) : []),
+    ...(showsPorts(kind, style) ? addressLine(snapshot) : []),
     ...behaviourLine(snapshot),
     ...readersLine(snapshot),
   ];
@@ -130,18 +129,17 @@ function upTime(tMs: number): string {
   return formatDuration(Math.max(1, Math.round(tMs / 1000)) * 1000);
 }
 
-function nodeTable({ descriptor }: ClusterKind, snapshot: Snapshot, style: Style): string {
+function nodeTable(kind: ClusterKind, snapshot: Snapshot, style: Style): string {
   const placed = snapshot.nodes.some(({ region }) => region !== null);
   const shards = eachShard(snapshot);
   const sharded = shards.length > 1;
   const replicas = snapshot.nodes.flatMap((_, i) =>
     shards.map((shard) => ({ shard, node: shard.nodes[i]! })),
   );
-  // A user's program has only the columns that it has printed.
   const isFilled = (cell: (node: NodeView) => unknown): boolean =>
-    !runsUserProgram(snapshot) || snapshot.nodes.some((node) => node.role !== null && cell(node) !== '-');
-  const columns = columnsOf(descriptor).filter(({ cell }) => isFilled(cell));
-  const [hasKeys, hasPorts] = [isFilled(({ keys }) => keys ?? '-'), showsPorts(snapshot, style)];
+    !kind.engine.printsStatus || snapshot.nodes.some((node) => node.role !== null && cell(node) !== '-');
+  const columns = columnsOf(kind.descriptor).filter(({ cell }) => isFilled(cell));
+  const [hasKeys, hasPorts] = [isFilled(({ keys }) => keys ?? '-'), showsPorts(kind, style)];
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
   const numbers = [...(hasKeys ? ['KEYS'] : []), ...(hasPorts ? ['PORT'] : [])];
   const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), ...numbers];
@@ -149,7 +147,7 @@ function nodeTable({ descriptor }: ClusterKind, snapshot: Snapshot, style: Style
     { text: node.id, paint: 'bold' },
     ...(placed ? [node.region ?? '-'] : []),
     ...(sharded ? [String(i % shards.length)] : []),
-    stateCell(judgeState(node, shard, descriptor)),
+    stateCell(judgeState(node, shard, kind)),
     ...columns.map(({ cell }) => cell(node)),
     ...(hasKeys ? [String(node.keys ?? '?')] : []),
     ...(hasPorts ? [portOf(node)] : []),
@@ -162,9 +160,8 @@ function nodeTable({ descriptor }: ClusterKind, snapshot: Snapshot, style: Style
   );
 }
 
-/** Only replab's own clients can use the ports of a user's program. */
-function showsPorts(snapshot: Snapshot, style: Style): boolean {
-  return !isBrief(style) && !runsUserProgram(snapshot);
+function showsPorts({ engine }: ClusterKind, style: Style): boolean {
+  return !isBrief(style) && !engine.hasPrivatePorts;
 }
 
 /** The port of the node for Redis clients. */

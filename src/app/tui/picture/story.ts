@@ -154,19 +154,16 @@ function arrangeNodes(nodes: readonly StoryNode[], { groups }: Connectivity): re
   ].flat();
 }
 
-function listStoryNodes(
-  { kind: { descriptor }, snapshot: whole }: Observation,
-  shard = 0,
-): readonly StoryNode[] {
-  const [snapshot, { picture }] = [ofShard(whole, shard), descriptor.fields];
+function listStoryNodes({ kind, snapshot: whole }: Observation, shard = 0): readonly StoryNode[] {
+  const [snapshot, { picture }] = [ofShard(whole, shard), kind.descriptor.fields];
   return snapshot.nodes.map((view) => {
-    const state = judgeState(view, snapshot, descriptor, wholeUnits);
+    const state = judgeState(view, snapshot, kind, wholeUnits);
     const sketch =
       view.role === null
         ? { notes: picture.listSetNotes?.(view.id, snapshot.options) ?? [] }
         : picture.sketch({ ...view }, snapshot.options);
     const leadsOther =
-      descriptor.leaderPer === 'shard' &&
+      kind.descriptor.leaderPer === 'shard' &&
       state.sign === 'replica' &&
       whole.health.shards.some(({ writers }) => writers.includes(view.id));
     const shown: ShownState = leadsOther ? { text: 'leader', paint: 'good', sign: 'leader' } : state;

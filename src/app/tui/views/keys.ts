@@ -13,7 +13,6 @@ import { conflictLines } from './conflicts.ts';
 import { formatSiblings, listEqualKeys } from './equal-keys.ts';
 import { placedLines } from './placed-keys.ts';
 import { rule } from './rule.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 /** A key that differs between nodes: its value on the reference node, and the nodes with another value. */
 interface Row {
@@ -41,7 +40,7 @@ const differencesView: View = (scene, { columns, rows }) => {
       [
         [
           'bad',
-          `${runsUserProgram(scene.snapshot) ? 'no node has printed its values' : 'no node can be read'}, so there is nothing to compare`,
+          `${scene.kind.engine.printsStatus ? 'no node has printed its values' : 'no node can be read'}, so there is nothing to compare`,
         ],
       ],
     ]);

@@ -13,7 +13,6 @@ import { body, scrolled, type View } from '../view.ts';
 import { eventLines, isNamedIn } from './events.ts';
 import { faultLines } from './faults.ts';
 import { rule } from './rule.ts';
-import { runsUserProgram } from '../../../model/spec.ts';
 
 /** The page of the selected node. */
 export const nodeView: View = (scene, { columns, rows }) => {
@@ -62,9 +61,6 @@ function meets({ links }: Snapshot, fault: string, id: string): boolean {
   return links.some(({ from, to, faults }) => (from === id || to === id) && faults.includes(fault));
 }
 
-/** A user's program tells none of these, and only replab's own clients can use its ports. */
-const notOfPrograms = ['waiting', 'suspects', 'clients', 'direct'];
-
 function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Span[]])[] {
   const plain = (value: number | string | null): Span => (value === null ? ['dim', '?'] : String(value));
   const last = scene.history.seen.get(node.id);
@@ -103,5 +99,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
       ? [['silent', ['caution', formatDuration(Math.floor(node.busyMs / 1000) * 1000)]] as const]
       : []),
   ];
-  return runsUserProgram(scene.snapshot) ? all.filter(([name]) => !notOfPrograms.includes(name)) : all;
+  const { printsStatus, hasPrivatePorts } = scene.kind.engine;
+  const hidden = [printsStatus ? ['waiting', 'suspects'] : [], hasPrivatePorts ? ['clients', 'direct'] : []];
+  return all.filter(([name]) => !hidden.flat().includes(name));
 }

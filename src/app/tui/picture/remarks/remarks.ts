@@ -1,4 +1,3 @@
-import { runsUserProgram } from '../../../../model/spec.ts';
 import type { PictureStory } from '../story.ts';
 import {
   tellCalm,
@@ -34,7 +33,7 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   tellSplitBrain,
   tellDivergence,
   // The crash of a user's program explains the commands that have failed since.
-  (story) => (runsUserProgram(story.snapshot) ? tellFinding(story, 'bad') : null),
+  (story) => (story.kind.engine.printsStatus ? tellFinding(story, 'bad') : null),
   tellHeldBack,
   tellOverwrite,
   tellRepair,
