@@ -195,6 +195,15 @@ describe('registries', () => {
 });
 
 describe('files', () => {
+  test('name the built-in engine only for stored records: other code asks for an ability', () => {
+    const naming = [...source].filter(([, text]) => /\bbuiltInEngine\b/.test(text)).map(([path]) => path);
+    expect(naming.toSorted()).toEqual([
+      'src/cluster/load/setup.ts',
+      'src/faults/connectivity.ts',
+      'src/model/spec.ts',
+    ]);
+  });
+
   test('of tests never wait for a time to pass: `until` waits for facts', () => {
     const sleeps = /\bsetTimeout (as|=)|\bsetTimeout\(|\bAtomics\.wait\(/;
     // The soak kills at drawn instants, the bench measures over a time: letting it pass is what they do.
