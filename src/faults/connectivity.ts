@@ -1,4 +1,4 @@
-import type { LinkEndpoint } from '../model/place.ts';
+import type { LinkEndpoint } from '../model/link-endpoint.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { builtInEngine, exchangesFrames } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';

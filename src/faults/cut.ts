@@ -1,6 +1,6 @@
 import type { FlowFaultKind } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
-import { formatEnds, readEnds } from './places.ts';
+import { formatEnds, readEnds } from './endpoints.ts';
 import { parseFaultWords } from './words.ts';
 
 const expected = 'it needs a sender and a receiver, such as n1:n2';

@@ -1,7 +1,7 @@
 import { unreachable } from '../lib/assert.ts';
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import type { NodeFaultKind, ParamsOf } from './fault.ts';
-import { nodeFault } from './places.ts';
+import { nodeFault } from './endpoints.ts';
 
 /** A process that sleeps longer than this in one commit is practically paused. `replab pause` does that. */
 const maxSlowMs = 10_000;

@@ -3,7 +3,7 @@ import type { FaultParams, ParamsOf } from './fault.ts';
 import { exactDuration } from '../lib/duration.ts';
 import { describeBytes } from '../lib/size.ts';
 import { joinWithAnd } from '../lib/text.ts';
-import type { LinkEndpoint } from '../model/place.ts';
+import type { LinkEndpoint } from '../model/link-endpoint.ts';
 import { copyClasses } from '../replication/message-class.ts';
 
 /** What a fault does while it is in force, for readers who do not know its command. `text` is that command. */

@@ -1,8 +1,8 @@
-import { isClientEndpoint, type LinkEndpoint } from '../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { FaultParams } from './fault.ts';
 import { formatFault, decodeFault } from './faults.ts';
-import type { Named } from './places.ts';
+import type { Named } from './endpoints.ts';
 
 /**
  * The fault for a cluster whose nodes have changed; null if nothing is left of it. A fault forgets removed nodes. A

@@ -1,4 +1,4 @@
-import { isClientEndpoint, type LinkEndpoint } from '../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
 import type { Flow, FlowCount } from './fault.ts';
 
 /** The endpoint whose bytes the flow carries. */

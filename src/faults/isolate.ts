@@ -1,7 +1,7 @@
-import { isClientEndpoint } from '../model/place.ts';
+import { isClientEndpoint } from '../model/link-endpoint.ts';
 import type { FlowFaultKind } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
-import { nodeFault } from './places.ts';
+import { nodeFault } from './endpoints.ts';
 import { parseFaultWords } from './words.ts';
 import type { NodeId } from '../replication/node-id.ts';
 

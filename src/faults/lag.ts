@@ -2,7 +2,7 @@ import { exactDuration, parseDuration } from '../lib/duration.ts';
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 import type { ActiveFault, FlowFaultKind, ParamsOf } from './fault.ts';
 import { receiverOf, senderOf } from './flow.ts';
-import { nodeFault } from './places.ts';
+import { nodeFault } from './endpoints.ts';
 import { parseFaultWords } from './words.ts';
 
 type Params = ParamsOf<'lag'>;

@@ -1,5 +1,5 @@
 import type { NodeFaultKind } from './fault.ts';
-import { nodeFault } from './places.ts';
+import { nodeFault } from './endpoints.ts';
 
 const maxPerS = 1_000_000;
 

@@ -1,4 +1,4 @@
-import { isClientEndpoint } from '../model/place.ts';
+import { isClientEndpoint } from '../model/link-endpoint.ts';
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import {
   lanes as allLanes,
@@ -10,7 +10,7 @@ import {
 import type { FlowFaultKind, ParamsOf } from './fault.ts';
 import { receiverOf, senderOf } from './flow.ts';
 import { formatRate, parsePercent, parseRate } from './measures.ts';
-import { formatEnds, readEnds } from './places.ts';
+import { formatEnds, readEnds } from './endpoints.ts';
 import { parseFaultWords, type Words } from './words.ts';
 import { measuredNames } from '../model/measured-latency.ts';
 

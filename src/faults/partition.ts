@@ -1,8 +1,8 @@
-import { clientEndpoint, type LinkEndpoint } from '../model/place.ts';
+import { clientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 import type { FlowFaultKind, ParamsOf } from './fault.ts';
 import { cutCounts, cutting, receiverOf, senderOf } from './flow.ts';
-import { compareEndpoints, nodeFault, endpointFault, type Named } from './places.ts';
+import { compareEndpoints, nodeFault, endpointFault, type Named } from './endpoints.ts';
 import { parseFaultWords } from './words.ts';
 
 type Groups = ParamsOf<'partition'>['groups'];

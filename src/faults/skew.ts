@@ -1,6 +1,6 @@
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import type { NodeFaultKind, ParamsOf } from './fault.ts';
-import { nodeFault } from './places.ts';
+import { nodeFault } from './endpoints.ts';
 import { parseFaultWords } from './words.ts';
 
 const maxOffsetMs = 1000 * 3_600_000;

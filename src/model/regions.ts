@@ -5,7 +5,7 @@ import {
   regionOfClient,
   type ClientEndpoint,
   type LinkEndpoint,
-} from './place.ts';
+} from './link-endpoint.ts';
 
 /** The latency from region to region in one direction, in ms. It contains all regions, even those without nodes. */
 export type LatencyMatrix = Readonly<Record<string, Readonly<Record<string, number>>>>;

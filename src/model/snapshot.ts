@@ -7,7 +7,7 @@ import type {
   ShardReport,
   HealthNote,
 } from '../replication/observer.ts';
-import type { LinkEndpoint } from './place.ts';
+import type { LinkEndpoint } from './link-endpoint.ts';
 import type { AddressConnections } from './address.ts';
 
 /**

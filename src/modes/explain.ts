@@ -1,4 +1,4 @@
-import { clientEndpoint, type ClientEndpoint } from '../model/place.ts';
+import { clientEndpoint, type ClientEndpoint } from '../model/link-endpoint.ts';
 import { ofShard } from '../model/shard-view.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { ErrorCode, FactsOf } from '../cluster/control/errors/error-table.ts';

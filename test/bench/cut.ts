@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { linkName, linksOf } from '../../src/model/place.ts';
+import { linkName, linksOf } from '../../src/model/link-endpoint.ts';
 import { parseFault } from '../../src/faults/faults.ts';
 import { encodeFrames } from '../../src/node/process/frame-codec.ts';
 import type { Message } from '../../src/replication/protocol.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { linkName } from '../../src/model/place.ts';
+import { linkName } from '../../src/model/link-endpoint.ts';
 import { parseFault } from '../../src/faults/faults.ts';
 import { startProxy, type Proxy } from '../../src/cluster/proxy/host.ts';
 import { until } from '../support/until.ts';

@@ -10,7 +10,7 @@ import { commandNames, commands, type CommandName } from '../../src/app/commands
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/control/process-identity.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
-import { createChoiceRng } from '../../src/lib/chance.ts';
+import { createChoiceRng } from '../../src/lib/choice-rng.ts';
 import { changing } from '../app/commands/changing.ts';
 import { recordIn } from './remains.ts';
 import { bin, cluster, shell } from './replab.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { linkName, linksOf, type LinkId } from '../../src/model/place.ts';
+import { linkName, linksOf, type LinkId } from '../../src/model/link-endpoint.ts';
 import type { HitView } from '../../src/model/snapshot.ts';
 import type { ActiveFault, Flow } from '../../src/faults/fault.ts';
 import { countsOf, faultKinds, judgeFlow } from '../../src/faults/faults.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clientEndpoint, type LinkEndpoint } from '../../src/model/place.ts';
+import { clientEndpoint, type LinkEndpoint } from '../../src/model/link-endpoint.ts';
 import type { ActiveFault } from '../../src/faults/fault.ts';
 import { addFault, countsOf, judgeFlow } from '../../src/faults/faults.ts';
 import { receiverOf, senderOf } from '../../src/faults/flow.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { linksOf, linkName } from '../../src/model/place.ts';
+import { linksOf, linkName } from '../../src/model/link-endpoint.ts';
 import type { ActiveFault } from '../../src/faults/fault.ts';
 import { faultKinds, judgeFlow, type Judgement } from '../../src/faults/faults.ts';
 import { longestDelayMs } from '../../src/faults/shape.ts';

@@ -1,4 +1,4 @@
-import { clientEndpoint, linksOf, type LinkEndpoint } from '../../src/model/place.ts';
+import { clientEndpoint, linksOf, type LinkEndpoint } from '../../src/model/link-endpoint.ts';
 import type { FlowShape, ShapePart } from '../../src/faults/shape.ts';
 import type { ActiveFault, FaultKindName, FaultParams, Flow } from '../../src/faults/fault.ts';
 import { faultKinds, parseFault, judgeFlow } from '../../src/faults/faults.ts';

@@ -19,7 +19,7 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { rootOfCluster } from '../../cluster/control/lab-cluster.ts';
 import { saveResult } from '../../cluster/control/saved-results.ts';
 import { stateRoot } from '../../cluster/control/state-dir.ts';
-import { createChoiceRng, type ChoiceRng } from '../../lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../lib/choice-rng.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
 import type { HelpLayout } from './help.ts';

@@ -4,7 +4,7 @@ import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { appendToCommandLog } from '../../cluster/control/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
-import type { ChoiceRng } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Command } from '../commands/command.ts';
 import { hidePassword } from '../../lib/url-password.ts';
 

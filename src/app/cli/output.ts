@@ -4,7 +4,7 @@ import { hasErrorCode, describeBriefly, type ReplabError } from '../../cluster/c
 import { withCommand, withoutCluster } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
-import type { ChoiceRng } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import { fold } from '../../lib/fold.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { formatAdvice } from '../../lib/advice.ts';

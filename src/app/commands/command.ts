@@ -1,7 +1,7 @@
 import type { ModeName } from '../../replication/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
-import type { ChoiceRng } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';

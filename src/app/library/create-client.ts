@@ -9,7 +9,7 @@ import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../cluster/control/unseen-clients.ts';
-import { createChoiceRng } from '../../lib/chance.ts';
+import { createChoiceRng } from '../../lib/choice-rng.ts';
 import { waitable } from '../../lib/duration.ts';
 import { editVerbs, type ValueEdit } from '../../replication/edit.ts';
 import { maxHoldMs } from '../../replication/limits.ts';

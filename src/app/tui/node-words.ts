@@ -1,5 +1,5 @@
 import { wholeUnits } from '../../lib/duration.ts';
-import { isClientEndpoint } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/link-endpoint.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
 import { judgeState, type ShownState } from '../commands/shared/replica-state.ts';
 import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';

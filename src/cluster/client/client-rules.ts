@@ -19,7 +19,7 @@ import type { FoundConflicts, ConflictSearch } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../../lib/advice.ts';
-import type { ClientEndpoint } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 import type { ReadStoredData } from './read-dataset.ts';
 

@@ -1,4 +1,4 @@
-import { clientAt, regionOfClient, type ClientEndpoint } from '../../model/place.ts';
+import { clientAt, regionOfClient, type ClientEndpoint } from '../../model/link-endpoint.ts';
 import { regionNames } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../lib/duration.ts';
-import type { ClientEndpoint } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';

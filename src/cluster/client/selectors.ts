@@ -1,7 +1,7 @@
 import { ofShard, shardCount } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { ChoiceRng } from '../../lib/chance.ts';
+import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';

@@ -1,9 +1,9 @@
-import type { ClientEndpoint } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
-import { createChoiceRng, type ChoiceRng } from '../../lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../lib/choice-rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';

@@ -1,4 +1,4 @@
-import { isClientEndpoint, type LinkEndpoint } from '../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../model/link-endpoint.ts';
 import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';

@@ -1,5 +1,5 @@
 import { assert, unreachable } from '../../lib/assert.ts';
-import { createChoiceRng } from '../../lib/chance.ts';
+import { createChoiceRng } from '../../lib/choice-rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatShardPosition } from '../../replication/token.ts';

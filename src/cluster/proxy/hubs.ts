@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
-import { clientEndpoint, linkName } from '../../model/place.ts';
+import { clientEndpoint, linkName } from '../../model/link-endpoint.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { KeptPort } from './kept-port.ts';
 import { createLink, isLinkHeld, type Link, type LinkDependencies } from './link.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isClientEndpoint, linkName, regionOfClient, type LinkId } from '../../model/place.ts';
+import { isClientEndpoint, linkName, regionOfClient, type LinkId } from '../../model/link-endpoint.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';

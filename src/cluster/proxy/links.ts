@@ -1,4 +1,4 @@
-import { isClientEndpoint, linkName, type LinkId } from '../../model/place.ts';
+import { isClientEndpoint, linkName, type LinkId } from '../../model/link-endpoint.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { countsOf, judgeFlow } from '../../faults/faults.ts';

@@ -1,4 +1,4 @@
-import type { ClientEndpoint, LinkId } from '../../model/place.ts';
+import type { ClientEndpoint, LinkId } from '../../model/link-endpoint.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';

@@ -10,7 +10,7 @@ import { findMode } from '../../replication/modes.ts';
 import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewIncarnations } from './cluster-phases.ts';
-import { OutcomeJudge } from './fates.ts';
+import { OutcomeJudge } from './outcomes.ts';
 import { formatAxisTime, readBytesOrNull, splitLines } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from '../../lib/sorted.ts';

@@ -1,5 +1,5 @@
 import type { FaultParams } from '../../faults/fault.ts';
-import { isClientEndpoint, type LinkEndpoint } from '../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../model/link-endpoint.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Handlers } from '../control/server.ts';

@@ -7,7 +7,7 @@ import {
   type AddressChoice,
   type AddressSettingName,
 } from '../../model/address.ts';
-import { regionOfClient, type ClientEndpoint } from '../../model/place.ts';
+import { regionOfClient, type ClientEndpoint } from '../../model/link-endpoint.ts';
 import { clientEndpoints, latencyMs } from '../../model/regions.ts';
 import type { AddressView, Snapshot } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';

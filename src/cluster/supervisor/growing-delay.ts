@@ -1,5 +1,5 @@
 import type { ActiveFault } from '../../faults/fault.ts';
-import { isClientEndpoint } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/link-endpoint.ts';
 
 /** A delay that grows by this share of the time makes the gaps between heartbeats 2.5 times as long. */
 const growth = 0.6;

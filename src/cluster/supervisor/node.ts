@@ -9,7 +9,7 @@ import type { ShutDownOrder } from '../../replication/protocol.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import { freeze, NodeDisk, turnTo } from './node-disk.ts';
 import type { Barrier } from './barrier.ts';
-import { NodeLifecycle } from './node-life.ts';
+import { NodeLifecycle } from './node-lifecycle.ts';
 import {
   unchanged,
   type Acted,

@@ -5,7 +5,7 @@ import {
   linkName,
   linksOf,
   type ClientEndpoint,
-} from '../../model/place.ts';
+} from '../../model/link-endpoint.ts';
 import { clientEndpoints, latencyMs, regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { MemberAddresses } from '../../node/process/ipc.ts';

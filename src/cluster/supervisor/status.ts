@@ -1,4 +1,4 @@
-import { clientAt, clientEndpoint, linkName } from '../../model/place.ts';
+import { clientAt, clientEndpoint, linkName } from '../../model/link-endpoint.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ProbeReport } from '../servers/node-runner.ts';

@@ -1,4 +1,4 @@
-import { isClientEndpoint } from '../../model/place.ts';
+import { isClientEndpoint } from '../../model/link-endpoint.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';

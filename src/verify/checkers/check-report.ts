@@ -8,7 +8,7 @@ import { promisesOf } from './promises.ts';
 import { initialValueShown } from './provenance.ts';
 import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
-import { addWriteOutcomes, excuseLaterLoss } from './write-fates.ts';
+import { addWriteOutcomes, excuseLaterLoss } from './write-outcomes.ts';
 import { HistoryMistake } from '../history/mistake.ts';
 import type { SkippedLines } from '../history/skipped.ts';
 import type { Header, History, Operation, OperationOutcome, WriteOutcomes } from '../history/operation.ts';

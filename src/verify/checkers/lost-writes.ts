@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';
 import { copyName } from './copies.ts';
-import { ElementOutcomes, type ElementOutcome, type ElementReads } from './element-fates.ts';
+import { ElementOutcomes, type ElementOutcome, type ElementReads } from './element-outcomes.ts';
 import { logPositionsOf, type LogPositions } from './log-positions.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
 import {

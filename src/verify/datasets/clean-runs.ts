@@ -15,7 +15,7 @@ import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, DataItems, type DataItem } from './items.ts';
 import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
 import { isRetryCount, mayRetryStamp } from './recovery.ts';
-import { MaskedChecks } from './second-look.ts';
+import { MaskedChecks } from './masked-checks.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
 

@@ -1,4 +1,4 @@
-import type { ClientEndpoint } from '../../model/place.ts';
+import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { clientEndpoints } from '../../model/regions.ts';
 import type { Flow } from '../../faults/fault.ts';
 import { drawOutcome, latenessMs } from '../../faults/shape.ts';

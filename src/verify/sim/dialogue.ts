@@ -1,4 +1,4 @@
-import type { LinkEndpoint } from '../../model/place.ts';
+import type { LinkEndpoint } from '../../model/link-endpoint.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { FrameStatus, Sender } from './connection.ts';

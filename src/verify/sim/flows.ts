@@ -1,4 +1,4 @@
-import { linkName } from '../../model/place.ts';
+import { linkName } from '../../model/link-endpoint.ts';
 import { BandwidthGate } from '../../faults/bandwidth.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';

@@ -4,7 +4,7 @@
  */
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { WrittenTables } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-tables.ts';
 import {
   findExactRetry,
   findUseSurplus,

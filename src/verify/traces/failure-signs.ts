@@ -2,7 +2,7 @@
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenTables } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-tables.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';

@@ -1,6 +1,6 @@
 import type { TracedStatement } from '../../model/statement-kind.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenTables } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-tables.ts';
 import { isNarrowEraser, onlyErases, type TracedRun } from './traced-run.ts';
 
 const listsAll = /^(?:KEYS|SCAN)$|^select (?!.*\b(?:where|limit|count)\b).* from /i;

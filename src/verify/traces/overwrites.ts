@@ -2,7 +2,7 @@
 import { nameCommitValues } from '../../model/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';
-import { splitByTable, WrittenTables } from '../../model/written-places.ts';
+import { splitByTable, WrittenTables } from '../../model/written-tables.ts';
 import { listErasures } from './erasures.ts';
 import {
   findExactRetry,

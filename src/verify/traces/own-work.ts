@@ -3,7 +3,7 @@
  * may lack an entry. The best sign is that the program's other writes outlive the erasure, as a fixture would remove them too.
  */
 import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenTables } from '../../model/written-places.ts';
+import { WrittenTables } from '../../model/written-tables.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,

@@ -10,7 +10,7 @@ import {
 import type { DocumentResult } from '../../../src/app/commands/command.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChoiceRng } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { advise } from '../../../src/lib/advice.ts';
 
 function captured(over: Partial<Output> = {}) {

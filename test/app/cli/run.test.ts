@@ -3,7 +3,7 @@ import type { Interrupts } from '../../../src/app/cli/run.ts';
 import { runCommand } from '../../../src/app/cli/run.ts';
 import type { Command, Context, CommandResult } from '../../../src/app/commands/command.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChoiceRng } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { until } from '../../support/until.ts';
 
 const done: CommandResult = { kind: 'document', json: { schema: 's/1' }, text: () => 'done' };

@@ -1,7 +1,7 @@
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import type { NodeObservation } from '../../../src/cluster/supervisor/snapshot.ts';
 import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.ts';
-import { linksOf } from '../../../src/model/place.ts';
+import { linksOf } from '../../../src/model/link-endpoint.ts';
 import { parsePosition } from '../../../src/replication/position.ts';
 import type { ViewName } from '../../../src/app/commands/status/watch.ts';
 import { plainPainter, type Painter } from '../../../src/app/tui/line.ts';

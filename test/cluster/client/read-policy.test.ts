@@ -5,8 +5,8 @@ import {
   readOrder,
   type Reader,
 } from '../../../src/cluster/client/session/read-policy.ts';
-import { createChoiceRng } from '../../../src/lib/chance.ts';
-import type { ClientEndpoint } from '../../../src/model/place.ts';
+import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
+import type { ClientEndpoint } from '../../../src/model/link-endpoint.ts';
 import type { LinkView } from '../../../src/model/snapshot.ts';
 import { fc } from '../../support/property.ts';
 import { node, sample, silent } from './sample.ts';

@@ -7,7 +7,7 @@ import {
   selectorNames,
 } from '../../../src/cluster/client/selectors.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { createChoiceRng, type ChoiceRng } from '../../../src/lib/chance.ts';
+import { createChoiceRng, type ChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
 import { at, node, sample, silent } from './sample.ts';
 

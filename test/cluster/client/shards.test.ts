@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';
 import { statusText } from '../../../src/app/commands/shared/status-text.ts';
 import { plain } from '../../../src/lib/style.ts';
-import { createChoiceRng } from '../../../src/lib/chance.ts';
+import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent, inWords } from './sample.ts';
 import { kindOf } from '../../support/kinds.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { linkName, linksOf } from '../../../src/model/place.ts';
+import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { holdBytes, wholeRoom } from '../../../src/cluster/proxy/room.ts';
 import { readBytes } from '../../../src/cluster/proxy/socket.ts';
 import { until } from '../../support/until.ts';

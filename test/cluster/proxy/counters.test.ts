@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { linkName, linksOf } from '../../../src/model/place.ts';
+import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
 import { FrameScanner } from '../../../src/cluster/proxy/frame-scanner.ts';

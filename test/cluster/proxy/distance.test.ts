@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { linkName } from '../../../src/model/place.ts';
+import { linkName } from '../../../src/model/link-endpoint.ts';
 import { startProxy } from '../../../src/cluster/proxy/host.ts';
 import type { LinkView } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';

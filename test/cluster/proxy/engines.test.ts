@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parseLsof } from '../../../src/cluster/proxy/process-sockets.ts';
 import { connectivityAmong } from '../../../src/faults/connectivity.ts';
 import type { FaultView } from '../../../src/model/snapshot.ts';
-import { clientEndpoint, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import { until } from '../../support/until.ts';
 import { dial, listen, startNet } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientEndpoint, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import { until } from '../../support/until.ts';
 import { dial, startNet, type End } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientEndpoint, linkName } from '../../../src/model/place.ts';
+import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import type { GateRule } from '../../../src/model/query-gate.ts';
 import { until } from '../../support/until.ts';
 import { startNet } from './support.ts';

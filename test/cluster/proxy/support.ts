@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
-import { linkName, linksOf } from '../../../src/model/place.ts';
+import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import type { HitView, LinkView } from '../../../src/model/snapshot.ts';
 import type { ActiveFault, FaultKindName } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';

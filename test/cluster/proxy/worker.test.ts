@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { linkName, linksOf } from '../../../src/model/place.ts';
+import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { startProxy } from '../../../src/cluster/proxy/host.ts';
 import { until } from '../../support/until.ts';
 import { builtWorker, dial, faultsOf, listen, startNet } from './support.ts';

@@ -2,7 +2,7 @@ import type { Dataset } from '../../../src/model/dataset.ts';
 import { traceSql } from '../../../src/model/statement-kind.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
-import { SnapshotPlan } from '../../../src/verify/traces/look-plan.ts';
+import { SnapshotPlan } from '../../../src/verify/traces/snapshot-plan.ts';
 import { locateTrap, type TracedRun } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */

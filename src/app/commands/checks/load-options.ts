@@ -30,7 +30,7 @@ import {
   parsedOption,
   withFallback,
 } from '../params.ts';
-import type { ChoiceRng } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { requestEvents } from '../../../cluster/control/client.ts';

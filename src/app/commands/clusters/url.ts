@@ -8,7 +8,7 @@ import { defineCommand, type DocumentResult } from '../command.ts';
 import { regionWords } from '../shared/completes.ts';
 import { withCompletion, flag, oneOf, text, optionalNode } from '../params.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
-import type { ClientEndpoint } from '../../../model/place.ts';
+import type { ClientEndpoint } from '../../../model/link-endpoint.ts';
 import { reformatUrl, urlFormats, type HostChoice } from './url-formats.ts';
 
 export const urlCommand = defineCommand({

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { replaceUserFile } from '../../../cluster/control/user-file.ts';
-import { createChoiceRng } from '../../../lib/chance.ts';
+import { createChoiceRng } from '../../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';

@@ -1,4 +1,4 @@
-import { clientAt } from '../../../model/place.ts';
+import { clientAt } from '../../../model/link-endpoint.ts';
 import { regionNames } from '../../../model/regions.ts';
 import { policyWords, policyWordsIn } from '../../../cluster/client/session/read-policy.ts';
 import { clusterDir, identitiesIn } from '../../../cluster/control/state-dir.ts';

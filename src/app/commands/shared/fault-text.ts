@@ -1,5 +1,5 @@
 import type { FaultView, HitView, LinkView } from '../../../model/snapshot.ts';
-import { linkName } from '../../../model/place.ts';
+import { linkName } from '../../../model/link-endpoint.ts';
 import type { EndedFault } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';

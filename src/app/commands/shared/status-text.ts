@@ -1,5 +1,5 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { clientAt } from '../../../model/place.ts';
+import { clientAt } from '../../../model/link-endpoint.ts';
 import { eachShard, shardCount } from '../../../model/shard-view.ts';
 import { exactDuration, formatDuration } from '../../../lib/duration.ts';
 import { fold } from '../../../lib/fold.ts';

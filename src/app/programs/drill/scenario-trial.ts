@@ -5,7 +5,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
-import { describeServerOutcome } from './fate-text.ts';
+import { describeServerOutcome } from './outcome-text.ts';
 import { QueryHolder } from './hold-queries.ts';
 import { ProbeChecks } from './probe-checks.ts';
 import type { Prober } from './prober.ts';

@@ -9,7 +9,7 @@ import {
   replayEvent,
   type NodeStates,
 } from '../../../model/node-states.ts';
-import { clientEndpoint } from '../../../model/place.ts';
+import { clientEndpoint } from '../../../model/link-endpoint.ts';
 import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';

@@ -5,7 +5,7 @@ import { replabEngine } from '../../../engines/replab/replab.ts';
 import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../model/statement-kind.ts';
-import { SnapshotPlan } from '../../../verify/traces/look-plan.ts';
+import { SnapshotPlan } from '../../../verify/traces/snapshot-plan.ts';
 import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { deriveLimitMs, describeEnd } from '../captured-run.ts';
 import type { Judge } from './judges.ts';

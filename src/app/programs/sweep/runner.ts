@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { TraceStep } from '../../../model/trace.ts';
 import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
-import type { SnapshotPlan } from '../../../verify/traces/look-plan.ts';
+import type { SnapshotPlan } from '../../../verify/traces/snapshot-plan.ts';
 import type { TracedRun } from '../../../verify/traces/traced-run.ts';
 import type { CapturedRun } from '../captured-run.ts';
 import type { SweptProgram } from './swept-program.ts';

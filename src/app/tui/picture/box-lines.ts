@@ -2,7 +2,7 @@ import { shortDuration, wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
-import { isClientEndpoint } from '../../../model/place.ts';
+import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
 import { lineText, widthOf, widthOfLine, wrapLine, type Line, type Span } from '../line.ts';

@@ -1,5 +1,5 @@
 import type { LinkView, NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { isClientEndpoint, type LinkEndpoint } from '../../../model/place.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../../model/link-endpoint.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { fit, widthOf, type Line, type Paint, type Span } from '../line.ts';
 import { shortDuration } from '../../../lib/duration.ts';

@@ -1,4 +1,4 @@
-import type { ChoiceRng } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Answered } from '../key-value.ts';

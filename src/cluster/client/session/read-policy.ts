@@ -1,7 +1,7 @@
-import type { ChoiceRng } from '../../../lib/chance.ts';
+import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { hash48 } from '../../../lib/hash.ts';
-import type { ClientEndpoint } from '../../../model/place.ts';
+import type { ClientEndpoint } from '../../../model/link-endpoint.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';

@@ -10,7 +10,7 @@ import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { regionConditions } from './conditions.ts';
 import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
-import { clientEndpoint } from '../../../model/place.ts';
+import { clientEndpoint } from '../../../model/link-endpoint.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { troubleOf, checkCause, type FoundCause } from '../../../cluster/client/trouble.ts';

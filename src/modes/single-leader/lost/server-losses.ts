@@ -15,7 +15,7 @@ import type { Lineage } from '../../../replication/single-leader/servers/lineage
 import {
   judgeWriteByPoint,
   type WriteOutcome,
-} from '../../../replication/single-leader/servers/write-fate.ts';
+} from '../../../replication/single-leader/servers/write-outcome.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';

@@ -19,7 +19,7 @@ import {
   pollServers,
   type LiveServer,
   type RoundSnapshot,
-} from './look.ts';
+} from './round-snapshot.ts';
 import { readLeaderRecord, recordLeader } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
 

@@ -2,7 +2,7 @@ import { parseDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { listHeirs } from '../../../replication/single-leader/servers/servers.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import type { LiveServer, RoundSnapshot } from './look.ts';
+import type { LiveServer, RoundSnapshot } from './round-snapshot.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 

@@ -9,7 +9,7 @@ import { findCommonOffset } from '../../../replication/single-leader/servers/lin
 import { countSyncFollowers } from '../../../replication/single-leader/servers/options.ts';
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
-import { findServer, type LiveServer, type RoundSnapshot } from './look.ts';
+import { findServer, type LiveServer, type RoundSnapshot } from './round-snapshot.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import { isOneOf } from '../../../replication/events/event.ts';
 

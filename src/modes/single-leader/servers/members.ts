@@ -9,7 +9,7 @@ import type {
   OperatorDependencies,
 } from '../../../cluster/supervisor/operator.ts';
 import { finishStep } from './change-leader.ts';
-import { pollAllServers, type LiveServer, type RoundSnapshot } from './look.ts';
+import { pollAllServers, type LiveServer, type RoundSnapshot } from './round-snapshot.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */

@@ -11,7 +11,7 @@ import {
   type LeaderChange,
 } from './change-leader.ts';
 import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
-import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from './look.ts';
+import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from './round-snapshot.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { findErrant, judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
-import { epochOfServer, type LiveServer, type RoundSnapshot } from './look.ts';
+import { epochOfServer, type LiveServer, type RoundSnapshot } from './round-snapshot.ts';
 import { readLeaderRecord, recordFollower } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
 

@@ -9,7 +9,7 @@ import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
-import { createServerLossFinder } from './write-fate.ts';
+import { createServerLossFinder } from './write-outcome.ts';
 
 /** `3 transactions`, or `1.2 kB` where offsets count bytes. */
 export function formatDistance(distance: number, unit: string): string {

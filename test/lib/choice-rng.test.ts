@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createChoiceRng } from '../../src/lib/chance.ts';
+import { createChoiceRng } from '../../src/lib/choice-rng.ts';
 
 test('the same seed over the same items gives the same draws, each item once', () => {
   const draws = (seed: number) => {

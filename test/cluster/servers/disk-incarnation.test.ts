@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { readDiskIncarnation, requireSameIncarnation } from '../../../src/cluster/servers/disk-life.ts';
+import {
+  readDiskIncarnation,
+  requireSameIncarnation,
+} from '../../../src/cluster/servers/disk-incarnation.ts';
 import type { ServerNode } from '../../../src/cluster/servers/server.ts';
 import { tempDir } from '../../support/until.ts';
 

@@ -1,4 +1,4 @@
-import { clientAt, isClientEndpoint, type LinkEndpoint } from '../model/place.ts';
+import { clientAt, isClientEndpoint, type LinkEndpoint } from '../model/link-endpoint.ts';
 import { compareNodes, type NodeId } from '../replication/node-id.ts';
 
 /** Sorts nodes by number, then clients by region, so that equal sets of endpoints have equal texts. */
